@@ -10,7 +10,7 @@ export type {
   Restore,
   Retention,
 } from "./components/backup";
-export type { BackupCopy } from "./components/copies";
+export type { BackupCopy } from "./components/backupReplication";
 export { SettingAction, type Setting } from "./components/configuration";
 export type { BundledDatabase, Database } from "./components/database";
 export { FederationMode, type Federation } from "./components/federation";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { componentType, packageRoot } from "./components/package";
+import { componentType, packageRoot } from "./components/util";
 import { OpenNebula } from "./index";
 
 /** Constructs the component for Pulumi's plugin protocol. */

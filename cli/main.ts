@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import "./common/compileCache";
-import "./common/lateSdk";
+import "./lib/util/compileCache";
+import "./lib/util/lazySdk";
 import { run } from "./run";
 
 run(process.argv.slice(2));

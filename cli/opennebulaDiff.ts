@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import "./common/compileCache";
+import "./lib/util/compileCache";
 import { run } from "./run";
 
 // Former name of `opennebula-kubernetes diff`, for older workflows.

@@ -11,7 +11,7 @@ import {
   withPodAccount,
 } from "./backup";
 import { createConfiguration } from "./configuration";
-import { createCopyResult } from "./copies";
+import { createCopyResult } from "./backupReplication";
 import { createCredentials } from "./credentials";
 import type { Endpoints } from "./daemons";
 import { createDatabase, createDatabaseCheck, reportMigration } from "./database";
@@ -25,7 +25,7 @@ import { createLogin } from "./login";
 import { createMetrics } from "./metrics";
 import { createNetwork } from "./network";
 import { outputsOf, type ProviderConfig } from "./outputs";
-import { componentType, keepStacksReadable } from "./package";
+import { componentType, keepStacksReadable } from "./util";
 import { createStartJob, createStatefulSet, timeZonePart } from "./pod";
 import { showProgress } from "./progress";
 import { createRemotes } from "./remotes";
@@ -35,9 +35,9 @@ import { secretArgs } from "./secretArgs";
 import { costChanges, createShowback } from "./showback";
 import { createVolumes, startedMarkerPart } from "./storage";
 import { createSunstone } from "./sunstone";
-import { createTestPod } from "./testPod";
+import { createTestPod } from "./preflight";
 import { createTls } from "./tls";
-import { Guards } from "./updates";
+import { Guards } from "./updateGuards";
 import { createVmBackup, createVmBackupVolume } from "./vmBackup";
 import { warningsFor } from "./warnings";
 

@@ -1,5 +1,5 @@
 import { unknownSettings } from "./configuration";
-import { exposedBackups } from "./copies";
+import { exposedBackups } from "./backupReplication";
 import { daemonSettings, enabledDaemons } from "./daemons";
 import { recoveryWarnings } from "./hypervisors";
 import { nameAndTag, warnAboutUntestedVersion } from "./image";

@@ -1,7 +1,7 @@
-import type { Tools } from "../cli/pulumi/answer";
-import { pulumi } from "../cli/pulumi/engine";
-import { verbs } from "../cli/verbs";
-import { packageRoot } from "../components/package";
+import type { Tools } from "../cli/lib/pulumi/commandContext";
+import { pulumi } from "../cli/lib/pulumi/cli/runner";
+import { verbs } from "../cli/commands/registry";
+import { packageRoot } from "../components/util";
 import { code, escapeTags, generatedPage, table } from "./markdown";
 
 /** An option that at least this many commands describe in the same words is listed once. */

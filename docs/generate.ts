@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../components/package";
+import { packageRoot } from "../components/util";
 import { alertReference } from "./alertReference";
 import { cliReference } from "./cliReference";
 import { metricReference } from "./metricReference";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageName, packageRoot } from "../components/package";
+import { packageName, packageRoot } from "../components/util";
 import type { TypeSpec } from "../components/validation";
 
 export interface PropertySpec extends TypeSpec {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
-import { packageRoot } from "../components/package";
+import { packageRoot } from "../components/util";
 import { takeIn, takeInClient } from "./takeIn";
 
 const compiled = join(packageRoot(), "bin");
@@ -14,7 +14,7 @@ function main(): void {
   );
   for (const file of files.filter((name) => name.endsWith(".js"))) withoutComments(file);
   takeInClient();
-  takeIn("common/jsYaml.ts", "common/jsYaml.js", "cjs");
+  takeIn("lib/yaml/jsYaml.ts", "lib/yaml/jsYaml.js", "cjs");
 }
 
 /** Docstrings are in the declarations as well. */

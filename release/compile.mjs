@@ -21,7 +21,7 @@ if (existsSync(compiler)) {
 
 /** True if the module with the Kubernetes client has the installed one in it. Without it, that is a small file. */
 function hasClient() {
-  const { size, mtimeMs } = statSync(at("bin/cli/cluster/client.mjs"));
+  const { size, mtimeMs } = statSync(at("bin/cli/lib/kubernetes/clientNode.mjs"));
   const library = statSync(at("node_modules/@kubernetes/client-node/package.json"));
   return size > 100_000 && mtimeMs > library.mtimeMs;
 }

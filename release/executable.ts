@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { packageName, packageRoot } from "../components/package";
+import { packageName, packageRoot } from "../components/util";
 import { withTemporaryFolder } from "./temporaryFolder";
 
 const { platform, arch } = process;

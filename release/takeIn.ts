@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { packageRoot } from "../components/package";
+import { packageRoot } from "../components/util";
 
 /** Puts what the commands use of a library in the place of the module that imports it. */
 export function takeIn(source: string, target: string, format: "esm" | "cjs"): void {
@@ -23,5 +23,5 @@ export function takeIn(source: string, target: string, format: "esm" | "cjs"): v
 
 /** The Kubernetes client: 2 of 50 MB, which load in a tenth of a second instead of one. */
 export function takeInClient(): void {
-  takeIn("cluster/client.mts", "cluster/client.mjs", "esm");
+  takeIn("lib/kubernetes/clientNode.mts", "lib/kubernetes/clientNode.mjs", "esm");
 }

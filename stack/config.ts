@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Image, publishedImage } from "../components/image";
-import { unreadSettings } from "../components/package";
+import { unreadSettings } from "../components/util";
 import { argsSpec, referredType, typeAt, type TypeSpec } from "../components/validation";
 import type { OpenNebulaArgs } from "../index";
 import { warnOfReadable } from "./readable";

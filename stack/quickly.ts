@@ -1,4 +1,4 @@
-import { loadLate } from "../components/package";
+import { loadLate } from "../components/util";
 
 // Pulumi's SDK needs the first two only for functions that are sent to a cloud, and that for Kubernetes the others only for charts and
 // files. Loading them takes longer than the program.

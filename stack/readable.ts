@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { shell } from "../components/package";
+import { shell } from "../components/util";
 
 const secretName =
   /^(password|oneadminPassword|sshPrivateKey|privateKey|secretAccessKey|formerBackupPassword)$/;

@@ -1,5 +1,5 @@
-import { objectCommand } from "./one/words";
-import type { Command } from "./pulumi/answer";
+import { objectCommand } from "./one/args";
+import type { Command } from "../lib/pulumi/commandContext";
 
 /** A verb of the command. Its code is loaded only when it is used. */
 export interface Verb {
@@ -84,7 +84,7 @@ export const verbs: Readonly<Record<string, Verb>> = {
   },
   pulumi: {
     does: "runs Pulumi's own commands with the right state and passphrase",
-    load: async () => (await import("./up/pulumi.js")).pulumiItself,
+    load: async () => (await import("./up/pulumiPassthrough.js")).pulumiItself,
   },
   bundle: {
     does: "writes all that an installation without internet needs",

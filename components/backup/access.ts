@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { storeAt } from "../copies";
+import { storeAt } from "../backupReplication";
 import type { JobArgs } from "../image";
 import { claimVolume, createSecret, type Scope, secretVolume } from "../kubernetes";
 import { repositoryFolder, type RepositorySettings, resticRepository } from "./repository";

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type CopiedFrontEnd, createCopy } from "../copies";
+import { type CopiedFrontEnd, createCopy } from "../backupReplication";
 import { currentGeneration } from "../credentials";
 import {
   cronJobName,
@@ -21,7 +21,7 @@ import {
 import type { Network } from "../network";
 import { type FrontEnd, sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
 import { createAccess, type OpenedRepository, snapshotHost } from "./access";
-import { type BackupSettings, datastores } from "./backup";
+import { type BackupSettings, datastores } from "./settings";
 import { type LastBackup, lastBackupOf } from "./lastBackup";
 import { keptPasswordsMount, keptPasswordsVolume } from "./passwords";
 import { createRepositoryClaim, repositoryFolder } from "./repository";

@@ -9,7 +9,7 @@ import {
 } from "../credentials";
 import type { JobArgs } from "../image";
 import { autonamedMetadata, type Scope } from "../kubernetes";
-import type { BackupSettings } from "./backup";
+import type { BackupSettings } from "./settings";
 
 // A password that somebody has changed or switched off may still be the only one that opens a repository: no backup was made since, or
 // backups go to another place. So the state keeps what it made, and a Secret that outlives `destroy` has all of them.

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Problems } from "../validation";
-import { type BackupSettings, datastores } from "./backup";
+import { type BackupSettings, datastores } from "./settings";
 import type { RepositorySettings } from "./repository";
 
 /** The settings by which the front-end's own pod reaches a repository. */

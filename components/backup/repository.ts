@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { resolvePlace, storeAt } from "../copies";
+import { resolvePlace, storeAt } from "../backupReplication";
 import { objectMetadata, type Scope } from "../kubernetes";
 import type { S3Bucket, Server, SftpFolder } from "../network";
 import { type AccessMode, createClaim, resolveVolume, type VolumeSettings } from "../storage";

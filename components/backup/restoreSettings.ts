@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
-import { type Backup, hostRule } from "./backup";
+import { type Backup, hostRule } from "./settings";
 import {
   passwordRule,
   type Repository,

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type BackupCopy, type CopySettings, resolveCopy } from "../copies";
+import { type BackupCopy, type CopySettings, resolveCopy } from "../backupReplication";
 import { scheduleRule } from "../kubernetes";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
 import {

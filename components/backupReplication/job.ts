@@ -21,8 +21,8 @@ import {
 import type { Network } from "../network";
 import { sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
 import type { BackedUp } from "./buckets";
-import type { CopySettings } from "./copy";
-import { folderAt } from "./place";
+import type { CopySettings } from "./settings";
+import { folderAt } from "./target";
 
 /** Creates the ConfigMap for the result of the last copies; undefined without copies. */
 export function createCopyResult(

@@ -2,7 +2,7 @@ import { scheduleRule } from "../kubernetes";
 import type { S3Bucket, SftpFolder } from "../network";
 import { checkFields, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
 import { type BackedUp, bucketOf, isSame } from "./buckets";
-import { resolvePlace } from "./place";
+import { resolvePlace } from "./target";
 
 /** A second copy of backups, with a key that no hypervisor has. It has the password of the first one. */
 export interface BackupCopy {

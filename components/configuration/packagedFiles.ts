@@ -1,5 +1,5 @@
 import { daemons } from "../daemons";
-import { nearestName } from "../package";
+import { nearestName } from "../util";
 import { isAtLeast, packagedDrivers, type Violation } from "../validation";
 import { keyOf } from "./key";
 

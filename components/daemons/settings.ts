@@ -2,7 +2,7 @@ import { isAtLeast, type Problems, wholeNumberRule, type WithDefaults } from "..
 import type { Daemon } from "./daemon";
 import { FailurePolicy, type OptionalLoggingRole, type Services } from "./interfaces";
 import { checkResources } from "./resources";
-import { type DaemonName, daemons } from "./table";
+import { type DaemonName, daemons } from "./registry";
 
 /** Settings of a daemon, with defaults filled in. */
 type DaemonChoices = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;

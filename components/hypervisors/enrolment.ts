@@ -22,7 +22,7 @@ import {
   type Result,
   statesOf,
 } from "./hypervisorStates";
-import { type RecoverySettings, recoveryWarnings } from "./recovery";
+import { type RecoverySettings, recoveryWarnings } from "./fencing/settings";
 
 /** The settings that decide whether hypervisors have anything to receive. */
 interface ReceivedSettings extends EnrolledSettings {

@@ -18,7 +18,7 @@ import type { EnrolmentSettings } from "./enrolmentSettings";
 import { keysMount } from "./hostLogin";
 import { hostScript } from "./hostScript";
 import { type HypervisorSettings, usualSshPort } from "./hypervisors";
-import type { RecoverySettings } from "./recovery";
+import type { RecoverySettings } from "./fencing/settings";
 
 /** Component in the labels of the Job's objects, by which the Services leave them out. */
 export const enrolmentComponent = "enrolment";

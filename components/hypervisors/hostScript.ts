@@ -3,7 +3,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { Secrets } from "../credentials";
 import type { Addresses } from "../network";
-import { packageRoot } from "../package";
+import { packageRoot } from "../util";
 import { auto } from "../validation";
 
 /** Source of a host's packages. */

@@ -13,8 +13,8 @@ import {
   type Rule,
   type WithDefaults,
 } from "../validation";
-import { type PowerControl, resolvePowerControl } from "./powerControl";
-import { canonicalAddress, isSameServer } from "./serverPlace";
+import { type PowerControl, resolvePowerControl } from "./fencing/deviceSettings";
+import { canonicalAddress, isSameServer } from "./fencing/deviceIdentity";
 
 /** A KVM host outside the cluster, managed by this OpenNebula. */
 export interface Hypervisor {

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { packageRoot } from "../package";
+import { packageRoot } from "../util";
 
 /** A file of the build context: path below docker/, with "/" between folders, and content. */
 interface ContextFile {

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../package";
+import { packageRoot } from "../util";
 
 /** The images that were published with a release of this package. */
 export interface PublishedImages {

@@ -1,4 +1,4 @@
-import { isNewerThanTested, newestTestedVersion } from "../package";
+import { isNewerThanTested, newestTestedVersion } from "../util";
 import { errorMessage } from "../validation";
 
 /** Returns a warning if the OpenNebula version is newer than those that this package is tested with. */

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { packageName } from "../package";
+import { packageName } from "../util";
 import { valueAt } from "../validation";
 
 /** Metadata of a namespace, as the API server describes it. */

@@ -1,10 +1,10 @@
 // Common parts of all Kubernetes objects: names, labels, the namespace.
-export { createAccount, createResultAccount } from "./account";
+export { createAccount, createResultAccount } from "./serviceAccount";
 export { asksForController, createBarePodOrJob, noBarePods } from "./barePods";
 export * from "./cluster";
 export { claimTemplates, lacksTemplates } from "./claimTemplates";
 export { namesAccount, noAccount } from "./namedAccount";
-export { describeAdoption } from "./existingObject";
+export { describeAdoption } from "./alreadyExistsHint";
 export { type Connection, connectToCluster } from "./providerConnection";
 export { enforcedLevel, hasOwnLabels } from "./foundNamespace";
 export * from "./issuer";

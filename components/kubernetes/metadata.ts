@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { packageName } from "../package";
+import { packageName } from "../util";
 import type { Scope, ScopeSettings } from "./scope";
 
 type ObjectMeta = k8s.types.input.meta.v1.ObjectMeta;

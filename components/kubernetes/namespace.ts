@@ -9,7 +9,7 @@ import {
   valueAt,
 } from "../validation";
 import { checkBarePods } from "./barePods";
-import { explainExistingObject } from "./existingObject";
+import { explainExistingObject } from "./alreadyExistsHint";
 import { transferFieldsAfterCreate } from "./fieldOwnership";
 import {
   enforcedLevel,

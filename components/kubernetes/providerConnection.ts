@@ -71,7 +71,7 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
   }
   // The commands resolve a kubeconfig and log in exactly as the provider does, so their code is shared. It is large,
   // and only needed in a deployment.
-  const { openRestClient } = await import("../../cli/cluster/restClient.js");
+  const { openRestClient } = await import("../../cli/lib/kubernetes/restClient.js");
   const settings = {
     kubeconfig: kubeconfig || undefined,
     context: context || undefined,

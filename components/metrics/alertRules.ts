@@ -1,4 +1,4 @@
-import { shell } from "../package";
+import { shell } from "../util";
 import { type Alert, getRunbookUrl } from "./alert";
 import { backups, copies, type SavedSettings, vmBackups } from "./backupAlerts";
 import type { AlertSettings } from "./metrics";

@@ -1,5 +1,5 @@
 import { secondsBetween } from "../kubernetes";
-import { shell } from "../package";
+import { shell } from "../util";
 import type { Alert } from "./alert";
 
 /** Schedules of backups and of their copies. */

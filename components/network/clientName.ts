@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { auto, isDnsName, mapInput } from "../validation";
-import { hasOwnAddress } from "./expose";
+import { hasOwnAddress } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 import { hasOwnProxy } from "./trustedProxy";
 

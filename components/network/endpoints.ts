@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Endpoints, sunstonePath } from "../daemons";
 import { inUrl } from "./addresses";
-import { externalPorts } from "./external";
+import { externalPorts } from "./service/externalPorts";
 import type { NetworkSettings } from "./settings";
 
 /** Writes each endpoint as its clients take it. */

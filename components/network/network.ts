@@ -6,11 +6,11 @@ import type { Scope } from "../kubernetes";
 import { auto } from "../validation";
 import { type Addresses, resolveAddresses } from "./addresses";
 import { clientName } from "./clientName";
-import type { Server } from "./destinations";
+import type { Server } from "./policy/destinations";
 import { endpointsOf } from "./endpoints";
-import { createFirstEndpoint } from "./firstEndpoint";
-import { createPolicy, policySpec } from "./policy";
-import { createHeadlessService, createServices } from "./services";
+import { createFirstEndpoint } from "./service/placeholderPod";
+import { createPolicy, policySpec } from "./policy/networkPolicy";
+import { createHeadlessService, createServices } from "./service/services";
 import type { NetworkSettings } from "./settings";
 import { proxyEntries } from "./tproxy";
 

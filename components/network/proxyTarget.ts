@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import { daemonSettings, enabledDaemons, portNumber } from "../daemons";
 import { auto, type Problems } from "../validation";
-import { hasOwnAddress } from "./expose";
+import { hasOwnAddress } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 import { onegateServicePort, proxiedPorts } from "./tproxy";
 

@@ -7,7 +7,7 @@ import {
   type Rule,
   urlRule,
 } from "../validation";
-import { type Server, serverAt, type Store } from "./destinations";
+import { type Server, serverAt, type Store } from "./policy/destinations";
 
 /** A bucket, made at the first backup if it is missing and the key may make it. */
 export interface S3Bucket {

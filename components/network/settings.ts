@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { PortSettings } from "../daemons";
 import type { Replicated } from "../kubernetes";
-import type { AccessSettings } from "./access";
-import type { ExposeSettings } from "./expose";
+import type { AccessSettings } from "./policy/access";
+import type { ExposeSettings } from "./service/expose";
 import type { TransparentProxySettings } from "./tproxy";
 
 /** Settings that decide how clients and hypervisors reach the front-end. */

@@ -8,7 +8,7 @@ import {
   type Rule,
   userNameRule,
 } from "../validation";
-import type { Store } from "./destinations";
+import type { Store } from "./policy/destinations";
 
 /** A folder of a machine with an SSH server. */
 export interface SftpFolder {

@@ -12,7 +12,7 @@ import {
   urlRule,
   type WithDefaults,
 } from "../validation";
-import { serverOf } from "./destinations";
+import { serverOf } from "./policy/destinations";
 
 /** A port that virtual machines connect to at 169.254.16.9, and where the hypervisor's proxy takes it. */
 export interface ProxiedService {

@@ -1,6 +1,6 @@
 import { daemonSettings } from "../daemons";
 import { getIfKnown, type Problems } from "../validation";
-import { isExternal, TrafficPolicy } from "./expose";
+import { isExternal, TrafficPolicy } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 
 /** True if an Ingress or a Gateway leads to Sunstone. */

@@ -1,3 +1,3 @@
 // Tries what a new pod needs before an old one is stopped.
-export { isFinal } from "./outcome";
-export { createTestPod } from "./testPod";
+export { isFinal } from "./podResult";
+export { createTestPod } from "./preflightPod";

@@ -1,5 +1,5 @@
 import { comparedVersions, valueAt } from "../validation";
-import type { TestPodState } from "./state";
+import type { TestPodState } from "./containerState";
 
 /**
  * Script of a published image that prints why it can't get the migrators for a database. Other images have the

@@ -10,7 +10,7 @@ import {
 } from "../image";
 import { claimVolume, type Scope } from "../kubernetes";
 import { claimSuffix } from "../storage";
-import type { NeedSettings, Search } from "./needs";
+import type { NeedSettings, Search } from "./requiredObjects";
 
 type Container = k8s.types.input.core.v1.Container;
 

@@ -3,10 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { outsideMeshes, type Runtime } from "../image";
 import { annotationsOf, autonamedMetadata, commonLabels, type Scope } from "../kubernetes";
 import { onFailure } from "../validation";
-import { formerInterfaces, interfaceFile, unknownArguments } from "./interface";
-import { missingCode, searchFor } from "./needs";
-import { ageSentence, unharmed } from "./outcome";
-import { type TestPodSettings, trialSpec } from "./spec";
+import { formerInterfaces, interfaceFile, unknownArguments } from "./imageApiVersion";
+import { missingCode, searchFor } from "./requiredObjects";
+import { ageSentence, unharmed } from "./podResult";
+import { type TestPodSettings, trialSpec } from "./podSpec";
 
 // The engine doesn't learn what a Job's pod has said, unless it fails.
 const ageScript = `

@@ -13,11 +13,11 @@ import {
 } from "../kubernetes";
 import { beforeChange, onFailure } from "../validation";
 import { migratorsViolation } from "./migrators";
-import { searchFor } from "./needs";
-import { ageViolation, imagesIn, violationFor, waitForOutcome } from "./outcome";
-import { type TestPodSettings, trialSpec } from "./spec";
-import type { TestPodState } from "./state";
-import { createTestJob } from "./testJob";
+import { searchFor } from "./requiredObjects";
+import { ageViolation, imagesIn, violationFor, waitForOutcome } from "./podResult";
+import { type TestPodSettings, trialSpec } from "./podSpec";
+import type { TestPodState } from "./containerState";
+import { createTestJob } from "./preflightJob";
 
 /**
  * Tries in a separate pod what new pods need, before an old one is stopped: the images, and the user's own objects.

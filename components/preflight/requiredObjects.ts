@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { interfaceFile } from "./interface";
+import { interfaceFile } from "./imageApiVersion";
 import { migratorsScript } from "./migrators";
 
 type Volume = k8s.types.input.core.v1.Volume;

@@ -1,5 +1,5 @@
 import { leaderLabel, podName } from "../kubernetes";
-import { shell } from "../package";
+import { shell } from "../util";
 import {
   allowForbidden,
   findCondition,

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, findLive, type LiveFrontEnd } from "../kubernetes";
-import { shell } from "../package";
+import { shell } from "../util";
 import { amountOf, stringAt, valueAt } from "../validation";
 import { describeReattachment, findReleasedVolume } from "./retention";
 

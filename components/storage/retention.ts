@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, objectPath, type Scope } from "../kubernetes";
-import { packageName, shell } from "../package";
+import { packageName, shell } from "../util";
 import { knownValue, stringAt, valueAt } from "../validation";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */

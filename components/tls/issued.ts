@@ -8,7 +8,7 @@ import {
   objectMetadata,
   type Scope,
 } from "../kubernetes";
-import { shell } from "../package";
+import { shell } from "../util";
 import { onFailure } from "../validation";
 import type { CertificateNames } from "./names";
 

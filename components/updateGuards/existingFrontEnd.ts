@@ -1,5 +1,5 @@
 import { describeAdoption, findLive, headlessName, type LiveFrontEnd } from "../kubernetes";
-import { packageName } from "../package";
+import { packageName } from "../util";
 import { stringAt } from "../validation";
 
 /** Rejects a component that is new to the state while its front-end runs: the update would give it new keys. */

@@ -1,4 +1,4 @@
-import { exposedBackups } from "../copies";
+import { exposedBackups } from "../backupReplication";
 import { type Inputs, valueAt } from "../validation";
 
 /**

@@ -8,7 +8,7 @@ import {
   type Step,
   withHooks,
 } from "../kubernetes";
-import { packageName } from "../package";
+import { packageName } from "../util";
 import { retainVolumes } from "../storage";
 import { beforeCreate, beforeUpdate, isEngineAttached, mergeHooks } from "../validation";
 import { rejectRecreation, rejectSecondOwner } from "./existingFrontEnd";

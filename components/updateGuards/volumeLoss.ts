@@ -1,5 +1,5 @@
 import { claimName, findLive, type LiveFrontEnd } from "../kubernetes";
-import { shell } from "../package";
+import { shell } from "../util";
 import { describeReattachment, findReleasedVolume } from "../storage";
 import { type Inputs, stringAt, valueAt } from "../validation";
 

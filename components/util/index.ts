@@ -3,9 +3,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-export { loadLate } from "./late";
-export { shell } from "./shell";
-export { keepStacksReadable } from "./traces";
+export { loadLate } from "./lazyRequire";
+export { shell } from "./shellQuote";
+export { keepStacksReadable } from "./stackTraceWorkaround";
 export { comparedVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
 
 /** Name of this package, as in its package.json. */
@@ -27,8 +27,8 @@ export function packageRoot(from: string = __dirname): string {
   }
   return packageRoot(parent);
 }
-export { comparable, nearestName } from "./nearest";
-export { unreadSettings } from "./prefixes";
+export { comparable, nearestName } from "./nearestName";
+export { unreadSettings } from "./unknownConfigKeys";
 
 /** A table in JSON below docker/ that the image's scripts read too. */
 export function imageTable(file: string): unknown {

@@ -1,5 +1,5 @@
 import { distance } from "fastest-levenshtein";
-import { comparable, nearestName } from "./nearest";
+import { comparable, nearestName } from "./nearestName";
 
 /** Settings of Pulumi's provider for Kubernetes. */
 const ofKubernetes: readonly string[] = [

@@ -1,14 +1,14 @@
 // Checks of arguments, and the sentences that name a problem.
-export * from "./addresses";
-export { certificateInput, certificateRule, pemText } from "./certificates";
+export * from "./rules/addresses";
+export { certificateInput, certificateRule, pemText } from "./rules/certificates";
 export { isDefault, literal, splitDefault } from "./defaults";
 export * from "./deferred";
-export * from "./hooks";
+export * from "./resourceHooks";
 export * from "./inputs";
-export * from "./names";
-export { comparedVersions, isAtLeast } from "../package";
+export * from "./rules/names";
+export { comparedVersions, isAtLeast } from "../util";
 export * from "./problems";
-export * from "./quantity";
-export { rangeList } from "./ranges";
+export * from "./rules/quantity";
+export { rangeList } from "./rules/cidrRanges";
 export { argsSpec, referredType, typeAt, type TypeSpec } from "./schema";
-export { checkShape } from "./shape";
+export { checkShape } from "./validateSchema";

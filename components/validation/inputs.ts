@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withoutFinalDot } from "./addresses";
+import { withoutFinalDot } from "./rules/addresses";
 import { checkWhenKnown, isDeferred } from "./deferred";
 import {
   errorMessage,

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { valueAt } from "./hooks";
+import { valueAt } from "./resourceHooks";
 
 /** Problem of a value and how to fix it, as the end of a sentence that begins with the value. */
 export type Violation = string;

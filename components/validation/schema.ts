@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { componentType, packageName, packageRoot } from "../package";
+import { componentType, packageName, packageRoot } from "../util";
 
 /** Type of a value in a Pulumi schema. */
 export interface TypeSpec {

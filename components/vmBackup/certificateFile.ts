@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ResolvedSetting } from "../configuration";
 import type { S3Bucket } from "../network";
-import { isAtLeast } from "../package";
+import { isAtLeast } from "../util";
 
 const key = "vm-backup-ca.pem";
 const path = `datastore/restic/${key}`;

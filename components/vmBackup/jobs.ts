@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type CopiedFrontEnd, type CopySource, createCopy } from "../copies";
+import { type CopiedFrontEnd, type CopySource, createCopy } from "../backupReplication";
 import {
   createCronJob,
   createJob,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { StackStatus } from "../../cli/status/frontEnd";
+import type { StackStatus } from "../../cli/commands/status/frontEnd";
 import { lastBackupOf, type LastBackup } from "../../components/backup/lastBackup";
 import { listeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";

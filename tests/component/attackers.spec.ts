@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { rehearse } from "../../cli/rehearse/rehearsal";
+import { rehearse } from "../../cli/lib/evaluate/evaluate";
 import { runCommand } from "../support/command";
 import { deploy, oneOf } from "../support/mocks";
 import { projectFolder } from "../support/projectFiles";

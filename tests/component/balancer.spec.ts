@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { chosenAddress } from "../../components/network/balancer";
+import { chosenAddress } from "../../components/network/service/loadBalancer";
 import type { OpenNebulaArgs } from "../../index";
 import { itDeploys } from "../support/deploys";
 import { type Circumstances, deploy } from "../support/mocks";

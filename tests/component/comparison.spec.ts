@@ -1,11 +1,11 @@
 import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { compare, type Comparison } from "../../cli/diff/comparison";
-import { jsonText } from "../../cli/diff/json";
-import { markdownText } from "../../cli/diff/markdown";
-import type { Plan } from "../../cli/diff/plan";
-import { terminalText } from "../../cli/diff/terminal";
+import { compare, type Comparison } from "../../cli/commands/diff/compare";
+import { jsonText } from "../../cli/commands/diff/renderJson";
+import { markdownText } from "../../cli/lib/plan/render/markdown";
+import type { Plan } from "../../cli/lib/plan/plan";
+import { terminalText } from "../../cli/commands/diff/renderText";
 import { DiffProject } from "../support/diffProject";
 import { texts } from "../support/plans";
 import { minimal } from "../support/scenarios";

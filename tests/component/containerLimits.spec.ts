@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { asksForLimits } from "../../components/testPod/testPod";
+import { asksForLimits } from "../../components/preflight/preflightPod";
 import type { OpenNebulaArgs } from "../../index";
 import { containersOf, templateOf, titleOf } from "../support/deploys";
 import { deploy } from "../support/mocks";

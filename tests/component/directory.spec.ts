@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Attempt } from "../../cli/doctor/ldap";
+import type { Attempt } from "../../cli/lib/preflight/network/ldap";
 import { type LdapDirectory, resolveDirectory, serverEntry } from "../../components/login/ldap";
 import { Problems } from "../../components/validation";
 import { DirectoryServer } from "../support/directoryServer";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { doctor } from "../../cli/doctor/command";
-import type { TitledFinding } from "../../cli/doctor/finding";
-import type { Answer } from "../../cli/pulumi/answer";
-import type { RehearsedStack } from "../../cli/pulumi/stack";
+import { doctor } from "../../cli/commands/doctor/command";
+import type { TitledFinding } from "../../cli/lib/preflight/result";
+import type { Answer } from "../../cli/lib/pulumi/commandContext";
+import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
 import { operationOnCluster } from "../support/apiStub";
 import { buildOf, frontEndStack, objectOf } from "../support/declaredStack";
 import { RegistryStub } from "../support/registryStub";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Side } from "../../cli/diff/side";
-import { stepsBetween } from "../../cli/diff/steps";
+import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
 import { sideInProcess } from "../support/inProcess";
 import { stepNames } from "../support/plans";
 import { fixture } from "../support/projectFiles";

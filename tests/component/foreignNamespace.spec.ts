@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../cli/common/json";
-import type { RehearsedStack } from "../../cli/pulumi/stack";
-import { up } from "../../cli/up/command";
+import type { JsonObject } from "../../cli/lib/util/json";
+import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import { up } from "../../cli/commands/up/command";
 import { operationOnCluster } from "../support/apiStub";
 import { rehearseFrontEnd } from "../support/declaredStack";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { planBetween } from "../../cli/diff/plan";
-import type { Side } from "../../cli/diff/side";
+import { planBetween } from "../../cli/lib/plan/plan";
+import type { Side } from "../../cli/lib/plan/compare/snapshot";
 import { sideInProcess } from "../support/inProcess";
 import { stepNames, texts } from "../support/plans";
 import { lifecycleProgram, replacements } from "../support/replacements";

@@ -1,13 +1,13 @@
 import { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import type { JsonObject } from "../../cli/common/json";
-import { Monitor } from "../../cli/rehearse/monitor";
-import { Plugin } from "../../cli/rehearse/plugin";
-import type { Deployed } from "../../cli/rehearse/resource";
-import { serve } from "../../cli/rehearse/server";
-import { toStruct } from "../../cli/rehearse/struct";
-import { componentType } from "../../components/package";
+import type { JsonObject } from "../../cli/lib/util/json";
+import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
+import { Plugin } from "../../cli/lib/evaluate/monitor/componentPlugin";
+import type { Deployed } from "../../cli/lib/evaluate/resources/resource";
+import { serve } from "../../cli/lib/evaluate/monitor/server";
+import { toStruct } from "../../cli/lib/evaluate/monitor/protoStruct";
+import { componentType } from "../../components/util";
 import { requestOf, siteOf } from "../support/resources";
 import { minimal } from "../support/scenarios";
 

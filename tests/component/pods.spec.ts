@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../../components/package";
+import { packageRoot } from "../../components/util";
 import { itHolds, missing, objectAt, twice } from "../support/invariants";
 import { at, type JsonObject, listAt, textAt } from "../support/wire";
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { rehearse } from "../../cli/rehearse/rehearsal";
+import { rehearse } from "../../cli/lib/evaluate/evaluate";
 import { RehearsalProject } from "../support/rehearsalProject";
 
 // What a program declares, and what is refused, is proven in rehearsal.spec.ts, without a process for each.

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { packageRoot } from "../../components/package";
+import { packageRoot } from "../../components/util";
 import { resolveSettings } from "../../components/resolve";
 import { argsSpec } from "../../components/validation";
 import { readSchema } from "../../docs/schema";

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { nameOf } from "../../cli/common/object";
-import type { Answer } from "../../cli/pulumi/answer";
-import type { RehearsedStack } from "../../cli/pulumi/stack";
-import { status } from "../../cli/status/command";
-import type { StackStatus } from "../../cli/status/frontEnd";
+import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
+import type { Answer } from "../../cli/lib/pulumi/commandContext";
+import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import { status } from "../../cli/commands/status/command";
+import type { StackStatus } from "../../cli/commands/status/frontEnd";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, objectOf } from "../support/declaredStack";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { noBarePods } from "../../components/kubernetes";
-import { reasonIn } from "../../components/testPod/testJob";
+import { reasonIn } from "../../components/preflight/preflightJob";
 import { expectObjects } from "../support/deploys";
 import { deploy } from "../support/mocks";
 import { minimal } from "../support/scenarios";

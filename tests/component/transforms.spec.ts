@@ -2,7 +2,7 @@ import { ConfigMap } from "@pulumi/kubernetes/core/v1";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import type { Rehearsal } from "../../cli/rehearse/rehearsal";
+import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
 import { rehearseFunction } from "../support/inProcess";
 
 function dataIn({ files }: Rehearsal): unknown {

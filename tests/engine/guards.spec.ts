@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { componentType, packageName } from "../../components/package";
+import { componentType, packageName } from "../../components/util";
 import { kubectl, listOf, removeNamespace } from "../support/kubectl";
 import { RoutedStack } from "../support/routes";
 

@@ -10,7 +10,7 @@ import {
   objectsAt,
   replaceIn,
   textAt,
-} from "../../cli/common/json";
+} from "../../cli/lib/util/json";
 import { changesOf } from "../support/changes";
 import { kubectl, listOf } from "../support/kubectl";
 import { claimClass, PlannedStack } from "../support/plannedStack";

@@ -42,7 +42,7 @@ describe("npm package", () => {
       ].map((file) => `bin/${file}`),
     ],
     ["what the image is built from", ["docker/Dockerfile", "docker/entrypoint"]],
-    ["what rehearses programs in Python", ["cli/rehearse/program.py"]],
+    ["what rehearses programs in Python", ["cli/lib/evaluate/runtime/program.py"]],
     ["what a reader looks for", ["README.md", "LICENSE", "CHANGELOG.md", "package.json"]],
   ] as const) {
     it(`brings ${what}`, () => {

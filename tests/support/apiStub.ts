@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Api } from "../../cli/cluster/api";
+import { Api } from "../../cli/lib/kubernetes/client";
 import {
   isObject,
   type Json,
@@ -7,7 +7,7 @@ import {
   objectAt,
   textAt,
   valueAt,
-} from "../../cli/common/json";
+} from "../../cli/lib/util/json";
 import { Stub } from "./listen";
 import { kubeconfigOf, Operation } from "./operation";
 

@@ -1,5 +1,5 @@
 import type * as automation from "@pulumi/pulumi/automation";
-import { guardTypePrefix } from "../../components/updates";
+import { guardTypePrefix } from "../../components/updateGuards";
 
 /** What the engine does without a change: looking at what is there is none. */
 const quiet: readonly string[] = ["same", "refresh", "read"];

@@ -1,6 +1,6 @@
-import { type JsonObject, mapObject, objectAt } from "../../cli/common/json";
-import { kindOf } from "../../cli/common/object";
-import type { RehearsedStack } from "../../cli/pulumi/stack";
+import { type JsonObject, mapObject, objectAt } from "../../cli/lib/util/json";
+import { kindOf } from "../../cli/lib/kubernetes/objectMeta";
+import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
 import { sampleKeys } from "./sampleKeys";
 
 /** The uid of each object. */
@@ -19,7 +19,7 @@ function deployed(object: JsonObject): JsonObject {
   const data = mapObject(objectAt({ stringData: stringData ?? {} }, "stringData"), (_, key) =>
     Buffer.from(kept[key] ?? "other").toString("base64"),
   );
-  // As the provider creates objects since 4.29. tests/unit/cli/takeOver/fieldManagers.spec.ts covers the other forms.
+  // As the provider creates objects since 4.29. tests/unit/cli/lib/adopt/fieldManagers.spec.ts covers the other forms.
   const manager = { manager: "pulumi-kubernetes", operation: "Update" };
   const managedFields = [{ ...manager, time: "2026-12-01T10:00:00Z" }];
   const metadata = { ...objectAt(object, "metadata"), uid, managedFields };

@@ -4,8 +4,8 @@ import type {
   StepEventMetadata,
   StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
-import type { JsonObject } from "../../cli/common/json";
-import { componentType } from "../../components/package";
+import type { JsonObject } from "../../cli/lib/util/json";
+import { componentType } from "../../components/util";
 
 /** What the engine does with one resource. */
 export interface Told {

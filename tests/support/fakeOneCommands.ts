@@ -1,4 +1,4 @@
-import { OneClient } from "../../cli/quickstart/oneClient";
+import { OneClient } from "../../cli/commands/quickstart/vm/oneClient";
 import { alpineAppliances } from "./marketplace";
 
 /** An OpenNebula object, as the fields of its XML. */

@@ -5,8 +5,8 @@ import type {
   RegisterResourceHookRequest,
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { requestOf } from "../../cli/rehearse/request";
-import { className, type Request } from "../../cli/rehearse/resource";
+import { requestOf } from "../../cli/lib/evaluate/monitor/registration";
+import { className, type Request } from "../../cli/lib/evaluate/resources/resource";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
 import { answer, answerToCall, type World } from "./providerAnswers";
 import { temporaryFolder } from "./scratch";

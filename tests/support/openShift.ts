@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../cli/common/json";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../cli/lib/util/json";
 import { ApiStub } from "./apiStub";
 
 export const userRange = "openshift.io/sa.scc.uid-range";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type Answer, type Command, failureAnswer, type Tools } from "../../cli/pulumi/answer";
-import type { RehearsedStack } from "../../cli/pulumi/stack";
+import { type Answer, type Command, failureAnswer, type Tools } from "../../cli/lib/pulumi/commandContext";
+import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
 import { answerTo } from "../../cli/run";
 import { PulumiStub } from "./pulumiStub";
 import { Scratch, temporaryFolder } from "./scratch";

@@ -1,4 +1,4 @@
-import type { Plan } from "../../cli/diff/plan";
+import type { Plan } from "../../cli/lib/plan/plan";
 import { read } from "./kubectl";
 import { answers } from "./reachability";
 

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump, load } from "js-yaml";
-import { isObject } from "../../cli/common/json";
-import { evaluate } from "../../cli/diff/comparison";
-import type { Side } from "../../cli/diff/side";
-import { packageName } from "../../components/package";
+import { isObject } from "../../cli/lib/util/json";
+import { evaluate } from "../../cli/commands/diff/compare";
+import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import { packageName } from "../../components/util";
 import type { Storage } from "../../index";
 import { kubectl, makeClasses } from "./kubectl";
 import { EngineProject } from "./project";

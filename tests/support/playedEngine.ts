@@ -1,7 +1,7 @@
-import { isDeletedFirst } from "../../cli/diff/cascade";
-import type { Declared, Side } from "../../cli/diff/side";
-import type { Step } from "../../cli/diff/step";
-import { stepsBetween } from "../../cli/diff/steps";
+import { isDeletedFirst } from "../../cli/lib/plan/compare/cascade";
+import type { Declared, Side } from "../../cli/lib/plan/compare/snapshot";
+import type { Step } from "../../cli/lib/plan/compare/step";
+import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
 import { at, isObject } from "./wire";
 
 /** A resource in the state. Another one of the same name has another identity. */

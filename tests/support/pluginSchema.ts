@@ -1,8 +1,8 @@
 import { credentials } from "@grpc/grpc-js";
 import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { GetSchemaRequest, type GetSchemaResponse } from "@pulumi/pulumi/proto/provider_pb";
-import { answerTo } from "../../cli/rehearse/call";
-import { startService } from "../../cli/rehearse/service";
+import { answerTo } from "../../cli/lib/evaluate/monitor/promisify";
+import { startService } from "../../cli/lib/evaluate/runtime/pluginProcess";
 
 /** The schema that a plugin answers with. */
 export async function pluginSchema(...of: Parameters<typeof startService>): Promise<string> {

@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import * as automation from "@pulumi/pulumi/automation";
-import { packageRoot } from "../../components/package";
+import { packageRoot } from "../../components/util";
 import { outputOf } from "./command";
 import { removeNamespace } from "./kubectl";
 import { made } from "./made";

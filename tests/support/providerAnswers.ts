@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { outputsByType } from "../../cli/rehearse/placeholders";
+import { outputsByType } from "../../cli/lib/evaluate/resources/placeholders";
 import { publicKeyOf, sampleKeys } from "./sampleKeys";
 import { isObject, textAt, type JsonObject } from "./wire";
 

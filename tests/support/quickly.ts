@@ -5,9 +5,9 @@ import { pathToFileURL } from "node:url";
 import "../../stack/quickly";
 import { projectFolder } from "./projectFiles";
 
-const compiled = new URL("bin/cli/cluster/client.mjs", pathToFileURL(`${projectFolder}/`)).href;
+const compiled = new URL("bin/cli/lib/kubernetes/clientNode.mjs", pathToFileURL(`${projectFolder}/`)).href;
 const hooks = `export const resolve = (name, context, next) =>
-  name === "./client.mjs" || name === "../cluster/client.mjs"
+  name.endsWith("/clientNode.mjs")
     ? { url: ${JSON.stringify(compiled)}, shortCircuit: true }
     : next(name, context);`;
 register(`data:text/javascript,${encodeURIComponent(hooks)}`);

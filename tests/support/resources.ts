@@ -1,6 +1,6 @@
-import type { Site } from "../../cli/rehearse/monitor";
-import type { Rehearsal } from "../../cli/rehearse/rehearsal";
-import type { Registration, Request } from "../../cli/rehearse/resource";
+import type { Site } from "../../cli/lib/evaluate/monitor/mockMonitor";
+import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
+import type { Registration, Request } from "../../cli/lib/evaluate/resources/resource";
 
 /** A stack that is rehearsed, in the usual form but for what is named. */
 export function siteOf(more: Partial<Site> = {}): Site {

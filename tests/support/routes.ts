@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { componentType, packageName } from "../../components/package";
+import { componentType, packageName } from "../../components/util";
 import { type CommandResult, outputOf, runCommand } from "./command";
 import { engineEnvironment, useInstalledEngine } from "./project";
 import { projectFolder } from "./projectFiles";

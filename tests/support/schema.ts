@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ComponentProvider } from "@pulumi/pulumi/provider/experimental";
-import { packageRoot } from "../../components/package";
+import { packageRoot } from "../../components/util";
 import { OpenNebula } from "../../index";
 import { type AnalyzedSchema, forRegistry } from "../../release/registry";
 

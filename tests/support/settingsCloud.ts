@@ -1,5 +1,5 @@
-import { type Declared, fingerprint, kindOf, type Side } from "../../cli/diff/side";
-import { refusalsOf } from "../../components/updates";
+import { type Declared, fingerprint, kindOf, type Side } from "../../cli/lib/plan/compare/snapshot";
+import { refusalsOf } from "../../components/updateGuards";
 import { DatabaseLogins } from "./databaseLogins";
 import { KeptData, type Pod } from "./keptData";
 import { type Kept, PlayedEngine } from "./playedEngine";

@@ -1,4 +1,4 @@
-import type { Side } from "../../cli/diff/side";
+import type { Side } from "../../cli/lib/plan/compare/snapshot";
 import { OpenNebula } from "../../index";
 import { chances, oneOf, someOf } from "./chances";
 import { sideInProcess } from "./inProcess";

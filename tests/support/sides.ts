@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../cli/common/json";
-import type { Declared, Side } from "../../cli/diff/side";
-import { componentType } from "../../components/package";
+import type { JsonObject } from "../../cli/lib/util/json";
+import type { Declared, Side } from "../../cli/lib/plan/compare/snapshot";
+import { componentType } from "../../components/util";
 
 /** A resource; its key is "type::name", with the types of its parents in front, joined by "$". */
 export function declared(

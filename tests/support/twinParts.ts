@@ -1,7 +1,7 @@
-import { Api } from "../../cli/cluster/api";
-import { findLogin } from "../../cli/cluster/kubeconfig";
-import { type Json, type JsonObject, objectAt } from "../../cli/common/json";
-import type { Release, Subject } from "../../cli/twin/subject";
+import { Api } from "../../cli/lib/kubernetes/client";
+import { findLogin } from "../../cli/lib/kubernetes/auth/kubeconfig";
+import { type Json, type JsonObject, objectAt } from "../../cli/lib/util/json";
+import type { Release, Subject } from "../../cli/commands/twin/context";
 import type { FrontEnd } from "./frontEnd";
 import { find, runJob } from "./kubectl";
 

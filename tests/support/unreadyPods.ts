@@ -56,7 +56,7 @@ const killed = { terminated: { exitCode: 137, reason: "OOMKilled" } };
 const newer = ended("oned", 1, "waiting\ndatabase: it is of a newer OpenNebula\n");
 const full = { type: "PodScheduled", status: "False", message: "0/1 nodes: no cpu" };
 
-/** Cases of the one rule that docker/library/start/pod.rb and cli/cluster/podState.ts follow. */
+/** Cases of the one rule that docker/library/start/pod.rb and cli/lib/kubernetes/podStatus.ts follow. */
 export const unreadyPods: readonly UnreadyPod[] = [
   {
     what: "a pod that starts",

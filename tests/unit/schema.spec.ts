@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { packageRoot } from "../../components/package";
+import { packageRoot } from "../../components/util";
 import { readSchemaFromSources } from "../support/schema";
 
 describe("schema for the other languages", () => {

@@ -1,13 +1,13 @@
 import { setTimeout } from "node:timers/promises";
-import { shell } from "../../components/package";
-import { commandName } from "../common/arguments";
-import { inOneLine } from "../common/output";
-import { usageOf } from "../common/usage";
-import { sizeText } from "../common/words";
-import type { Answer, Tools } from "../pulumi/answer";
-import { openStack } from "../pulumi/login";
-import { jsonOption, readOptions, stackOption } from "../pulumi/options";
-import { backUp, type BackupMade } from "./backups";
+import { shell } from "../../../components/util";
+import { commandName } from "../../lib/args/parse";
+import { inOneLine } from "../../lib/terminal/output";
+import { usageOf } from "../../lib/args/help";
+import { sizeText } from "../../lib/util/text";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { openStack } from "../../lib/pulumi/openStack";
+import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { backUp, type BackupMade } from "./runBackup";
 
 const declaration = {
   verb: "backup",

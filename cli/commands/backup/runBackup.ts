@@ -1,18 +1,18 @@
-import type { LastBackup } from "../../components/backup";
-import { shell } from "../../components/package";
-import { describeOutage } from "../../components/replicas";
-import { type Address, addressOf, type Api } from "../cluster/api";
-import { instanceOf, isFrontEnd } from "../cluster/frontEnds";
-import { findReplicas } from "../cluster/replicas";
-import { Failure } from "../common/failure";
-import { type JsonObject, valueAt } from "../common/json";
-import { kindOf, nameOf, namespaceOf } from "../common/object";
-import { inOneLine } from "../common/output";
-import { liveStack, type Pair } from "../pulumi/live";
-import type { RehearsedStack } from "../pulumi/stack";
-import { backupStatus, jobStatus } from "../status/records";
-import { awaitJob, jobOf } from "./job";
-import { SchedulingCheck } from "./scheduling";
+import type { LastBackup } from "../../../components/backup";
+import { shell } from "../../../components/util";
+import { describeOutage } from "../../../components/replicas";
+import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
+import { instanceOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { findReplicas } from "../../lib/frontend/replicas";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, valueAt } from "../../lib/util/json";
+import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { inOneLine } from "../../lib/terminal/output";
+import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { backupStatus, jobStatus } from "../../lib/frontend/jobResults";
+import { awaitJob, jobOf } from "../../lib/frontend/jobs";
+import { SchedulingCheck } from "../../lib/frontend/jobScheduling";
 
 /** The result of a backup. */
 export interface BackupMade {

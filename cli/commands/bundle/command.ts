@@ -10,13 +10,13 @@ import {
   statSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { option } from "../common/declaration";
-import { Failure } from "../common/failure";
-import { usageOf } from "../common/usage";
-import { sizeText } from "../common/words";
-import type { Answer, Tools } from "../pulumi/answer";
-import { jsonOption, type Options, readOptions, stackOption } from "../pulumi/options";
-import { Shell } from "../pulumi/shell";
+import { option } from "../../lib/args/commandSpec";
+import { Failure } from "../../lib/util/errors";
+import { usageOf } from "../../lib/args/help";
+import { sizeText } from "../../lib/util/text";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { jsonOption, type Options, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { Shell } from "../../lib/pulumi/cli/subprocess";
 import type { Contents } from "./contents";
 import { writeBundle } from "./write";
 

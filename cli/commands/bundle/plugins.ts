@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { findPlugin } from "../common/installed";
-import { isObject, type Json, type JsonObject, objectAt, textAt } from "../common/json";
-import { failureOf, type Place, type Pulumi } from "../pulumi/engine";
+import { findPlugin } from "../../lib/util/pulumiBinaries";
+import { isObject, type Json, type JsonObject, objectAt, textAt } from "../../lib/util/json";
+import { failureOf, type Place, type Pulumi } from "../../lib/pulumi/cli/runner";
 
 /** A provider's plugin. */
 export interface Plugin {

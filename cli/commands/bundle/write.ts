@@ -2,13 +2,13 @@ import { createHash } from "node:crypto";
 import { copyFileSync, createReadStream, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { packageRoot } from "../../components/package";
-import { findExecutable } from "../common/installed";
-import type { Tools } from "../pulumi/answer";
-import { failureOf, MissingPulumi } from "../pulumi/engine";
-import { buildImage } from "../pulumi/imageBuild";
-import type { Shell } from "../pulumi/shell";
-import type { RehearsedStack } from "../pulumi/stack";
+import { packageRoot } from "../../../components/util";
+import { findExecutable } from "../../lib/util/pulumiBinaries";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { failureOf, MissingPulumi } from "../../lib/pulumi/cli/runner";
+import { buildImage } from "../../lib/images/build";
+import type { Shell } from "../../lib/pulumi/cli/subprocess";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import {
   type BundledImage,
   type Contents,
@@ -59,7 +59,7 @@ export async function writeBundle(
   };
   writeFileSync(join(folder, "contents"), contentsList(contents));
   writeFileSync(join(folder, "README.md"), readmeText(contents));
-  copyFileSync(join(packageRoot(), "cli", "bundle", "install"), join(folder, "install"));
+  copyFileSync(join(packageRoot(), "cli/commands/bundle/install"), join(folder, "install"));
   await writeSums(folder);
   return contents;
 }

@@ -1,7 +1,7 @@
-import type { Finding, Findings } from "../common/findings";
-import { inOneLine, visible } from "../common/output";
-import { escaped } from "../diff/markdown";
-import { type Proof, states, type Step, type Test, testsOf } from "./proof";
+import type { Finding, Findings } from "../../lib/frontend/checkFindings";
+import { inOneLine, visible } from "../../lib/terminal/output";
+import { escaped } from "../../lib/plan/render/markdown";
+import { type Proof, states, type Step, type Test, testsOf } from "./smokeTestResult";
 
 const signs = { proven: "✅", failed: "❌", impossible: "➖" } as const;
 

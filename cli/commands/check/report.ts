@@ -1,7 +1,7 @@
-import { shell } from "../../components/package";
-import { commandName } from "../common/arguments";
-import { type Finding, type Findings, severities, type Severity } from "../common/findings";
-import { inOneLine } from "../common/output";
+import { shell } from "../../../components/util";
+import { commandName } from "../../lib/args/parse";
+import { type Finding, type Findings, severities, type Severity } from "../../lib/frontend/checkFindings";
+import { inOneLine } from "../../lib/terminal/output";
 
 /** Findings of a severity that are shown. A long list hides the others; `--json` has all. */
 const most = 50;

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Findings } from "../common/findings";
-import type { JsonObject } from "../common/json";
-import type { Ask } from "../pulumi/role";
-import { page, verdict } from "./page";
-import { proofIn, testsOf } from "./proof";
+import { type Findings } from "../../lib/frontend/checkFindings";
+import type { JsonObject } from "../../lib/util/json";
+import type { Ask } from "../../lib/frontend/execRole";
+import { page, verdict } from "./renderMarkdown";
+import { proofIn, testsOf } from "./smokeTestResult";
 
 /** What was proven, and whether all of it works. */
 export interface Proven {

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt } from "../common/json";
+import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
 
 /** What may become of a test. */
 export const states = ["proven", "failed", "impossible"] as const;

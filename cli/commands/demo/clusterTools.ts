@@ -1,4 +1,4 @@
-import type { Maker } from "../pulumi/imageDelivery";
+import type { Maker } from "../../lib/images/loadIntoCluster";
 
 /** How a command makes, lists and deletes a cluster on this machine. */
 interface Commands {

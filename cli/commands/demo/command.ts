@@ -1,22 +1,22 @@
 import { once } from "node:events";
-import { versionRule } from "../../components/image";
-import { shell } from "../../components/package";
-import { Api } from "../cluster/api";
-import { findLogin, type Login, loginName, NoCluster } from "../cluster/kubeconfig";
-import { loginText, openSunstone } from "../cluster/sunstone";
-import { otherTenants } from "../cluster/tenants";
-import { commandName, readArguments } from "../common/arguments";
-import { flag, imageOption, option } from "../common/declaration";
-import { errorText, Failure } from "../common/failure";
-import { telling } from "../common/meanwhile";
-import { usageOf } from "../common/usage";
-import { enumerated } from "../common/words";
-import { findDockerProblem } from "../delivery/docker";
-import { imageFor } from "../delivery/frontEndImage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { Shell } from "../pulumi/shell";
+import { versionRule } from "../../../components/image";
+import { shell } from "../../../components/util";
+import { Api } from "../../lib/kubernetes/client";
+import { findLogin, type Login, loginName, NoCluster } from "../../lib/kubernetes/auth/kubeconfig";
+import { loginText, openSunstone } from "../../lib/frontend/sunstonePortForward";
+import { otherTenants } from "../../lib/frontend/foreignWorkloads";
+import { commandName, readArguments } from "../../lib/args/parse";
+import { flag, imageOption, option } from "../../lib/args/commandSpec";
+import { errorText, Failure } from "../../lib/util/errors";
+import { telling } from "../../lib/util/heartbeat";
+import { usageOf } from "../../lib/args/help";
+import { enumerated } from "../../lib/util/text";
+import { findDockerProblem } from "../../lib/images/dockerAccess";
+import { imageFor } from "../../lib/simulation/frontEndImage";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { Shell } from "../../lib/pulumi/cli/subprocess";
 import { DemoFrontEnd, namespace } from "./frontEnd";
-import { isWhole, MadeClusters, refuseUnfinished, removal } from "./madeCluster";
+import { isWhole, MadeClusters, refuseUnfinished, removal } from "./localCluster";
 
 const declaration = {
   verb: "demo",

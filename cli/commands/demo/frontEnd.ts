@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { shell } from "../../components/package";
-import type { Address, Api } from "../cluster/api";
-import { releaseOf } from "../cluster/frontEnds";
-import { passwordOf } from "../cluster/password";
-import { problemOf } from "../cluster/podState";
-import { foreignIn } from "../cluster/tenants";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../common/json";
-import { enumeratedBriefly } from "../common/words";
-import type { ImageArgs } from "../delivery/frontEndImage";
-import { newKeys, simulatedFrontEnd } from "../simulation/manifests";
+import { shell } from "../../../components/util";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { releaseOf } from "../../lib/kubernetes/frontEndLabels";
+import { passwordOf } from "../../lib/frontend/adminPassword";
+import { problemOf } from "../../lib/kubernetes/podStatus";
+import { foreignIn } from "../../lib/frontend/foreignWorkloads";
+import { commandName } from "../../lib/args/parse";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
+import { enumeratedBriefly } from "../../lib/util/text";
+import type { ImageArgs } from "../../lib/simulation/frontEndImage";
+import { newKeys, simulatedFrontEnd } from "../../lib/simulation/manifests";
 
 /** Namespace of all that the demo makes. */
 export const namespace = "opennebula-demo";

@@ -11,10 +11,10 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { Failure } from "../common/failure";
-import { findExecutable } from "../common/installed";
-import type { Maker } from "../pulumi/imageDelivery";
-import { allMakers, makers } from "./makers";
+import { Failure } from "../../lib/util/errors";
+import { findExecutable } from "../../lib/util/pulumiBinaries";
+import type { Maker } from "../../lib/images/loadIntoCluster";
+import { allMakers, makers } from "./clusterTools";
 
 /** A cluster that this command has made. */
 export interface MadeCluster {

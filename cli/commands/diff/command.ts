@@ -1,17 +1,17 @@
 import { appendFileSync } from "node:fs";
 import * as path from "node:path";
-import { commandName, readArguments } from "../common/arguments";
-import { flag, folderOption, option, programOption } from "../common/declaration";
-import { errorText, Failure } from "../common/failure";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { isDirty, placeOf } from "./checkout";
-import { githubDiscussion, gitlabDiscussion, postComment } from "./comment";
-import { compare, type Comparison } from "./comparison";
-import { jsonText } from "./json";
-import { markdownText } from "./markdown";
-import { type Plan, type Verdict, verdictOf } from "./plan";
-import { terminalText } from "./terminal";
+import { commandName, readArguments } from "../../lib/args/parse";
+import { flag, folderOption, option, programOption } from "../../lib/args/commandSpec";
+import { errorText, Failure } from "../../lib/util/errors";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { isDirty, placeOf } from "./git/checkout";
+import { githubDiscussion, gitlabDiscussion, postComment } from "./pullRequestComment";
+import { compare, type Comparison } from "./compare";
+import { jsonText } from "./renderJson";
+import { markdownText } from "../../lib/plan/render/markdown";
+import { type Plan, type Verdict, verdictOf } from "../../lib/plan/plan";
+import { terminalText } from "./renderText";
 
 const declaration = {
   verb: "diff",

@@ -2,17 +2,17 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
-import { packageName } from "../../components/package";
-import { Failure, errorText } from "../common/failure";
-import { jsonIn, textAt } from "../common/json";
-import { limits } from "../common/limits";
-import { readProject } from "../common/project";
-import { rehearse } from "../rehearse/rehearsal";
-import { stackNames, writtenConfig } from "../rehearse/stackConfig";
-import { checkOut, type Checkout } from "./checkout";
-import { askingIn, dangersBefore, outlookAfter, trialOf } from "./cloud";
-import { type Plan, planBetween } from "./plan";
-import { type Side, sideOf } from "./side";
+import { packageName } from "../../../components/util";
+import { Failure, errorText } from "../../lib/util/errors";
+import { jsonIn, textAt } from "../../lib/util/json";
+import { limits } from "../../lib/util/inputLimits";
+import { readProject } from "../../lib/yaml/projectFile";
+import { rehearse } from "../../lib/evaluate/evaluate";
+import { stackNames, writtenConfig } from "../../lib/evaluate/config/stackConfig";
+import { checkOut, type Checkout } from "./git/checkout";
+import { askingIn, dangersBefore, outlookAfter, trialOf } from "./liveChecks";
+import { type Plan, planBetween } from "../../lib/plan/plan";
+import { type Side, sideOf } from "../../lib/plan/compare/snapshot";
 
 /** The two sides of a comparison, and its options. */
 export interface Comparison {
@@ -145,7 +145,7 @@ async function withAnswers(
 ): Promise<Plan> {
   const ask = askingIn(folder, plan.stack);
   // Loaded only when needed: the SDK's Automation API takes longer to load than everything else.
-  const view = engine && (await import("./engine/view.js"));
+  const view = engine && (await import("./enginePreview.js"));
   return {
     ...plan,
     ...(view && { engine: await view.engineView(folder, plan) }),

@@ -1,7 +1,7 @@
-import { enumeratedBriefly } from "../../common/words";
-import { objectName } from "../frontEnds";
-import { isBelow } from "../replacement";
-import type { Operation, Step } from "../step";
+import { enumeratedBriefly } from "../../lib/util/text";
+import { objectName } from "../../lib/plan/frontEndChange";
+import { isBelow } from "../../lib/plan/compare/replacement";
+import type { Operation, Step } from "../../lib/plan/compare/step";
 
 const verbs: Readonly<Record<Operation, string>> = {
   create: "creates",

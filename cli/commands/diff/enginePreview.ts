@@ -1,12 +1,12 @@
 import { LocalWorkspace, PulumiCommand, type StepEventMetadata } from "@pulumi/pulumi/automation";
-import { errorText } from "../../common/failure";
-import { installedFirst } from "../../common/installed";
-import { readProject } from "../../common/project";
-import { chaptersOf, type EngineView, type Plan } from "../plan";
-import { replacingPaths } from "../replacement";
-import type { Step } from "../step";
-import { disagreements } from "./disagreements";
-import { engineSteps } from "./steps";
+import { errorText } from "../../lib/util/errors";
+import { installedFirst } from "../../lib/util/pulumiBinaries";
+import { readProject } from "../../lib/yaml/projectFile";
+import { chaptersOf, type EngineView, type Plan } from "../../lib/plan/plan";
+import { replacingPaths } from "../../lib/plan/compare/replacement";
+import type { Step } from "../../lib/plan/compare/step";
+import { disagreements } from "./engineMismatch";
+import { engineSteps } from "../../lib/plan/engine/steps";
 
 /** Asks Pulumi's engine what it would do with the project in a folder. Changes neither state nor cluster. */
 export async function engineView(folder: string, plan: Plan): Promise<EngineView> {

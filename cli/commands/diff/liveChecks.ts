@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
 import { extname, join } from "node:path";
-import { componentType } from "../../components/package";
-import { findingsIn } from "../common/findings";
-import { jsonIn, objectAt, objectsAt, textAt } from "../common/json";
-import type { Plan } from "./plan";
-import type { Step } from "./step";
+import { componentType } from "../../../components/util";
+import { findingsIn } from "../../lib/frontend/checkFindings";
+import { jsonIn, objectAt, objectsAt, textAt } from "../../lib/util/json";
+import type { Plan } from "../../lib/plan/plan";
+import type { Step } from "../../lib/plan/compare/step";
 
 /** Runs another verb for a stack; answers with its output, and with the last line of its messages. */
 export type Ask = (
@@ -13,7 +13,7 @@ export type Ask = (
 
 /** Runs verbs in a folder. Each has a process of its own, since no verb knows another one. */
 export function askingIn(folder: string, stack: string): Ask {
-  const main = join(__dirname, "..", `main${extname(__filename)}`);
+  const main = join(__dirname, "../..", `main${extname(__filename)}`);
   return (...words) =>
     new Promise((resolve) => {
       const args = [...process.execArgv, main, ...words, "--stack", stack];

@@ -1,5 +1,5 @@
-import { type EngineView, type Plan, verdictOf } from "./plan";
-import { fieldLines, orderedSteps } from "./words";
+import { type EngineView, type Plan, verdictOf } from "../../lib/plan/plan";
+import { fieldLines, orderedSteps } from "../../lib/plan/render/text";
 
 /** The plans for a program to read. What isn't known has no key. */
 export function jsonText(plans: readonly Plan[]): string {

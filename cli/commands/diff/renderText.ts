@@ -1,6 +1,6 @@
-import { inOneLine } from "../common/output";
-import type { Plan } from "./plan";
-import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "./words";
+import { inOneLine } from "../../lib/terminal/output";
+import type { Plan } from "../../lib/plan/plan";
+import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "../../lib/plan/render/text";
 
 /** The plans for a reader at a terminal. */
 export function terminalText(plans: readonly Plan[]): string {

@@ -1,9 +1,9 @@
-import { flag } from "../common/declaration";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { jsonOption, readOptions, stackOption } from "../pulumi/options";
-import { diagnosis } from "./checks";
-import { exitCodeOf, findingLines } from "./finding";
+import { flag } from "../../lib/args/commandSpec";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { diagnosis } from "./runChecks";
+import { exitCodeOf, findingLines } from "../../lib/preflight/result";
 
 const declaration = {
   verb: "doctor",

@@ -1,6 +1,6 @@
-import { type ActiveVerb, actionList } from "../common/actions";
-import { flag, option } from "../common/declaration";
-import { jsonOption, stackOption } from "../pulumi/options";
+import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
+import { flag, option } from "../../lib/args/commandSpec";
+import { jsonOption, stackOption } from "../../lib/pulumi/stackOptions";
 
 const actions = {
   drain: {

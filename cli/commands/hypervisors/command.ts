@@ -1,19 +1,19 @@
 import { setTimeout } from "node:timers/promises";
-import type { Api } from "../cluster/api";
-import { checkReplicas } from "../cluster/replicas";
-import { Text } from "../cluster/streams";
-import { actionUsage } from "../common/actions";
-import { Failure } from "../common/failure";
-import { print } from "../common/output";
-import { enumerated } from "../common/words";
-import type { Answer, Tools } from "../pulumi/answer";
-import { openStack } from "../pulumi/login";
-import { readLine, withStack } from "../pulumi/options";
-import { type FrontEndPod, frontEndPods } from "../pulumi/pods";
-import { hostsOf, showHosts } from "../status/hypervisors";
+import type { Api } from "../../lib/kubernetes/client";
+import { checkReplicas } from "../../lib/frontend/replicas";
+import { Text } from "../../lib/kubernetes/execStreams";
+import { actionUsage } from "../../lib/args/subcommands";
+import { Failure } from "../../lib/util/errors";
+import { print } from "../../lib/terminal/output";
+import { enumerated } from "../../lib/util/text";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { openStack } from "../../lib/pulumi/openStack";
+import { readLine, withStack } from "../../lib/pulumi/stackOptions";
+import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { hostsOf, showHosts } from "../../lib/frontend/hostStatus";
 import { declaration } from "./actions";
 import { patch } from "./patch";
-import { type Maintenance, maintenanceIn } from "./request";
+import { type Maintenance, maintenanceIn } from "./options";
 
 /** A front-end that answers, with the names of OpenNebula's hosts. */
 interface FrontEnd extends FrontEndPod {

@@ -1,6 +1,6 @@
-import { checkOwn, chosenAction } from "../common/actions";
-import { Failure } from "../common/failure";
-import type { readLine } from "../pulumi/options";
+import { checkOwn, chosenAction } from "../../lib/args/subcommands";
+import { Failure } from "../../lib/util/errors";
+import type { readLine } from "../../lib/pulumi/stackOptions";
 import { declaration } from "./actions";
 
 /** A maintenance of hosts. */

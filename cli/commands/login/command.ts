@@ -1,10 +1,10 @@
-import { loginText } from "../cluster/sunstone";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { jsonOption, readOptions, stackOption } from "../pulumi/options";
-import { recordedLogins } from "./logins";
-import { refusals } from "./refused";
-import { runningLogins } from "./running";
+import { loginText } from "../../lib/frontend/sunstonePortForward";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { recordedLogins } from "./fromState";
+import { refusals } from "./verifyPassword";
+import { runningLogins } from "./fromCluster";
 
 const declaration = {
   verb: "login",

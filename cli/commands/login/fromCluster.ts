@@ -1,16 +1,16 @@
-import { type Address, addressOf, type Api } from "../cluster/api";
-import { addressesOf, isFrontEnd } from "../cluster/frontEnds";
-import { passwordOf } from "../cluster/password";
-import { commandName } from "../common/arguments";
-import type { JsonObject } from "../common/json";
-import { nameOf } from "../common/object";
-import { enumeratedBriefly } from "../common/words";
-import type { Tools } from "../pulumi/answer";
-import { type Cluster, openStack } from "../pulumi/login";
-import type { Options } from "../pulumi/options";
-import { frontEndsOf } from "../pulumi/stack";
-import { withBalancer } from "../rehearse/placeholders";
-import { isOff, type Login, type Logins } from "./logins";
+import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
+import { addressesOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { passwordOf } from "../../lib/frontend/adminPassword";
+import { commandName } from "../../lib/args/parse";
+import type { JsonObject } from "../../lib/util/json";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
+import { enumeratedBriefly } from "../../lib/util/text";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { type Cluster, openStack } from "../../lib/pulumi/openStack";
+import type { Options } from "../../lib/pulumi/stackOptions";
+import { frontEndsOf } from "../../lib/pulumi/desiredState";
+import { withBalancer } from "../../lib/evaluate/resources/placeholders";
+import { isOff, type Login, type Logins } from "./fromState";
 
 /** Logins to a stack's front-ends as the cluster has them, whatever Pulumi's state says. */
 export async function runningLogins(options: Options, tools: Tools): Promise<Logins> {

@@ -1,11 +1,11 @@
-import { describeOutage } from "../../components/replicas";
-import { type Address, ApiError } from "../cluster/api";
-import { commandingPod } from "../cluster/frontEnds";
-import { isReady } from "../cluster/podState";
-import { findReplicas } from "../cluster/replicas";
-import { inTime } from "../common/inTime";
-import { inOneLine } from "../common/output";
-import type { Asked, Logins } from "./logins";
+import { describeOutage } from "../../../components/replicas";
+import { type Address, ApiError } from "../../lib/kubernetes/client";
+import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
+import { isReady } from "../../lib/kubernetes/podStatus";
+import { findReplicas } from "../../lib/frontend/replicas";
+import { inTime } from "../../lib/util/async";
+import { inOneLine } from "../../lib/terminal/output";
+import type { Asked, Logins } from "./fromState";
 
 /** Reports each replica on a failed node, and each front-end that rejects oneadmin's password. Gives up after five seconds. */
 export async function refusals({ statefulSets, connect }: Logins): Promise<string[]> {

@@ -1,15 +1,15 @@
 import * as path from "node:path";
-import { readArguments } from "../common/arguments";
-import { flag, folderOption, option, programOption } from "../common/declaration";
-import { errorText } from "../common/failure";
-import { stackMeantBy } from "../common/habits";
-import { hasEngine } from "../common/installed";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { selectedStack, usualStack } from "../pulumi/selected";
-import { withFormerClaims } from "../rehearse/formerClaims";
-import { appliedByHand, writeFiles } from "../rehearse/manifestFiles";
-import { rehearse } from "../rehearse/rehearsal";
+import { readArguments } from "../../lib/args/parse";
+import { flag, folderOption, option, programOption } from "../../lib/args/commandSpec";
+import { errorText } from "../../lib/util/errors";
+import { stackMeantBy } from "../../lib/args/suggestions";
+import { hasEngine } from "../../lib/util/pulumiBinaries";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { selectedStack, usualStack } from "../../lib/pulumi/selectedStack";
+import { withFormerClaims } from "../../lib/evaluate/manifests/claimTemplates";
+import { appliedByHand, writeFiles } from "../../lib/evaluate/manifests/files";
+import { rehearse } from "../../lib/evaluate/evaluate";
 import { overview } from "./overview";
 import { document, summary } from "./summary";
 

@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import type { Json } from "../common/json";
-import { kindOf, nameOf } from "../common/object";
-import type { ImageBuild } from "../rehearse/images";
-import type { Rehearsal } from "../rehearse/rehearsal";
-import { className, type Registration } from "../rehearse/resource";
-import { placeholderPrefix } from "../rehearse/secrets";
+import type { Json } from "../../lib/util/json";
+import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
+import type { Rehearsal } from "../../lib/evaluate/evaluate";
+import { className, type Registration } from "../../lib/evaluate/resources/resource";
+import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
 
 /** A rehearsal as text for a terminal. `out` is the folder of the manifests. */
 export function summary(rehearsal: Rehearsal, out: string): string {

@@ -1,19 +1,19 @@
 import { randomUUID } from "node:crypto";
-import type { Address, Api } from "../cluster/api";
-import { commandingPod } from "../cluster/frontEnds";
-import { checkReplicas } from "../cluster/replicas";
-import { Text } from "../cluster/streams";
-import { Failure } from "../common/failure";
-import { nameOf } from "../common/object";
-import { usageOf } from "../common/usage";
-import { enumerated } from "../common/words";
-import type { Answer, Tools } from "../pulumi/answer";
-import { openStack } from "../pulumi/login";
-import { frontEndOption, readOptions, stackOption } from "../pulumi/options";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/stack";
-import { endingCall } from "./input";
-import { Screen } from "./screen";
-import { parted } from "./words";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
+import { checkReplicas } from "../../lib/frontend/replicas";
+import { Text } from "../../lib/kubernetes/execStreams";
+import { Failure } from "../../lib/util/errors";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
+import { usageOf } from "../../lib/args/help";
+import { enumerated } from "../../lib/util/text";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { openStack } from "../../lib/pulumi/openStack";
+import { frontEndOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
+import { endingCall } from "./stdin";
+import { Screen } from "./tty";
+import { parted } from "./args";
 
 const declaration = {
   verb: "one",

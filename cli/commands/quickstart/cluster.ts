@@ -1,15 +1,15 @@
 import { existsSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Api } from "../cluster/api";
-import { findLogin, type Login, loginName, NoCluster } from "../cluster/kubeconfig";
-import { findLocalNode, isLocalAddress } from "../cluster/localNode";
-import { nodeAddress } from "../cluster/ownNode";
-import { errorText, Failure } from "../common/failure";
-import type { JsonObject } from "../common/json";
-import { conditionOf } from "../common/object";
-import type { Place } from "../pulumi/engine";
-import { k3sLogin } from "./k3s";
+import { Api } from "../../lib/kubernetes/client";
+import { findLogin, type Login, loginName, NoCluster } from "../../lib/kubernetes/auth/kubeconfig";
+import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { nodeAddress } from "../../lib/kubernetes/localNode";
+import { errorText, Failure } from "../../lib/util/errors";
+import type { JsonObject } from "../../lib/util/json";
+import { conditionOf } from "../../lib/kubernetes/objectMeta";
+import type { Place } from "../../lib/pulumi/cli/runner";
+import { k3sLogin } from "./host/k3s";
 
 /** The cluster with this machine as a node. */
 export interface OwnCluster {

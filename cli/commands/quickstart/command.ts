@@ -1,16 +1,16 @@
 import { resolve } from "node:path";
-import { readArguments } from "../common/arguments";
-import { flag, imageOption, option } from "../common/declaration";
-import { Failure } from "../common/failure";
-import { isConfirmed } from "../common/question";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { endingOf } from "./ending";
-import { createHost } from "./host";
+import { readArguments } from "../../lib/args/parse";
+import { flag, imageOption, option } from "../../lib/args/commandSpec";
+import { Failure } from "../../lib/util/errors";
+import { isConfirmed } from "../../lib/terminal/prompt";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { endingOf } from "./summary";
+import { createHost } from "./host/host";
 import { planFor } from "./plan";
-import { removeAll } from "./removal";
+import { removeAll } from "./teardown/teardown";
 import { runSteps } from "./steps";
-import { Work } from "./work";
+import { Work } from "./context";
 
 const declaration = {
   verb: "quickstart",

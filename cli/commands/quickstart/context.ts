@@ -1,12 +1,12 @@
-import { podName } from "../../components/kubernetes";
-import type { Address, Api } from "../cluster/api";
-import type { Tools } from "../pulumi/answer";
+import { podName } from "../../../components/kubernetes";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import type { Tools } from "../../lib/pulumi/commandContext";
 import type { OwnCluster } from "./cluster";
-import type { FirstVm } from "./firstVm";
-import type { Host } from "./host";
+import type { FirstVm } from "./vm/firstVm";
+import type { Host } from "./host/host";
 import type { Plan } from "./plan";
 import { StackSettings } from "./settings";
-import type { Wishes } from "./wishes";
+import type { Wishes } from "./options";
 
 /** What the steps have found or made so far. */
 export class Work {

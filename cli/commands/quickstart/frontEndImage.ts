@@ -1,9 +1,9 @@
-import { type JsonObject, textAt } from "../common/json";
-import { imageFor, type Recipient } from "../delivery/frontEndImage";
-import type { Tools } from "../pulumi/answer";
-import { hasImage, loadImage, pinImage, planDelivery } from "../pulumi/imageDelivery";
+import { type JsonObject, textAt } from "../../lib/util/json";
+import { imageFor, type Recipient } from "../../lib/simulation/frontEndImage";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/loadIntoCluster";
 import type { OwnCluster } from "./cluster";
-import type { Host } from "./host";
+import type { Host } from "./host/host";
 
 const imageKey = "opennebula-kubernetes:image";
 

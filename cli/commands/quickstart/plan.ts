@@ -1,20 +1,20 @@
 import { machine } from "node:os";
-import { officialPackages, publishedImage } from "../../components/image";
-import { loginName } from "../cluster/kubeconfig";
-import { isLocalAddress } from "../cluster/localNode";
-import { nodeAddress } from "../cluster/ownNode";
-import { errorText, Failure } from "../common/failure";
-import { type JsonObject, textAt } from "../common/json";
-import { findDockerProblem } from "../delivery/docker";
-import { chooseDelivery } from "../delivery/frontEndImage";
-import { readProxy } from "../delivery/proxy";
-import type { Tools } from "../pulumi/answer";
+import { officialPackages, publishedImage } from "../../../components/image";
+import { loginName } from "../../lib/kubernetes/auth/kubeconfig";
+import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { nodeAddress } from "../../lib/kubernetes/localNode";
+import { errorText, Failure } from "../../lib/util/errors";
+import { type JsonObject, textAt } from "../../lib/util/json";
+import { findDockerProblem } from "../../lib/images/dockerAccess";
+import { chooseDelivery } from "../../lib/simulation/frontEndImage";
+import { readProxy } from "../../lib/images/buildProxy";
+import type { Tools } from "../../lib/pulumi/commandContext";
 import { findCluster, type OwnCluster } from "./cluster";
-import { findForwardingWarning } from "./forwarding";
+import { findForwardingWarning } from "./host/ipForwarding";
 import { needsImage, selectRecipient } from "./frontEndImage";
-import { type Architecture, hasKvm, type Host, knownSystem, missingRoom } from "./host";
-import { isForeignNode, isOwnK3s, k3sRanges } from "./k3s";
-import { hasPackages } from "./packages";
+import { type Architecture, hasKvm, type Host, knownSystem, missingRoom } from "./host/host";
+import { isForeignNode, isOwnK3s, k3sRanges } from "./host/k3s";
+import { hasPackages } from "./host/packages";
 import {
   checkCluster,
   checkK3sRequirements,
@@ -24,11 +24,11 @@ import {
   isWsl,
   readHostNetwork,
   tryDownload,
-} from "./preflight";
+} from "./host/preflight";
 import { readVersion, StackSettings, writtenSettings } from "./settings";
-import { inspectSshServer } from "./sshServer";
-import { findUser, readUserKeys, type User } from "./userKeys";
-import type { Wishes } from "./wishes";
+import { inspectSshServer } from "./host/sshServer";
+import { findUser, readUserKeys, type User } from "./host/userKeys";
+import type { Wishes } from "./options";
 
 /** What `quickstart` has found out before its first change. */
 export interface Plan {

@@ -1,5 +1,5 @@
-import { commandName } from "../common/arguments";
-import type { Host } from "./host";
+import { commandName } from "../../lib/args/parse";
+import type { Host } from "./host/host";
 
 /** Runs a verb of this command beside it. Its last lines are shown if it fails. */
 export async function runVerb(host: Host, ...words: readonly string[]): Promise<void> {

@@ -1,18 +1,18 @@
 import { hostname } from "node:os";
 import sshpk from "sshpk";
-import type { Api } from "../cluster/api";
-import { numberOf } from "../cluster/number";
-import { Failure } from "../common/failure";
-import { type JsonObject, objectAt, objectsAt, replaceIn, textAt, valueAt } from "../common/json";
-import { readProject, readYaml } from "../common/project";
-import type { Tools } from "../pulumi/answer";
-import { type Backend, findBackend } from "../pulumi/backend";
-import { failureOf } from "../pulumi/engine";
-import { makeLocalState } from "../pulumi/localState";
-import { fileOfStack } from "../rehearse/stackConfig";
+import type { Api } from "../../lib/kubernetes/client";
+import { numberOf } from "../../lib/kubernetes/clusterId";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, objectAt, objectsAt, replaceIn, textAt, valueAt } from "../../lib/util/json";
+import { readProject, readYaml } from "../../lib/yaml/projectFile";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
+import { failureOf } from "../../lib/pulumi/cli/runner";
+import { makeLocalState } from "../../lib/pulumi/state/localBackend";
+import { fileOfStack } from "../../lib/evaluate/config/stackConfig";
 import type { OwnCluster } from "./cluster";
-import type { ChosenNetwork } from "./network";
-import { enrollmentKeyComment } from "./userKeys";
+import type { ChosenNetwork } from "./host/libvirtNetwork";
+import { enrollmentKeyComment } from "./host/userKeys";
 
 const keyPath = "opennebula-kubernetes:enrolment.login.privateKey";
 /** The number of the cluster for which this command has made a stack. */

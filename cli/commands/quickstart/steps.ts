@@ -1,20 +1,20 @@
 import { createReadStream, statSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isLocalAddress } from "../cluster/localNode";
-import { nodeAddress } from "../cluster/ownNode";
-import { proxyFor } from "../cluster/proxy";
-import { Text } from "../cluster/streams";
-import { commandName } from "../common/arguments";
-import { errorText } from "../common/failure";
-import { textAt } from "../common/json";
-import { telling } from "../common/meanwhile";
-import { readProxy } from "../delivery/proxy";
-import { locksAt } from "../pulumi/lock";
-import { admit, isAdmitted } from "./admission";
+import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { nodeAddress } from "../../lib/kubernetes/localNode";
+import { proxyFor } from "../../lib/kubernetes/auth/proxy";
+import { Text } from "../../lib/kubernetes/execStreams";
+import { commandName } from "../../lib/args/parse";
+import { errorText } from "../../lib/util/errors";
+import { textAt } from "../../lib/util/json";
+import { telling } from "../../lib/util/heartbeat";
+import { readProxy } from "../../lib/images/buildProxy";
+import { locksAt } from "../../lib/pulumi/state/lock";
+import { admit, isAdmitted } from "./host/authorizedKeys";
 import { startedCluster } from "./cluster";
-import { ensureFirstVm } from "./firstVm";
-import { allowForwarding } from "./forwarding";
+import { ensureFirstVm } from "./vm/firstVm";
+import { allowForwarding } from "./host/ipForwarding";
 import {
   isLocalBuild,
   needsImage,
@@ -22,18 +22,18 @@ import {
   provideFrontEndImage,
   selectRecipient,
 } from "./frontEndImage";
-import { planHypervisorUpdate, refreshNodeAddress } from "./hostAddress";
-import { installK3s } from "./k3s";
-import { waitForLock } from "./lock";
-import { startNetwork } from "./network";
-import { OneClient } from "./oneClient";
-import { runVerb } from "./ownCommand";
-import { configureAptProxy, installPackages } from "./packages";
-import { tryPorts } from "./ports";
+import { planHypervisorUpdate, refreshNodeAddress } from "./host/nodeAddress";
+import { installK3s } from "./host/k3s";
+import { waitForLock } from "./waitForStackLock";
+import { startNetwork } from "./host/libvirtNetwork";
+import { OneClient } from "./vm/oneClient";
+import { runVerb } from "./runSubcommand";
+import { configureAptProxy, installPackages } from "./host/packages";
+import { tryPorts } from "./host/firewallCheck";
 import { chooseHypervisorName } from "./settings";
-import { ensureUserKeys } from "./userKeys";
-import type { Work } from "./work";
-import type { XmlElement } from "./xml";
+import { ensureUserKeys } from "./host/userKeys";
+import type { Work } from "./context";
+import type { XmlElement } from "./vm/xml";
 
 /** A part of the cloud. After an interruption, only the missing parts are created. */
 interface Step {

@@ -1,13 +1,13 @@
 import { BlockList, isIPv4 } from "node:net";
-import { shell } from "../../components/package";
-import { nodeAddress } from "../cluster/ownNode";
-import { passwordOf } from "../cluster/password";
-import { loginText } from "../cluster/sunstone";
-import { commandName } from "../common/arguments";
-import { textAt } from "../common/json";
-import { type FirstVm, vmName } from "./firstVm";
-import { readUserKeys } from "./userKeys";
-import type { Work } from "./work";
+import { shell } from "../../../components/util";
+import { nodeAddress } from "../../lib/kubernetes/localNode";
+import { passwordOf } from "../../lib/frontend/adminPassword";
+import { loginText } from "../../lib/frontend/sunstonePortForward";
+import { commandName } from "../../lib/args/parse";
+import { textAt } from "../../lib/util/json";
+import { type FirstVm, vmName } from "./vm/firstVm";
+import { readUserKeys } from "./host/userKeys";
+import type { Work } from "./context";
 
 const sunstonePort = 2616;
 const sunstonePath = "/fireedge/sunstone";

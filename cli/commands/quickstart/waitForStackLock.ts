@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Tools } from "../pulumi/answer";
-import { type Lock, locksAt, mayRun } from "../pulumi/lock";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { type Lock, locksAt, mayRun } from "../../lib/pulumi/state/lock";
 
 /**
  * Waits for an `up` that outlived the command which began it, and calls `release` if another was killed: Pulumi then takes the

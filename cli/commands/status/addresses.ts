@@ -1,6 +1,6 @@
-import { addressesOf } from "../cluster/frontEnds";
-import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../common/json";
-import { nameOf } from "../common/object";
+import { addressesOf } from "../../lib/kubernetes/frontEndLabels";
+import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../lib/util/json";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
 
 /** Addresses and ports of a Service. */
 export interface ServiceStatus {

@@ -4,13 +4,13 @@ import {
   getQuorum,
   pausedAnnotation,
   type Replica,
-} from "../../components/replicas";
-import type { Address, Api } from "../cluster/api";
-import { describeBundledDatabase } from "../cluster/replicas";
-import { commandName } from "../common/arguments";
-import { inTime } from "../common/inTime";
-import { type JsonObject, jsonIn, textAt, valueAt } from "../common/json";
-import { nameOf } from "../common/object";
+} from "../../../components/replicas";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { describeBundledDatabase } from "../../lib/frontend/replicas";
+import { commandName } from "../../lib/args/parse";
+import { inTime } from "../../lib/util/async";
+import { type JsonObject, jsonIn, textAt, valueAt } from "../../lib/util/json";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
 
 /** Whether a front-end can write, and which failures it would survive. */
 export interface Availability {

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
-import type { Api } from "../cluster/api";
-import { commandName } from "../common/arguments";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { namespaceOf } from "../common/object";
+import type { Api } from "../../lib/kubernetes/client";
+import { commandName } from "../../lib/args/parse";
+import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
+import { namespaceOf } from "../../lib/kubernetes/objectMeta";
 
 /** The end of the certificate on a front-end's ports, ISO 8601 in UTC; undefined without one, or if nobody may read it. */
 export async function certificateEnd(

@@ -1,8 +1,8 @@
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { openStack } from "../pulumi/login";
-import { jsonOption, readOptions, stackOption } from "../pulumi/options";
-import { readRecord } from "../pulumi/record";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { openStack } from "../../lib/pulumi/openStack";
+import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { readRecord } from "../../lib/pulumi/state/stackTags";
 import { stackStatus } from "./frontEnd";
 import { statusTable } from "./table";
 

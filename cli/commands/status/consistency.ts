@@ -1,9 +1,9 @@
-import type { Address, Api } from "../cluster/api";
-import { agoText } from "../common/agoText";
-import { commandName } from "../common/arguments";
-import { countsOf, type Findings, findingsIn } from "../common/findings";
-import { isObject, textAt } from "../common/json";
-import { enumeratedBriefly } from "../common/words";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { agoText } from "../../lib/util/time";
+import { commandName } from "../../lib/args/parse";
+import { countsOf, type Findings, findingsIn } from "../../lib/frontend/checkFindings";
+import { isObject, textAt } from "../../lib/util/json";
+import { enumeratedBriefly } from "../../lib/util/text";
 
 /** The last comparison of OpenNebula with its hypervisors, which the front-end makes by itself. */
 export interface Agreement extends Findings {

@@ -1,5 +1,5 @@
-import { agoText } from "../common/agoText";
-import { asObject, type JsonObject, textAt } from "../common/json";
+import { agoText } from "../../lib/util/time";
+import { asObject, type JsonObject, textAt } from "../../lib/util/json";
 
 /** The second copy of backups. */
 export interface CopyStatus {

@@ -1,5 +1,5 @@
-import { amountOf } from "../../components/validation";
-import { type Api, ApiError } from "../cluster/api";
+import { amountOf } from "../../../components/validation";
+import { type Api, ApiError } from "../../lib/kubernetes/client";
 import {
   asObject,
   isObject,
@@ -7,15 +7,15 @@ import {
   type JsonObject,
   mapObject,
   objectAt,
-} from "../common/json";
-import { kindOf, nameOf } from "../common/object";
-import { type FieldChange, fieldChanges } from "../diff/fields";
-import { withIgnored } from "../diff/ignored";
-import { fieldLine } from "../diff/words";
-import { repositoryOf } from "../doctor/repository";
-import type { LiveStack, Pair } from "../pulumi/live";
-import { isMade } from "../rehearse/placeholders";
-import { findPulumiManager, listApplyManagers } from "../takeOver/fieldManagers";
+} from "../../lib/util/json";
+import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import { type FieldChange, fieldChanges } from "../../lib/plan/compare/fields";
+import { withIgnored } from "../../lib/plan/compare/ignoreChanges";
+import { fieldLine } from "../../lib/plan/render/text";
+import { repositoryOf } from "../../lib/images/registryClient";
+import type { LiveStack, Pair } from "../../lib/pulumi/liveObjects";
+import { isMade } from "../../lib/evaluate/resources/placeholders";
+import { findPulumiManager, listApplyManagers } from "../../lib/adopt/fieldManagers";
 
 /** Difference between an object in the cluster and the stack's file. */
 export interface Difference {

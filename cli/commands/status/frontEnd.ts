@@ -1,23 +1,23 @@
-import type { LastBackup } from "../../components/backup";
-import { podName } from "../../components/kubernetes";
-import type { Replica } from "../../components/replicas";
-import type { Address, Api } from "../cluster/api";
-import { commandingPod, instanceOf, isFrontEnd, releaseOf } from "../cluster/frontEnds";
-import { readReplicasOf } from "../cluster/replicas";
-import { type JsonObject, valueAt } from "../common/json";
-import { kindOf, nameOf, namespaceOf } from "../common/object";
-import { type LiveStack, liveStack, type Pair } from "../pulumi/live";
-import type { RehearsedStack } from "../pulumi/stack";
+import type { LastBackup } from "../../../components/backup";
+import { podName } from "../../../components/kubernetes";
+import type { Replica } from "../../../components/replicas";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { commandingPod, instanceOf, isFrontEnd, releaseOf } from "../../lib/kubernetes/frontEndLabels";
+import { readReplicasOf } from "../../lib/frontend/replicas";
+import { type JsonObject, valueAt } from "../../lib/util/json";
+import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { type LiveStack, liveStack, type Pair } from "../../lib/pulumi/liveObjects";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import { type ServiceStatus, serviceStatus } from "./addresses";
-import { type Agreement, lastAgreement } from "./agreement";
+import { type Agreement, lastAgreement } from "./consistency";
 import { type Availability, readAvailability } from "./availability";
 import { certificateEnd } from "./certificate";
-import { leavingClaims, type LeavingClaims } from "./claims";
+import { leavingClaims, type LeavingClaims } from "./terminatingPvcs";
 import { type CopyStatus, copyStatuses } from "./copies";
-import { type Difference, differencesOf } from "./differences";
-import { type HypervisorStatus, hypervisorStatus } from "./hypervisors";
+import { type Difference, differencesOf } from "./drift";
+import { type HypervisorStatus, hypervisorStatus } from "../../lib/frontend/hostStatus";
 import { type PodStatus, podStatusAt } from "./pod";
-import { backupStatus, type JobStatus, jobStatus } from "./records";
+import { backupStatus, type JobStatus, jobStatus } from "../../lib/frontend/jobResults";
 import { type VmBackupStatus, vmBackupStatus } from "./vmBackups";
 
 /** Status of a front-end. Parts that don't exist are undefined. */

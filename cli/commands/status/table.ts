@@ -1,18 +1,18 @@
-import type { LastBackup, LastDatastores } from "../../components/backup";
-import { agoText } from "../common/agoText";
-import { commandName } from "../common/arguments";
-import { inOneLine } from "../common/output";
-import { sizeText } from "../common/words";
-import { agreementLines } from "./agreement";
+import type { LastBackup, LastDatastores } from "../../../components/backup";
+import { agoText } from "../../lib/util/time";
+import { commandName } from "../../lib/args/parse";
+import { inOneLine } from "../../lib/terminal/output";
+import { sizeText } from "../../lib/util/text";
+import { agreementLines } from "./consistency";
 import { formatAvailability } from "./availability";
 import { certificateLine } from "./certificate";
-import { leavingLine } from "./claims";
+import { leavingLine } from "./terminatingPvcs";
 import { copyLines } from "./copies";
-import { absent } from "./differences";
+import { absent } from "./drift";
 import type { FrontEndStatus, StackStatus } from "./frontEnd";
-import type { HostStatus } from "./hypervisors";
+import type { HostStatus } from "../../lib/frontend/hostStatus";
 import type { PodStatus } from "./pod";
-import type { JobStatus } from "./records";
+import type { JobStatus } from "../../lib/frontend/jobResults";
 import { vmBackupLines } from "./vmBackups";
 
 type Row = readonly [title: string, ...lines: (string | undefined)[]];

@@ -1,7 +1,7 @@
-import { leavingText } from "../cluster/leavingClaim";
-import { commandName } from "../common/arguments";
-import { kindOf, nameOf } from "../common/object";
-import type { Pair } from "../pulumi/live";
+import { leavingText } from "../../lib/kubernetes/terminatingPvc";
+import { commandName } from "../../lib/args/parse";
+import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import type { Pair } from "../../lib/pulumi/liveObjects";
 
 /** Claims of a front-end that somebody has deleted. They go as soon as their pods stop. */
 export interface LeavingClaims {

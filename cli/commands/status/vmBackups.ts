@@ -1,7 +1,7 @@
-import type { Address, Api } from "../cluster/api";
-import { agoText } from "../common/agoText";
-import { errorText } from "../common/failure";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../common/json";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { agoText } from "../../lib/util/time";
+import { errorText } from "../../lib/util/errors";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../lib/util/json";
 
 /** State of a virtual machine's backups. */
 export interface SavedMachine {

@@ -1,6 +1,6 @@
-import type { Address, Api } from "../cluster/api";
-import { type JsonObject, textAt } from "../common/json";
-import { nameOf } from "../common/object";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { type JsonObject, textAt } from "../../lib/util/json";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
 
 const policy = "persistentVolumeReclaimPolicy";
 

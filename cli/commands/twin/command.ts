@@ -1,21 +1,21 @@
-import { shell } from "../../components/package";
-import { loginText, openSunstone } from "../cluster/sunstone";
-import { commandName } from "../common/arguments";
-import { flag } from "../common/declaration";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import type { Backend } from "../pulumi/backend";
-import { openStack } from "../pulumi/login";
-import { jsonOption, type Options, readOptions, stackOption } from "../pulumi/options";
-import { writeForecasts } from "../pulumi/record";
-import { findCopies, removeCopies } from "./copies";
-import { provideImages } from "./images";
-import { readerFor } from "./reader";
-import { type Forecast, forecastText } from "./report";
-import { subjectsOf } from "./subject";
-import type { Twin } from "./twin";
+import { shell } from "../../../components/util";
+import { loginText, openSunstone } from "../../lib/frontend/sunstonePortForward";
+import { commandName } from "../../lib/args/parse";
+import { flag } from "../../lib/args/commandSpec";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import type { Backend } from "../../lib/pulumi/state/backend";
+import { openStack } from "../../lib/pulumi/openStack";
+import { jsonOption, type Options, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { writeForecasts } from "../../lib/pulumi/state/stackTags";
+import { findCopies, removeCopies } from "./findClones";
+import { provideImages } from "./clone/images";
+import { readerFor } from "./backup/readerPod";
+import { type Forecast, forecastText } from "./report/report";
+import { subjectsOf } from "./context";
+import type { Twin } from "./clone/clone";
 import { attemptFor, type Means } from "./upgrade";
-import { attended, interrupted, type User } from "./user";
+import { attended, interrupted, type User } from "./interrupt";
 
 const declaration = {
   verb: "twin",

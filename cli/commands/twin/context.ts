@@ -1,11 +1,11 @@
-import type { Api } from "../cluster/api";
-import { instanceOf, isFrontEnd, releaseOf } from "../cluster/frontEnds";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { liveStack, type Pair } from "../pulumi/live";
-import type { RehearsedStack } from "../pulumi/stack";
+import type { Api } from "../../lib/kubernetes/client";
+import { instanceOf, isFrontEnd, releaseOf } from "../../lib/kubernetes/frontEndLabels";
+import { commandName } from "../../lib/args/parse";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
+import { nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 
 /** OpenNebula, and the image that has it. */
 export interface Release {

@@ -1,9 +1,9 @@
-import { type Address, addressOf, type Api } from "../cluster/api";
-import { type JsonObject, objectAt, textAt } from "../common/json";
-import { namespaceOf } from "../common/object";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/stack";
-import { readerLabel, twinLabel } from "./objects";
-import { removeNamespace } from "./removal";
+import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
+import { type JsonObject, objectAt, textAt } from "../../lib/util/json";
+import { namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
+import { readerLabel, twinLabel } from "./clone/manifests";
+import { removeNamespace } from "./cleanup";
 
 /** Namespaces of copies of a stack's front-ends, and the pods that read backups for copies. */
 export async function findCopies(api: Api, stack: RehearsedStack): Promise<Address[]> {

@@ -1,14 +1,14 @@
-import { shell } from "../../components/package";
-import { checkReplicas } from "../cluster/replicas";
-import { commandName } from "../common/arguments";
-import { flag, option } from "../common/declaration";
-import { Failure } from "../common/failure";
-import { type JsonObject, textAt, textsAt } from "../common/json";
-import { inOneLine, print } from "../common/output";
-import { isConfirmed } from "../common/question";
-import { usageOf } from "../common/usage";
-import type { Answer, Tools } from "../pulumi/answer";
-import { openStack } from "../pulumi/login";
+import { shell } from "../../../components/util";
+import { checkReplicas } from "../../lib/frontend/replicas";
+import { commandName } from "../../lib/args/parse";
+import { flag, option } from "../../lib/args/commandSpec";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, textAt, textsAt } from "../../lib/util/json";
+import { inOneLine, print } from "../../lib/terminal/output";
+import { isConfirmed } from "../../lib/terminal/prompt";
+import { usageOf } from "../../lib/args/help";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { openStack } from "../../lib/pulumi/openStack";
 import {
   frontEndOption,
   type Given,
@@ -16,11 +16,11 @@ import {
   readLine,
   stackOption,
   withStack,
-} from "../pulumi/options";
-import { type FrontEndPod, frontEndPods } from "../pulumi/pods";
-import { type Ask, askIn } from "../pulumi/role";
+} from "../../lib/pulumi/stackOptions";
+import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { type Ask, askIn } from "../../lib/frontend/execRole";
 import { type Change, changesIn, listText, timeText, titleOf } from "./changes";
-import { everything, type Request, requestIn } from "./request";
+import { everything, type Request, requestIn } from "./options";
 
 const declaration = {
   verb: "undo",

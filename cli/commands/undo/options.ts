@@ -1,4 +1,4 @@
-import { Failure } from "../common/failure";
+import { Failure } from "../../lib/util/errors";
 
 /** What the words of a command line ask for. */
 export interface Request {

@@ -1,7 +1,7 @@
-import { asksForHelp } from "../common/arguments";
-import { askingAhead } from "../pulumi/ahead";
-import type { Command } from "../pulumi/answer";
-import { readRequest, type Request, usageOf } from "./request";
+import { asksForHelp } from "../../lib/args/parse";
+import { askingAhead } from "../../lib/pulumi/cli/prefetch";
+import type { Command } from "../../lib/pulumi/commandContext";
+import { readRequest, type Request, usageOf } from "./options";
 
 /** `up`. */
 export const up = verb("up");
@@ -17,7 +17,7 @@ function verb(command: Request["command"]): Command {
     if (asksForHelp(args)) return { text: usageOf(command), code: 0 };
     const request = readRequest(command, args, tools.place.env);
     const pulumi = askingAhead(tools.pulumi, tools.place, firstQuestions(request));
-    return (await import("./operate.js")).operate(request, { ...tools, pulumi });
+    return (await import("./runOperation.js")).operate(request, { ...tools, pulumi });
   };
 }
 

@@ -1,8 +1,8 @@
-import type { JsonObject } from "../common/json";
-import type { Backend } from "../pulumi/backend";
-import type { Cluster } from "../pulumi/login";
-import type { RehearsedStack } from "../pulumi/stack";
-import type { Request } from "./request";
+import type { JsonObject } from "../../lib/util/json";
+import type { Backend } from "../../lib/pulumi/state/backend";
+import type { Cluster } from "../../lib/pulumi/openStack";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import type { Request } from "./options";
 
 /** A stack that `up` or `preview` works on. */
 export interface Subject {

@@ -1,18 +1,18 @@
-import { componentType } from "../../components/package";
-import { Failure } from "../common/failure";
-import { resourceLines } from "../diff/words";
-import type { Answer, Tools } from "../pulumi/answer";
-import type { RehearsedStack } from "../pulumi/stack";
-import { forgetInterruptedJobs } from "../pulumi/state";
-import { lossIn } from "./loss";
-import { hasEventLog } from "./passedOn";
-import { type Plan, planText } from "./plan";
-import { previewed } from "./preview";
-import { canAsk, isWanted } from "./question";
-import { provideImages, sayDangers } from "./ready";
-import { deployedSince } from "./since";
-import type { Subject } from "./subject";
-import { removeUnused } from "./unusedClaims";
+import { componentType } from "../../../components/util";
+import { Failure } from "../../lib/util/errors";
+import { resourceLines } from "../../lib/plan/render/text";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { forgetInterruptedJobs } from "../../lib/pulumi/state/checkpoint";
+import { lossIn } from "./guards/frontEndDeletion";
+import { hasEventLog } from "./pulumiFlags";
+import { type Plan, planText } from "./plan/plan";
+import { previewed } from "./plan/preview";
+import { canAsk, isWanted } from "./plan/confirm";
+import { provideImages, sayDangers } from "./prepare";
+import { deployedSince } from "./guards/concurrentUpdate";
+import type { Subject } from "./context";
+import { removeUnused } from "./unboundPvcs";
 import { update } from "./update";
 
 /** Says what `up` would do with a stack. */

@@ -1,7 +1,7 @@
-import { errorText } from "../common/failure";
-import { inTime } from "../common/inTime";
-import type { Tools } from "../pulumi/answer";
-import type { RehearsedStack } from "../pulumi/stack";
+import { errorText } from "../../lib/util/errors";
+import { inTime } from "../../lib/util/async";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 
 /** What a stack's program declares. It is rehearsed once, and only if somebody asks. */
 export class Declared {

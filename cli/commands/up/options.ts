@@ -1,8 +1,8 @@
-import { shell } from "../../components/package";
-import { checkHyphens, commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { stackMeantBy } from "../common/habits";
-import { withNpmOptions } from "../common/npmOptions";
+import { shell } from "../../../components/util";
+import { checkHyphens, commandName } from "../../lib/args/parse";
+import { Failure } from "../../lib/util/errors";
+import { stackMeantBy } from "../../lib/args/suggestions";
+import { withNpmOptions } from "../../lib/args/npmConfig";
 import {
   type CommandLine,
   findValue,
@@ -10,9 +10,9 @@ import {
   isEnabled,
   parseCommandLine,
   readFlagVariables,
-} from "../pulumi/flags";
-import type { Wishes } from "../takeOver/takeOver";
-import { type Display, displayFor } from "./passedOn";
+} from "../../lib/pulumi/cli/flags";
+import type { Wishes } from "../../lib/adopt/adopt";
+import { type Display, displayFor } from "./pulumiFlags";
 
 const commands = ["up", "preview", "refresh", "destroy"] as const;
 

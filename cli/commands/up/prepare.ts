@@ -1,20 +1,20 @@
-import { addressOf, type Api } from "../cluster/api";
-import { commandingPod, releaseOf } from "../cluster/frontEnds";
-import { commandName } from "../common/arguments";
-import { findingsIn } from "../common/findings";
-import { inTime } from "../common/inTime";
-import { inOneLine } from "../common/output";
-import { readProject } from "../common/project";
-import { refusedPods } from "../doctor/admission";
-import { closedConnections } from "../doctor/closed";
-import { beyondLimits } from "../doctor/limits";
-import { missingRoom } from "../doctor/room";
-import type { Tools } from "../pulumi/answer";
-import { deliverImages } from "../pulumi/imageDelivery";
-import { askIn } from "../pulumi/role";
-import { Shell } from "../pulumi/shell";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/stack";
-import type { Subject } from "./subject";
+import { addressOf, type Api } from "../../lib/kubernetes/client";
+import { commandingPod, releaseOf } from "../../lib/kubernetes/frontEndLabels";
+import { commandName } from "../../lib/args/parse";
+import { findingsIn } from "../../lib/frontend/checkFindings";
+import { inTime } from "../../lib/util/async";
+import { inOneLine } from "../../lib/terminal/output";
+import { readProject } from "../../lib/yaml/projectFile";
+import { refusedPods } from "../../lib/preflight/cluster/admission";
+import { closedConnections } from "../../lib/preflight/network/networkPolicies";
+import { beyondLimits } from "../../lib/preflight/cluster/quotas";
+import { missingRoom } from "../../lib/preflight/cluster/capacity";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { deliverImages } from "../../lib/images/loadIntoCluster";
+import { askIn } from "../../lib/frontend/execRole";
+import { Shell } from "../../lib/pulumi/cli/subprocess";
+import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
+import type { Subject } from "./context";
 
 type Surroundings = Pick<Subject, "cluster" | "request">;
 

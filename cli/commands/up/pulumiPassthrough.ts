@@ -1,10 +1,10 @@
-import { commandName } from "../common/arguments";
-import type { Answer, Tools } from "../pulumi/answer";
-import { findBackend } from "../pulumi/backend";
-import { findValue, parseCommandLine } from "../pulumi/flags";
-import { loginAdvice, makeLocalState, missingPassphrase } from "../pulumi/localState";
-import { selectedStack } from "../pulumi/selected";
-import { checkNewStack } from "../rehearse/stackConfig";
+import { commandName } from "../../lib/args/parse";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { findBackend } from "../../lib/pulumi/state/backend";
+import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
+import { loginAdvice, makeLocalState, missingPassphrase } from "../../lib/pulumi/state/localBackend";
+import { selectedStack } from "../../lib/pulumi/selectedStack";
+import { checkNewStack } from "../../lib/evaluate/config/stackConfig";
 
 const usage = `Runs Pulumi's own command line on this project's state, with its passphrase.
 

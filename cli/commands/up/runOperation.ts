@@ -1,37 +1,37 @@
-import { shell } from "../../components/package";
-import { volumeRecordName } from "../../components/updates";
-import { absoluteKubeconfig } from "../cluster/kubeconfig";
-import { Failure } from "../common/failure";
-import { inTime } from "../common/inTime";
-import type { JsonObject } from "../common/json";
-import { readProject } from "../common/project";
-import type { Answer, Tools } from "../pulumi/answer";
-import { type Backend, findBackend } from "../pulumi/backend";
-import type { Place } from "../pulumi/engine";
-import { loginAdvice, makeLocalState, missingPassphrase } from "../pulumi/localState";
-import { locksAt, lockText } from "../pulumi/lock";
-import type { Cluster } from "../pulumi/login";
-import { selectedStack } from "../pulumi/selected";
-import { readState } from "../pulumi/state";
-import { checkNewStack, checkStackFile } from "../rehearse/stackConfig";
-import { meetCluster } from "../takeOver/takeOver";
-import { affectedBy } from "./affected";
-import { Declared } from "./declared";
+import { shell } from "../../../components/util";
+import { volumeRecordName } from "../../../components/updateGuards";
+import { absoluteKubeconfig } from "../../lib/kubernetes/auth/kubeconfig";
+import { Failure } from "../../lib/util/errors";
+import { inTime } from "../../lib/util/async";
+import type { JsonObject } from "../../lib/util/json";
+import { readProject } from "../../lib/yaml/projectFile";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
+import type { Place } from "../../lib/pulumi/cli/runner";
+import { loginAdvice, makeLocalState, missingPassphrase } from "../../lib/pulumi/state/localBackend";
+import { locksAt, lockText } from "../../lib/pulumi/state/lock";
+import type { Cluster } from "../../lib/pulumi/openStack";
+import { selectedStack } from "../../lib/pulumi/selectedStack";
+import { readState } from "../../lib/pulumi/state/checkpoint";
+import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/stackConfig";
+import { meetCluster } from "../../lib/adopt/adopt";
+import { affectedBy } from "./destroy/targets";
+import { Declared } from "./desiredState";
 import { deploy, foresee } from "./deploy";
-import { leaveHypervisors, stayOnHypervisors } from "./leaving";
-import { renewPassphrase } from "./newPassphrase";
-import { passingStack } from "./passingStack";
-import { renewLogin } from "./renewedLogin";
-import { creates, type Request } from "./request";
-import { standstills } from "./standstill";
-import { targetOf } from "./target";
-import { unwantedLoss } from "./unwantedLoss";
+import { leaveHypervisors, stayOnHypervisors } from "./destroy/stopMonitoring";
+import { renewPassphrase } from "./stack/resetPassphrase";
+import { passingStack } from "./stack/temporaryStack";
+import { renewLogin } from "./stack/updateKubeconfig";
+import { creates, type Request } from "./options";
+import { standstills } from "./plan/unreadyFrontEnds";
+import { targetOf } from "./stack/resolveTarget";
+import { unwantedLoss } from "./destroy/retentionGuard";
 
 /** Runs one of Pulumi's commands on a stack, after naming the cluster that it connects to. */
 export async function operate(request: Request, tools: Tools): Promise<Answer> {
   const { place, pulumi, say } = tools;
   // It takes as long as Pulumi's first answer.
-  void import("../cluster/client.mjs");
+  void import("../../lib/kubernetes/clientNode.mjs");
   const stack = request.stack ?? (await selectedStack(pulumi, place));
   // The provider runs in the program's folder, where a relative path means another file.
   const given = { ...place, env: absoluteKubeconfig(place.env, place.folder) };

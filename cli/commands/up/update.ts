@@ -1,18 +1,18 @@
-import { type Absence, watchFrontEnds } from "../cluster/watch";
-import { inTime } from "../common/inTime";
-import { readProject } from "../common/project";
-import type { Answer, Tools } from "../pulumi/answer";
-import { addToRecord, noteRestarts, takeForecasts } from "../pulumi/record";
-import { durationText } from "./duration";
-import { Told } from "./events";
-import { absenceLines, frontEndLines, plainRestarts } from "./frontEnd";
-import { observed } from "./observed";
-import { openText } from "./open";
-import { optionsForUpdate } from "./passedOn";
-import type { Plan } from "./plan";
-import { remembered } from "./remembered";
-import { scoreLines, scoreOf } from "./score";
-import type { Subject } from "./subject";
+import { type Absence, watchFrontEnds } from "../../lib/frontend/downtimeMonitor";
+import { inTime } from "../../lib/util/async";
+import { readProject } from "../../lib/yaml/projectFile";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { addToRecord, noteRestarts, takeForecasts } from "../../lib/pulumi/state/stackTags";
+import { durationText } from "../../lib/util/duration";
+import { Told } from "./progress/engineEvents";
+import { absenceLines, frontEndLines, plainRestarts } from "./report/summary";
+import { observed } from "./progress/runWithProgress";
+import { openText } from "./report/remainingWork";
+import { optionsForUpdate } from "./pulumiFlags";
+import type { Plan } from "./plan/plan";
+import { remembered } from "./stack/pendingChanges";
+import { scoreLines, scoreOf } from "./report/planAccuracy";
+import type { Subject } from "./context";
 
 /** Seconds for which nobody waits for a cluster that doesn't answer. */
 const patience = 5;

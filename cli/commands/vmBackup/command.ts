@@ -1,18 +1,18 @@
 import { setTimeout } from "node:timers/promises";
-import { shell } from "../../components/package";
-import { checkReplicas } from "../cluster/replicas";
-import { actionUsage } from "../common/actions";
-import { Failure } from "../common/failure";
-import { outputOf, visible } from "../common/output";
-import type { Answer, Tools } from "../pulumi/answer";
-import { openStack } from "../pulumi/login";
-import { readLine, withStack } from "../pulumi/options";
-import { frontEndPods } from "../pulumi/pods";
+import { shell } from "../../../components/util";
+import { checkReplicas } from "../../lib/frontend/replicas";
+import { actionUsage } from "../../lib/args/subcommands";
+import { Failure } from "../../lib/util/errors";
+import { outputOf, visible } from "../../lib/terminal/output";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { openStack } from "../../lib/pulumi/openStack";
+import { readLine, withStack } from "../../lib/pulumi/stackOptions";
+import { frontEndPods } from "../../lib/frontend/pods";
 import { declaration } from "./actions";
 import { exportMachine } from "./export";
 import { fetchFile } from "./file";
-import { requestIn, type VmBackupRequest } from "./request";
-import { type Outputs, Role } from "./role";
+import { requestIn, type VmBackupRequest } from "./options";
+import { type Outputs, Role } from "./execRole";
 
 /** Has the role write its answer to the output. Answers with the role's exit code. */
 function pass(

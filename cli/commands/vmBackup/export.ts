@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { shell } from "../../components/package";
-import { Text } from "../cluster/streams";
-import { Failure } from "../common/failure";
-import { sizeText } from "../common/words";
-import { fill, hasArrived } from "./arrival";
+import { shell } from "../../../components/util";
+import { Text } from "../../lib/kubernetes/execStreams";
+import { Failure } from "../../lib/util/errors";
+import { sizeText } from "../../lib/util/text";
+import { fill, hasArrived } from "./verifyDownload";
 import { Progress } from "./progress";
-import { type Role, RoleFailure } from "./role";
+import { type Role, RoleFailure } from "./execRole";
 
 /** Asks the role. If the connection breaks, it throws another error than a RoleFailure. */
 type Asked = Pick<Role, "ask">;

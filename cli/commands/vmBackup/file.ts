@@ -2,10 +2,10 @@ import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { Text } from "../cluster/streams";
-import { Failure } from "../common/failure";
-import { fill, hasArrived } from "./arrival";
-import type { Outputs, Role } from "./role";
+import { Text } from "../../lib/kubernetes/execStreams";
+import { Failure } from "../../lib/util/errors";
+import { fill, hasArrived } from "./verifyDownload";
+import type { Outputs, Role } from "./execRole";
 
 /** Number of times that a file may arrive without its end. */
 const patience = 5;

@@ -1,4 +1,4 @@
-import { sizeText } from "../common/words";
+import { sizeText } from "../../lib/util/text";
 
 /** Disk that is being downloaded. */
 interface Part {

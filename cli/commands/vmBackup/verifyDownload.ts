@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, createWriteStream, statSync } from "node:fs";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { Failure } from "../common/failure";
+import { Failure } from "../../lib/util/errors";
 
 const announcement = /^sending (?<bytes>\d+) bytes with the SHA-256 (?<sum>[0-9a-f]{64})$/m;
 

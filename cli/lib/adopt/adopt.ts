@@ -1,26 +1,26 @@
-import { componentType, shell } from "../../components/package";
-import { addressOf, type Api } from "../cluster/api";
-import { isFrontEnd } from "../cluster/frontEnds";
-import type { ProviderSettings } from "../cluster/kubeconfig";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { asObject, type JsonObject, objectAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { isConfirmed } from "../common/question";
-import { enumerated } from "../common/words";
-import type { Tools } from "../pulumi/answer";
-import type { Backend } from "../pulumi/backend";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/stack";
-import { importFound } from "./deployment";
-import { consequencesOf, descriptionOf } from "./description";
-import { refuseEmptyCloud } from "./emptyCloud";
-import { refuseForeignNamespace } from "./foreignNamespace";
-import { forgottenObjects } from "./forgotten";
-import { idOf } from "./object";
-import { isOutdated } from "./outdated";
-import { refusalFor } from "./owner";
+import { componentType, shell } from "../../../components/util";
+import { addressOf, type Api } from "../kubernetes/client";
+import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
+import { commandName } from "../args/parse";
+import { Failure } from "../util/errors";
+import { asObject, type JsonObject, objectAt } from "../util/json";
+import { nameOf } from "../kubernetes/objectMeta";
+import { isConfirmed } from "../terminal/prompt";
+import { enumerated } from "../util/text";
+import type { Tools } from "../pulumi/commandContext";
+import type { Backend } from "../pulumi/state/backend";
+import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
+import { importFound } from "./importState";
+import { consequencesOf, descriptionOf } from "./summary";
+import { refuseEmptyCloud } from "./missingDatabaseGuard";
+import { refuseForeignNamespace } from "./namespaceGuard";
+import { forgottenObjects } from "./missingFromState";
+import { idOf } from "./objectState";
+import { isOutdated } from "./staleState";
+import { refusalFor } from "./ownership";
 import { importPendingCreates } from "./pendingCreates";
-import { foundState, type FoundState } from "./state";
+import { foundState, type FoundState } from "./buildState";
 
 /** What the user has said to a command. */
 export interface Wishes {

@@ -1,17 +1,17 @@
-import { componentType } from "../../components/package";
-import { addressOf, type Api } from "../cluster/api";
-import { isFrontEnd, releaseOf } from "../cluster/frontEnds";
-import { asObject, type JsonObject } from "../common/json";
-import { nameOf } from "../common/object";
-import { liveStack } from "../pulumi/live";
-import type { RehearsedStack } from "../pulumi/stack";
-import { isMade } from "../rehearse/placeholders";
-import type { Registration } from "../rehearse/resource";
-import { revealed } from "../rehearse/secrets";
-import { generatedState, generatedValues } from "./generated";
-import { leftOverStates } from "./leftOver";
-import { objectState, referenceOf } from "./object";
-import { withSealed } from "./sealed";
+import { componentType } from "../../../components/util";
+import { addressOf, type Api } from "../kubernetes/client";
+import { isFrontEnd, releaseOf } from "../kubernetes/frontEndLabels";
+import { asObject, type JsonObject } from "../util/json";
+import { nameOf } from "../kubernetes/objectMeta";
+import { liveStack } from "../pulumi/liveObjects";
+import type { RehearsedStack } from "../pulumi/desiredState";
+import { isMade } from "../evaluate/resources/placeholders";
+import type { Registration } from "../evaluate/resources/resource";
+import { revealed } from "../evaluate/resources/secrets";
+import { generatedState, generatedValues } from "./generatedSecrets";
+import { leftOverStates } from "./orphans";
+import { objectState, referenceOf } from "./objectState";
+import { withSealed } from "./secretValues";
 
 /** What a stack's state would be if it had never been lost. */
 export interface FoundState {

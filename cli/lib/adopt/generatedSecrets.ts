@@ -6,10 +6,10 @@ import {
   type JsonObject,
   mapObject,
   objectAt,
-} from "../common/json";
-import type { Registration } from "../rehearse/resource";
-import { placeholder, placeholderPrefix, revealed } from "../rehearse/secrets";
-import { sealed } from "./sealed";
+} from "../util/json";
+import type { Registration } from "../evaluate/resources/resource";
+import { placeholder, placeholderPrefix, revealed } from "../evaluate/resources/secrets";
+import { sealed } from "./secretValues";
 
 /** A value that was generated, as a Secret has it, by the placeholder that stands for it in a rehearsal. */
 export type Generated = ReadonlyMap<string, string>;

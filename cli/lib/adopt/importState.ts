@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { kubernetesProvider } from "../cluster/chosen";
-import type { ProviderSettings } from "../cluster/kubeconfig";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import type { Backend } from "../pulumi/backend";
-import { sealed } from "./sealed";
-import type { FoundState } from "./state";
+import { kubernetesProvider } from "../kubernetes/providerCluster";
+import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
+import { type JsonObject, objectsAt, textAt } from "../util/json";
+import type { Backend } from "../pulumi/state/backend";
+import { sealed } from "./secretValues";
+import type { FoundState } from "./buildState";
 
 /** Writes the found resources into a stack's state, in one step. Those that it has beside them stay. */
 export async function importFound(

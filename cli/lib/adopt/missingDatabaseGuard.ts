@@ -1,12 +1,12 @@
-import { claimName } from "../../components/kubernetes";
-import { componentType, shell } from "../../components/package";
-import { addressOf, type Api } from "../cluster/api";
-import { instanceOf, isFrontEnd } from "../cluster/frontEnds";
-import { leavingText } from "../cluster/leavingClaim";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { type JsonObject, objectAt, textAt, valueAt } from "../common/json";
-import { kindOf, nameOf, namespaceOf, newestFirst } from "../common/object";
+import { claimName } from "../../../components/kubernetes";
+import { componentType, shell } from "../../../components/util";
+import { addressOf, type Api } from "../kubernetes/client";
+import { instanceOf, isFrontEnd } from "../kubernetes/frontEndLabels";
+import { leavingText } from "../kubernetes/terminatingPvc";
+import { commandName } from "../args/parse";
+import { Failure } from "../util/errors";
+import { type JsonObject, objectAt, textAt, valueAt } from "../util/json";
+import { kindOf, nameOf, namespaceOf, newestFirst } from "../kubernetes/objectMeta";
 
 type Cluster = Pick<Api, "find" | "list">;
 

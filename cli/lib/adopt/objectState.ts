@@ -6,11 +6,11 @@ import {
   mapObject,
   objectAt,
   textAt,
-} from "../common/json";
-import { kindOf, nameOf, namespaceOf } from "../common/object";
-import { isSecret, marked, revealed } from "../rehearse/secrets";
+} from "../util/json";
+import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { isSecret, marked, revealed } from "../evaluate/resources/secrets";
 import { findPulumiManager } from "./fieldManagers";
-import { sealed } from "./sealed";
+import { sealed } from "./secretValues";
 
 /** Annotation of Pulumi's provider on an object whose name it has made. */
 const autonamed = "pulumi.com/autonamed";

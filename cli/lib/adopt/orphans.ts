@@ -1,12 +1,12 @@
-import { keptPasswordsName } from "../../components/backup";
-import { componentType } from "../../components/package";
-import { addressOf } from "../cluster/api";
-import { instanceOf } from "../cluster/frontEnds";
-import type { JsonObject } from "../common/json";
-import { kindOf, nameOf, namespaceOf } from "../common/object";
-import { type Registration, urnOf } from "../rehearse/resource";
+import { keptPasswordsName } from "../../../components/backup";
+import { componentType } from "../../../components/util";
+import { addressOf } from "../kubernetes/client";
+import { instanceOf } from "../kubernetes/frontEndLabels";
+import type { JsonObject } from "../util/json";
+import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { type Registration, urnOf } from "../evaluate/resources/resource";
 import { findPulumiEntry } from "./fieldManagers";
-import { objectState, referenceOf } from "./object";
+import { objectState, referenceOf } from "./objectState";
 
 /** Kinds that have data: nothing here deletes them. */
 const kept = ["Namespace", "PersistentVolumeClaim"];

@@ -1,14 +1,14 @@
-import { packageName } from "../../components/package";
-import { addressOf, type Api } from "../cluster/api";
-import { instanceOf } from "../cluster/frontEnds";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { kindOf, nameOf } from "../common/object";
-import { enumerated } from "../common/words";
-import type { Tools } from "../pulumi/answer";
-import type { Backend } from "../pulumi/backend";
+import { packageName } from "../../../components/util";
+import { addressOf, type Api } from "../kubernetes/client";
+import { instanceOf } from "../kubernetes/frontEndLabels";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
+import { kindOf, nameOf } from "../kubernetes/objectMeta";
+import { enumerated } from "../util/text";
+import type { Tools } from "../pulumi/commandContext";
+import type { Backend } from "../pulumi/state/backend";
 import { findPulumiEntry, findPulumiManager } from "./fieldManagers";
-import { idOf } from "./object";
-import { ownerOf } from "./owner";
+import { idOf } from "./objectState";
+import { ownerOf } from "./ownership";
 
 /**
  * Records the objects that a killed update had created but not yet written to the state, such as a Service that was waiting for

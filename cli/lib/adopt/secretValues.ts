@@ -1,6 +1,6 @@
-import { type Json, type JsonObject, replaceIn } from "../common/json";
-import { isSecret, revealed } from "../rehearse/secrets";
-import { signatureKey, signatures } from "../rehearse/signatures";
+import { type Json, type JsonObject, replaceIn } from "../util/json";
+import { isSecret, revealed } from "../evaluate/resources/secrets";
+import { signatureKey, signatures } from "../evaluate/resources/signatures";
 
 /** A secret as Pulumi imports it, which then encrypts it. */
 export function sealed(value: Json): JsonObject {

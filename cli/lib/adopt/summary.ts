@@ -1,13 +1,13 @@
-import type { Api } from "../cluster/api";
-import { commandingPod, releaseOf } from "../cluster/frontEnds";
-import { agoText } from "../common/agoText";
-import { inTime } from "../common/inTime";
-import { type JsonObject, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { enumerated, enumeratedBriefly } from "../common/words";
-import { className, type Registration } from "../rehearse/resource";
+import type { Api } from "../kubernetes/client";
+import { commandingPod, releaseOf } from "../kubernetes/frontEndLabels";
+import { agoText } from "../util/time";
+import { inTime } from "../util/async";
+import { type JsonObject, textAt } from "../util/json";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { enumerated, enumeratedBriefly } from "../util/text";
+import { className, type Registration } from "../evaluate/resources/resource";
 import { findPulumiEntry } from "./fieldManagers";
-import type { FoundState } from "./state";
+import type { FoundState } from "./buildState";
 
 /** Says whose front-end runs in the cluster: its name, version and age, and what it has. */
 export async function descriptionOf(api: Api, live: JsonObject, now = Date.now()): Promise<string> {

@@ -1,4 +1,4 @@
-import { Failure } from "./failure";
+import { Failure } from "../util/errors";
 
 /** Options that a command takes, without "--". */
 export interface OptionNames {

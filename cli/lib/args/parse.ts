@@ -1,9 +1,9 @@
 import { parseArgs } from "node:util";
-import { shell } from "../../components/package";
-import type { Declaration, OptionTable, Values } from "./declaration";
-import { Failure } from "./failure";
-import { optionAdvice, optionMeantBy, stackMeantBy, wordHabit } from "./habits";
-import { withNpmOptions } from "./npmOptions";
+import { shell } from "../../../components/util";
+import type { Declaration, OptionTable, Values } from "./commandSpec";
+import { Failure } from "../util/errors";
+import { optionAdvice, optionMeantBy, stackMeantBy, wordHabit } from "./suggestions";
+import { withNpmOptions } from "./npmConfig";
 
 /** The command as people type it, in a clone as in a program of their own. */
 export const commandName = "npx opennebula-kubernetes";

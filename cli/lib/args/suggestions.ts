@@ -1,4 +1,4 @@
-import { nearest } from "./words";
+import { nearest } from "../util/text";
 
 /** Names that other commands give to options of this one. */
 const otherNames: Readonly<Record<string, readonly string[]>> = {

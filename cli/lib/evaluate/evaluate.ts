@@ -1,21 +1,21 @@
 import { existsSync, openSync } from "node:fs";
 import { devNull } from "node:os";
 import * as path from "node:path";
-import { errorText, Failure } from "../common/failure";
-import { allTexts, type Json, mapObject, type JsonObject } from "../common/json";
-import { warn } from "../common/output";
-import { readProject, type Project } from "../common/project";
-import type { ConfigType } from "./declarations";
-import { listen } from "./endpoint";
-import { imageBuilds, type ImageBuild } from "./images";
-import { commandFor, type Launch, placeOf } from "./language";
-import { manifestFiles, type ManifestFile } from "./manifestFiles";
-import { Findings, Monitor } from "./monitor";
-import { type Placeholder, placeholdersIn } from "./placeholders";
-import { type Ending, reasonIn, run } from "./program";
-import type { Registration } from "./resource";
-import { covered, marked, redacted, secretSettings } from "./secrets";
-import { neededSetting, readStackConfig, type StackConfig } from "./stackConfig";
+import { errorText, Failure } from "../util/errors";
+import { allTexts, type Json, mapObject, type JsonObject } from "../util/json";
+import { warn } from "../terminal/output";
+import { readProject, type Project } from "../yaml/projectFile";
+import type { ConfigType } from "./config/projectConfig";
+import { listen } from "./monitor/listener";
+import { imageBuilds, type ImageBuild } from "./resources/imageBuilds";
+import { commandFor, type Launch, placeOf } from "./runtime/languages";
+import { manifestFiles, type ManifestFile } from "./manifests/files";
+import { Findings, Monitor } from "./monitor/mockMonitor";
+import { type Placeholder, placeholdersIn } from "./resources/placeholders";
+import { type Ending, reasonIn, run } from "./runtime/runProgram";
+import type { Registration } from "./resources/resource";
+import { covered, marked, redacted, secretSettings } from "./resources/secrets";
+import { neededSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
 
 export interface RehearsalOptions {
   /** Stack whose configuration counts. Default: "dev". */
@@ -122,13 +122,13 @@ async function evaluateBeside(launch: Launch, output: number): Promise<Ending> {
   const command = commandFor(launch, address);
   const ending =
     "host" in command
-      ? import("./languageHost.js").then(({ runByHost }) =>
+      ? import("./runtime/languageHost.js").then(({ runByHost }) =>
           runByHost(command.host, launch, address),
         )
       : run(command, launch, output);
   // The server's modules load while the program starts.
   const monitor = new Monitor(launch);
-  const serving = import("./server.js").then(({ serve }) => serve(monitor, endpoint));
+  const serving = import("./monitor/server.js").then(({ serve }) => serve(monitor, endpoint));
   try {
     return { ...(await ending), findings: monitor };
   } finally {

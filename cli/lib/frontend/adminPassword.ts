@@ -1,9 +1,9 @@
-import { credentialsMount } from "../../components/configuration";
-import { commandName } from "../common/arguments";
-import { errorText } from "../common/failure";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { namespaceOf } from "../common/object";
-import { type Api, ApiError } from "./api";
+import { credentialsMount } from "../../../components/configuration";
+import { commandName } from "../args/parse";
+import { errorText } from "../util/errors";
+import { type JsonObject, objectsAt, textAt } from "../util/json";
+import { namespaceOf } from "../kubernetes/objectMeta";
+import { type Api, ApiError } from "../kubernetes/client";
 
 /** oneadmin's password, from the Secret that a front-end's pods use. */
 export async function passwordOf(api: Api, statefulSet: JsonObject): Promise<string> {

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt, textsAt } from "./json";
+import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
 
 /** How bad a finding is, the gravest first. */
 export const severities = ["danger", "wrong", "lost", "waste"] as const;

@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
-import { type JsonObject, objectAt, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import type { Api } from "./api";
-import { instanceOf, isFrontEnd, leads } from "./frontEnds";
-import { isReady } from "./podState";
+import { type JsonObject, objectAt, textAt } from "../util/json";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import type { Api } from "../kubernetes/client";
+import { instanceOf, isFrontEnd, leads } from "../kubernetes/frontEndLabels";
+import { isReady } from "../kubernetes/podStatus";
 
 /** What an update did to the pods of a front-end. */
 export interface Absence {

@@ -1,8 +1,8 @@
-import type { Api } from "../cluster/api";
-import { Text } from "../cluster/streams";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { isObject, type JsonObject } from "../common/json";
+import type { Api } from "../kubernetes/client";
+import { Text } from "../kubernetes/execStreams";
+import { commandName } from "../args/parse";
+import { Failure } from "../util/errors";
+import { isObject, type JsonObject } from "../util/json";
 import type { FrontEndPod } from "./pods";
 
 /** Answers to a role's words with its JSON. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../../components/package";
+import { packageRoot } from "../../../components/util";
 
 /** Ruby's option for a file that each former image has, too. */
 const client = ["-r", "/usr/local/lib/opennebula-kubernetes/runtime/oned.rb"];

@@ -1,5 +1,5 @@
-import { type LastBackup, lastBackupOf } from "../../components/backup";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
+import { type LastBackup, lastBackupOf } from "../../../components/backup";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
 
 /** The result of a Job. */
 export interface JobStatus {

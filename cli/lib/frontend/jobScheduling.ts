@@ -1,7 +1,7 @@
-import { findStrandedVolume } from "../../components/replicas";
-import type { Address, Api } from "../cluster/api";
-import { isReady, obstacleOf, problemOf } from "../cluster/podState";
-import { type JsonObject, textAt } from "../common/json";
+import { findStrandedVolume } from "../../../components/replicas";
+import type { Address, Api } from "../kubernetes/client";
+import { isReady, obstacleOf, problemOf } from "../kubernetes/podStatus";
+import { type JsonObject, textAt } from "../util/json";
 
 // Enough for a volume to be provisioned. The watchdog of the CronJob waits as long.
 const schedulingSeconds = 60;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { type Address, type Api, ApiError } from "../cluster/api";
-import { asObject, type JsonObject, objectAt, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
+import { type Address, type Api, ApiError } from "../kubernetes/client";
+import { asObject, type JsonObject, objectAt, textAt } from "../util/json";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 
 const day = 24 * 3600;
 

@@ -1,7 +1,7 @@
-import type { Address, Api } from "../cluster/api";
-import { commandingPod } from "../cluster/frontEnds";
-import { nameOf, namespaceOf } from "../common/object";
-import { frontEndsOf, type RehearsedStack } from "./stack";
+import type { Address, Api } from "../kubernetes/client";
+import { commandingPod } from "../kubernetes/frontEndLabels";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
 
 /** A front-end with the pod that commands OpenNebula: the leader, if there are several. */
 export interface FrontEndPod {

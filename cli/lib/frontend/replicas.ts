@@ -1,8 +1,8 @@
-import { describeOutage, readReplicas, type Replica } from "../../components/replicas";
-import { type JsonObject, valueAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { inOneLine } from "../common/output";
-import { type Address, type Api, ApiError } from "./api";
+import { describeOutage, readReplicas, type Replica } from "../../../components/replicas";
+import { type JsonObject, valueAt } from "../util/json";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { inOneLine } from "../terminal/output";
+import { type Address, type Api, ApiError } from "../kubernetes/client";
 
 type Reader = Pick<Api, "find" | "list">;
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import type { Address, Api } from "./api";
+import type { Address, Api } from "../kubernetes/client";
 
 const port = 2616;
 

@@ -1,6 +1,6 @@
-import { telling } from "../common/meanwhile";
-import { type ImageBuild, maskedArgument, secretArguments } from "../rehearse/images";
-import type { Shell } from "./shell";
+import { telling } from "../util/heartbeat";
+import { type ImageBuild, maskedArgument, secretArguments } from "../evaluate/resources/imageBuilds";
+import type { Shell } from "../pulumi/cli/subprocess";
 
 /** Builds an image of a stack as `up` does, in the project's folder. */
 export async function buildImage(

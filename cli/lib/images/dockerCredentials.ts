@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { type JsonObject, asObject, textAt } from "../common/json";
+import { type JsonObject, asObject, textAt } from "../util/json";
 
 /** Name and password for a registry. */
 export interface Credentials {

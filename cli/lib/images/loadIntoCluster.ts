@@ -1,16 +1,16 @@
-import { shell } from "../../components/package";
-import type { Api } from "../cluster/api";
-import { type Login, loginName } from "../cluster/kubeconfig";
-import { findLocalNode } from "../cluster/localNode";
-import { errorText } from "../common/failure";
-import { findExecutable } from "../common/installed";
-import { type JsonObject, objectsAt, textAt, textsAt } from "../common/json";
-import { telling } from "../common/meanwhile";
-import { nameOf } from "../common/object";
-import type { ImageBuild } from "../rehearse/images";
-import type { Tools } from "./answer";
-import { buildImage } from "./imageBuild";
-import type { Shell } from "./shell";
+import { shell } from "../../../components/util";
+import type { Api } from "../kubernetes/client";
+import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
+import { findLocalNode } from "../kubernetes/hostIdentity";
+import { errorText } from "../util/errors";
+import { findExecutable } from "../util/pulumiBinaries";
+import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
+import { telling } from "../util/heartbeat";
+import { nameOf } from "../kubernetes/objectMeta";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import type { Tools } from "../pulumi/commandContext";
+import { buildImage } from "./build";
+import type { Shell } from "../pulumi/cli/subprocess";
 
 type Target = Pick<Login, "kubeconfig" | "context">;
 

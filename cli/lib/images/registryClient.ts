@@ -1,8 +1,8 @@
-import { nameAndTag } from "../../components/image";
-import { requestErrorText } from "../common/failure";
-import { type JsonObject, textAt } from "../common/json";
-import { jsonOf } from "../common/limits";
-import type { Credentials } from "./credentials";
+import { nameAndTag } from "../../../components/image";
+import { requestErrorText } from "../util/errors";
+import { type JsonObject, textAt } from "../util/json";
+import { jsonOf } from "../util/inputLimits";
+import type { Credentials } from "./dockerCredentials";
 
 /** An image in a registry. */
 export interface Repository {

@@ -1,6 +1,6 @@
-import { type JsonObject, textAt, valueAt } from "../common/json";
-import { limits } from "../common/limits";
-import { nameOf, namespaceOf } from "../common/object";
+import { type JsonObject, textAt, valueAt } from "../util/json";
+import { limits } from "../util/inputLimits";
+import { nameOf, namespaceOf } from "./objectMeta";
 import {
   allPages,
   ApiError,
@@ -12,14 +12,14 @@ import {
   orUndefined,
   plain,
   reasonOf,
-} from "./answers";
-import type * as kubernetes from "./client.mjs" with { "resolution-mode": "import" };
-import { actingAs, logIn } from "./connection";
-import type { Login } from "./kubeconfig";
-import { inStep, type Socket, type Streams, Text } from "./streams";
-import type { UserLogin } from "./userLogin";
+} from "./responses";
+import type * as kubernetes from "./clientNode.mjs" with { "resolution-mode": "import" };
+import { actingAs, logIn } from "./auth/connection";
+import type { Login } from "./auth/kubeconfig";
+import { inStep, type Socket, type Streams, Text } from "./execStreams";
+import type { UserLogin } from "./auth/execCredential";
 
-export { ApiError } from "./answers";
+export { ApiError } from "./responses";
 
 /** Identity of an object. */
 export interface Address {
@@ -66,7 +66,7 @@ export class Api {
   }
 
   static async open({ kubeconfig }: Login): Promise<Api> {
-    const client = await import("./client.mjs");
+    const client = await import("./clientNode.mjs");
     const config = new client.KubeConfig();
     if (kubeconfig === undefined) {
       config.loadFromCluster();

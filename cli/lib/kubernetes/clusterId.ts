@@ -1,5 +1,5 @@
-import { textAt } from "../common/json";
-import type { Api } from "./api";
+import { textAt } from "../util/json";
+import type { Api } from "./client";
 
 /** A number that no other cluster has. */
 export async function numberOf(api: Pick<Api, "find">): Promise<string> {

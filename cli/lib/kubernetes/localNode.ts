@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
+import { type JsonObject, objectsAt, textAt } from "../util/json";
 
 /** The address of a node in its cluster; undefined if it has none. */
 export function nodeAddress(node: JsonObject): string | undefined {

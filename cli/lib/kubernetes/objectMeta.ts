@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "./json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
 
 export function kindOf(object: JsonObject): string {
   return textAt(object, "kind") ?? "";

@@ -1,6 +1,6 @@
-import { imageTable } from "../../components/package";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../common/json";
-import { conditionOf } from "../common/object";
+import { imageTable } from "../../../components/util";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
+import { conditionOf } from "./objectMeta";
 
 /** Statuses of a pod's containers, in the order in which they start. */
 export function containersOf(pod: JsonObject | undefined): JsonObject[] {

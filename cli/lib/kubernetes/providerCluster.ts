@@ -1,5 +1,5 @@
-import { asObject, type Json, type JsonObject } from "../common/json";
-import { clusterIn, ownConfig } from "./kubeconfig";
+import { asObject, type Json, type JsonObject } from "../util/json";
+import { clusterIn, ownConfig } from "./auth/kubeconfig";
 
 /** Type of the resource that manages Kubernetes objects. */
 export const kubernetesProvider = "pulumi:providers:kubernetes";

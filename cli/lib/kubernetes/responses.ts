@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import type * as client from "@kubernetes/client-node" with { "resolution-mode": "import" };
-import { commandName } from "../common/arguments";
-import { errorText } from "../common/failure";
-import { type JsonObject, textAt } from "../common/json";
-import { limits } from "../common/limits";
+import { commandName } from "../args/parse";
+import { errorText } from "../util/errors";
+import { type JsonObject, textAt } from "../util/json";
+import { limits } from "../util/inputLimits";
 
 /** An error of the API server, with its HTTP status; 0 if it can't be reached. */
 export class ApiError extends Error {

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
-import { jsonIn } from "../common/json";
-import { logIn } from "./connection";
-import { findLogin, type ProviderPlace, type ProviderSettings } from "./kubeconfig";
+import { jsonIn } from "../util/json";
+import { logIn } from "./auth/connection";
+import { findLogin, type ProviderPlace, type ProviderSettings } from "./auth/kubeconfig";
 
 const timeoutMilliseconds = 20_000;
 
@@ -14,7 +14,7 @@ const timeoutMilliseconds = 20_000;
  */
 export async function openRestClient(settings: ProviderSettings, place: ProviderPlace) {
   const { kubeconfig } = findLogin(settings, place);
-  const { KubeConfig } = await import("./client.mjs");
+  const { KubeConfig } = await import("./clientNode.mjs");
   const config = new KubeConfig();
   if (kubeconfig === undefined) config.loadFromCluster();
   else await logIn(config, kubeconfig);

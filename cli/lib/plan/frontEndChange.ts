@@ -1,9 +1,9 @@
-import { componentType } from "../../components/package";
-import { type JsonObject, textAt } from "../common/json";
-import type { FieldChange } from "./fields";
-import { isBelow } from "./replacement";
-import type { Side } from "./side";
-import type { Step } from "./step";
+import { componentType } from "../../../components/util";
+import { type JsonObject, textAt } from "../util/json";
+import type { FieldChange } from "./compare/fields";
+import { isBelow } from "./compare/replacement";
+import type { Side } from "./compare/snapshot";
+import type { Step } from "./compare/step";
 
 /** Changes of one front-end. */
 export interface FrontEndChange {

@@ -1,24 +1,24 @@
-import { componentType } from "../../components/package";
-import { enumerated } from "../common/words";
-import { byFrontEnd, type FrontEndChange } from "./frontEnds";
+import { componentType } from "../../../components/util";
+import { enumerated } from "../util/text";
+import { byFrontEnd, type FrontEndChange } from "./frontEndChange";
 import { addressRule } from "./rules/addresses";
-import { dataRule } from "./rules/data";
-import { edgeRule } from "./rules/edge";
+import { dataRule } from "./rules/storage";
+import { edgeRule } from "./rules/tls";
 import { featuresRule } from "./rules/features";
 import { hypervisorsRule } from "./rules/hypervisors";
-import { keysRule } from "./rules/keys";
-import { lifeRule, namespaceSentence, protectionSentence, refusalSentences } from "./rules/life";
+import { keysRule } from "./rules/credentials";
+import { lifeRule, namespaceSentence, protectionSentence, refusalSentences } from "./rules/lifecycle";
 import { networkRule } from "./rules/network";
-import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/objects";
+import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/auxiliaryResources";
 import { recoveryRule } from "./rules/recovery";
-import { renameSentence, retentionSentence } from "./rules/renamed";
-import { idleSentence, restSentences } from "./rules/rest";
+import { renameSentence, retentionSentence } from "./rules/renames";
+import { idleSentence, restSentences } from "./rules/fallback";
 import { restartRule, versionRule } from "./rules/restart";
-import { rolesRule } from "./rules/roles";
-import { joined, type Rule, type Sentence, sentence, type Sentences, weights } from "./sentence";
-import type { Side } from "./side";
-import type { Step } from "./step";
-import { stepsBetween } from "./steps";
+import { rolesRule } from "./rules/daemons";
+import { joined, type Rule, type Sentence, sentence, type Sentences, weights } from "./planItem";
+import type { Side } from "./compare/snapshot";
+import type { Step } from "./compare/step";
+import { stepsBetween } from "./compare/computeSteps";
 
 /** The plan for one front-end, or for what else a program declares. */
 export interface Chapter {

@@ -1,6 +1,6 @@
-import { enumerated } from "../common/words";
-import type { FrontEndChange } from "./frontEnds";
-import type { Step } from "./step";
+import { enumerated } from "../util/text";
+import type { FrontEndChange } from "./frontEndChange";
+import type { Step } from "./compare/step";
 
 /** The order of a plan's sentences. */
 export const weights = {

@@ -1,7 +1,7 @@
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../common/json";
-import { nameOf } from "../common/object";
-import type { RehearsedStack } from "../pulumi/stack";
+import type { Api } from "../kubernetes/client";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../util/json";
+import { nameOf } from "../kubernetes/objectMeta";
+import type { RehearsedStack } from "../pulumi/desiredState";
 
 /** A stack, and the cluster that it is deployed to. */
 export interface Subject {

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { homedir } from "node:os";
 import { promisify } from "node:util";
-import { shell } from "../../components/package";
-import { errorText } from "../common/failure";
-import { type JsonObject, isObject, objectAt, textAt, valueAt } from "../common/json";
-import type { ImageBuild } from "../rehearse/images";
-import { ok, fails, type Finding } from "./finding";
+import { shell } from "../../../components/util";
+import { errorText } from "../util/errors";
+import { type JsonObject, isObject, objectAt, textAt, valueAt } from "../util/json";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { ok, fails, type Finding } from "./result";
 
 /** State of the Docker engine. */
 export interface Docker {

@@ -1,8 +1,8 @@
-import type { Api } from "../cluster/api";
-import { type Login, loginName } from "../cluster/kubeconfig";
-import { handover } from "../pulumi/imageDelivery";
-import type { ImageBuild } from "../rehearse/images";
-import { ok, warning, type Finding } from "./finding";
+import type { Api } from "../kubernetes/client";
+import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
+import { handover } from "../images/loadIntoCluster";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { ok, warning, type Finding } from "./result";
 
 /** Says how images that are pushed nowhere get to the cluster. */
 export async function deliveryFindings(

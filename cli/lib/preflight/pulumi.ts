@@ -1,8 +1,8 @@
-import { errorText } from "../common/failure";
-import type { Backend } from "../pulumi/backend";
-import { engineVersion, MissingPulumi, type Place, type Pulumi } from "../pulumi/engine";
-import { loginAdvice } from "../pulumi/localState";
-import { ok, fails, warning, type Finding } from "./finding";
+import { errorText } from "../util/errors";
+import type { Backend } from "../pulumi/state/backend";
+import { engineVersion, MissingPulumi, type Place, type Pulumi } from "../pulumi/cli/runner";
+import { loginAdvice } from "../pulumi/state/localBackend";
+import { ok, fails, warning, type Finding } from "./result";
 
 /** Checks whether Pulumi is installed, in a version that the project accepts. */
 export async function engineFinding(

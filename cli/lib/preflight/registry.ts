@@ -1,8 +1,8 @@
-import { shell } from "../../components/package";
-import type { ImageBuild } from "../rehearse/images";
-import { credentialsFor } from "./credentials";
-import { ok, fails, warning, type Finding } from "./finding";
-import { type Answer, Registry, type Repository, repositoryOf } from "./repository";
+import { shell } from "../../../components/util";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { credentialsFor } from "../images/dockerCredentials";
+import { ok, fails, warning, type Finding } from "./result";
+import { type Answer, Registry, type Repository, repositoryOf } from "../images/registryClient";
 
 /** Checks whether the registry of each image that is built accepts a push. `insecure` are those without TLS. */
 export function pushFindings(

@@ -1,4 +1,4 @@
-import { inOneLine } from "../common/output";
+import { inOneLine } from "../terminal/output";
 
 /** The result of one check. */
 export interface Finding {

@@ -1,12 +1,12 @@
-import { shell } from "../../components/package";
-import { addressOf, type Api } from "../cluster/api";
-import { isFrontEnd } from "../cluster/frontEnds";
-import { numberOf } from "../cluster/number";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { objectAt, objectsAt, textAt } from "../common/json";
-import type { Backend } from "./backend";
-import { type KnownCluster, readCluster } from "./record";
+import { shell } from "../../../components/util";
+import { addressOf, type Api } from "../kubernetes/client";
+import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { numberOf } from "../kubernetes/clusterId";
+import { commandName } from "../args/parse";
+import { Failure } from "../util/errors";
+import { objectAt, objectsAt, textAt } from "../util/json";
+import type { Backend } from "./state/backend";
+import { type KnownCluster, readCluster } from "./state/stackTags";
 
 /** Where a stack was deployed last; undefined if nobody knows. */
 export function lastCluster(backend: Promise<Backend | undefined>) {

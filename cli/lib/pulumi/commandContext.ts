@@ -1,7 +1,7 @@
-import { Failure, errorText } from "../common/failure";
-import type { Place, Pulumi } from "./engine";
-import type { Options } from "./options";
-import type { RehearsedStack } from "./stack";
+import { Failure, errorText } from "../util/errors";
+import type { Place, Pulumi } from "./cli/runner";
+import type { Options } from "./stackOptions";
+import type { RehearsedStack } from "./desiredState";
 
 /** Output of a command, and its exit code. */
 export interface Answer {

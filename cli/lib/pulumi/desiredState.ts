@@ -1,14 +1,14 @@
-import { componentType } from "../../components/package";
-import { isFrontEnd } from "../cluster/frontEnds";
-import { type ProviderSettings, settingsBy } from "../cluster/kubeconfig";
-import { asObject, type JsonObject, mapObject, textAt } from "../common/json";
-import { kindOf, nameOf } from "../common/object";
-import type { ImageBuild } from "../rehearse/images";
-import { isMade } from "../rehearse/placeholders";
-import { type Rehearsal, rehearse } from "../rehearse/rehearsal";
-import type { Registration } from "../rehearse/resource";
-import { covered, revealed } from "../rehearse/secrets";
-import type { Options } from "./options";
+import { componentType } from "../../../components/util";
+import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { type ProviderSettings, settingsBy } from "../kubernetes/auth/kubeconfig";
+import { asObject, type JsonObject, mapObject, textAt } from "../util/json";
+import { kindOf, nameOf } from "../kubernetes/objectMeta";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { isMade } from "../evaluate/resources/placeholders";
+import { type Rehearsal, rehearse } from "../evaluate/evaluate";
+import type { Registration } from "../evaluate/resources/resource";
+import { covered, revealed } from "../evaluate/resources/secrets";
+import type { Options } from "./stackOptions";
 
 /** A resource of the Kubernetes provider that the stack's program declares. */
 export interface DeclaredResource {

@@ -1,8 +1,8 @@
-import { type Address, addressOf, type Api } from "../cluster/api";
-import { instanceOf } from "../cluster/frontEnds";
-import { type JsonObject, textAt, valueAt } from "../common/json";
-import { nameOf, newestFirst } from "../common/object";
-import { type DeclaredResource, isGenerated } from "./stack";
+import { type Address, addressOf, type Api } from "../kubernetes/client";
+import { instanceOf } from "../kubernetes/frontEndLabels";
+import { type JsonObject, textAt, valueAt } from "../util/json";
+import { nameOf, newestFirst } from "../kubernetes/objectMeta";
+import { type DeclaredResource, isGenerated } from "./desiredState";
 
 /** A declared object, and its counterpart in the cluster. */
 export interface Pair {

@@ -1,14 +1,14 @@
-import { Api } from "../cluster/api";
-import { findLogin, type Login, loginName, type ProviderSettings } from "../cluster/kubeconfig";
-import { errorText } from "../common/failure";
-import { readProject } from "../common/project";
-import { placeOf } from "../rehearse/language";
-import type { Tools } from "./answer";
-import { type Backend, configuredProvider, findBackend } from "./backend";
-import { MissingPulumi, type Place } from "./engine";
-import type { Options } from "./options";
-import { lastCluster, refuseForeignCluster } from "./sameCluster";
-import type { RehearsedStack } from "./stack";
+import { Api } from "../kubernetes/client";
+import { findLogin, type Login, loginName, type ProviderSettings } from "../kubernetes/auth/kubeconfig";
+import { errorText } from "../util/errors";
+import { readProject } from "../yaml/projectFile";
+import { placeOf } from "../evaluate/runtime/languages";
+import type { Tools } from "./commandContext";
+import { type Backend, configuredProvider, findBackend } from "./state/backend";
+import { MissingPulumi, type Place } from "./cli/runner";
+import type { Options } from "./stackOptions";
+import { lastCluster, refuseForeignCluster } from "./clusterGuard";
+import type { RehearsedStack } from "./desiredState";
 
 /** A cluster that answers. */
 export interface Cluster {

@@ -1,7 +1,7 @@
-import { readProject } from "../common/project";
-import { stackNames } from "../rehearse/stackConfig";
-import type { Place, Pulumi } from "./engine";
-import { statePlaces } from "./localState";
+import { readProject } from "../yaml/projectFile";
+import { stackNames } from "../evaluate/config/stackConfig";
+import type { Place, Pulumi } from "./cli/runner";
+import { statePlaces } from "./state/localBackend";
 
 /** The stack of a command that names none: the stack selected in Pulumi, else "dev", or the project's only stack. */
 export async function selectedStack(pulumi: Pulumi, place: Place): Promise<string> {

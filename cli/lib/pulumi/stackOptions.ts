@@ -1,18 +1,18 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { type helpOption, readArguments, type Readable } from "../common/arguments";
+import { type helpOption, readArguments, type Readable } from "../args/parse";
 import {
   type Declaration,
   flag,
   option,
   type OptionTable,
   type Values,
-} from "../common/declaration";
-import { Failure } from "../common/failure";
-import { stackMeantBy } from "../common/habits";
-import { readProject } from "../common/project";
-import type { Place, Pulumi } from "./engine";
-import { selectedStack } from "./selected";
+} from "../args/commandSpec";
+import { Failure } from "../util/errors";
+import { stackMeantBy } from "../args/suggestions";
+import { readProject } from "../yaml/projectFile";
+import type { Place, Pulumi } from "./cli/runner";
+import { selectedStack } from "./selectedStack";
 
 /** What the commands know that read a stack. */
 export interface Options {

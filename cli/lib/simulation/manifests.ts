@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import sshpk from "sshpk";
-import type { OpenNebulaArgs } from "../../index";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { kindOf } from "../common/object";
-import type { ImageBuild } from "../rehearse/images";
-import { type Evaluate, rehearse, type Rehearsal } from "../rehearse/rehearsal";
+import type { OpenNebulaArgs } from "../../../index";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
+import { kindOf } from "../kubernetes/objectMeta";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { type Evaluate, rehearse, type Rehearsal } from "../evaluate/evaluate";
 
 const project = "opennebula-simulation";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { OpenNebula, type OpenNebulaArgs } from "../../index";
+import { OpenNebula, type OpenNebulaArgs } from "../../../index";
 
 // The program of a simulated front-end, which a rehearsal evaluates.
 const config = new pulumi.Config();

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { Failure } from "./failure";
+import { Failure } from "./errors";
 
 /** The environment without git's own variables: in a hook, they name the index of the commit that is being made. */
 export function withoutGit(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {

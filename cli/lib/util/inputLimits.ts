@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { Failure } from "./failure";
+import { Failure } from "./errors";
 
 /** Limits of what comes from outside, above what people have. docs/reference/limitations.md lists them. */
 export const limits = {

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, sep } from "node:path";
-import { accountHome } from "./home";
+import { accountHome } from "./homeDir";
 
 /**
  * Full path of one of Pulumi's executables: on PATH, beside the engine, in Pulumi's home folder, or where the npm package

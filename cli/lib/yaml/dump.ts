@@ -1,4 +1,4 @@
-import type { Json } from "./json";
+import type { Json } from "../util/json";
 import { dump } from "./jsYaml";
 
 /** Writes a value as a YAML document that has the same meaning in YAML 1.1 and 1.2, and always the same bytes. */

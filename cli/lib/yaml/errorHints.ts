@@ -1,4 +1,4 @@
-import { errorText } from "./failure";
+import { errorText } from "../util/errors";
 
 /** What a YAML parser says, without the text of the file, which may hold a secret. */
 export function yamlProblem(error: unknown): string {

@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { Failure } from "./failure";
-import { isObject, objectAt, textAt, type JsonObject } from "./json";
-import { checkReferences, readSettingsFile } from "./limits";
-import { decoded, loadSettings } from "./settingsYaml";
-import { checkText, yamlAdvice, yamlProblem } from "./yamlAdvice";
-import { checkNodes } from "./yamlNodes";
+import { Failure } from "../util/errors";
+import { isObject, objectAt, textAt, type JsonObject } from "../util/json";
+import { checkReferences, readSettingsFile } from "../util/inputLimits";
+import { decoded, loadSettings } from "./load";
+import { checkText, yamlAdvice, yamlProblem } from "./errorHints";
+import { checkNodes } from "./goCompatibility";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Server, serverAt } from "../network";
-import { mapInput } from "../validation";
-import type { PowerControl } from "./powerControl";
-import type { RecoveredSettings } from "./recovery";
+import { type Server, serverAt } from "../../network";
+import { mapInput } from "../../validation";
+import type { PowerControl } from "./deviceSettings";
+import type { RecoveredSettings } from "./settings";
 
 const bySnmp = /^fence_(emerson|ibmblade|intelmodular|ipdu|lindypdu|\w+_snmp)$/;
 const byIpmi = /^fence_(idrac|ilo[345]|imm|ipmilan|ipmilanplus)$/;

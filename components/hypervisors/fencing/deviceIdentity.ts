@@ -1,6 +1,6 @@
-import { imageTable } from "../package";
-import { withoutFinalDot } from "../validation";
-import type { PowerControl } from "./powerControl";
+import { imageTable } from "../../util";
+import { withoutFinalDot } from "../../validation";
+import type { PowerControl } from "./deviceSettings";
 
 /** Server that a power control switches, as far as the text tells. */
 interface ServerPlace {

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checkFields, isDnsName, type Problems, type Rule, urlRule } from "../validation";
+import { checkFields, isDnsName, type Problems, type Rule, urlRule } from "../../validation";
 
 /** Way to switch a hypervisor off from outside: give one of `redfish`, `ipmi` and `agent`. */
 export interface PowerControl {

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { basePodSpec, containerSpec, limited, type Runtime } from "../image";
+import { basePodSpec, containerSpec, limited, type Runtime } from "../../image";
 import {
   annotationsOf,
   autonamedMetadata,
@@ -9,10 +9,10 @@ import {
   createSecret,
   type Scope,
   secretVolume,
-} from "../kubernetes";
-import { sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
-import type { EnrolledFrontEnd } from "./enrolmentJob";
-import { type RecoveredSettings, recoveryPlan } from "./recovery";
+} from "../../kubernetes";
+import { sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../../pod";
+import type { EnrolledFrontEnd } from "../enrolmentJob";
+import { type RecoveredSettings, recoveryPlan } from "./settings";
 
 const component = "recovery";
 const planMount = { name: "plan", mountPath: "/etc/opennebula/recovery", readOnly: true };

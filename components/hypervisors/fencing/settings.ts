@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checkFields, getIfKnown, mapInput, type Problems, wholeNumberRule } from "../validation";
-import type { KnownHypervisor } from "./hypervisors";
-import { lineRule } from "./powerControl";
+import { checkFields, getIfKnown, mapInput, type Problems, wholeNumberRule } from "../../validation";
+import type { KnownHypervisor } from "../hypervisors";
+import { lineRule } from "./deviceSettings";
 
 /**
  * Recovery from a dead hypervisor: its virtual machines start on others when it is proven to be off, by its `powerControl`

@@ -11,9 +11,9 @@ import {
   type Problems,
   rangeList,
   type WithDefaults,
-} from "../validation";
+} from "../../validation";
 import type { Destination } from "./destinations";
-import { type ExposeSettings, hasOwnAddress, ServiceType, TrafficPolicy } from "./expose";
+import { type ExposeSettings, hasOwnAddress, ServiceType, TrafficPolicy } from "../service/expose";
 import { type AccessPeer, checkPeers, peerRules, requireEntries } from "./peers";
 
 /** Limits for connections to the front-end and from it. */

@@ -7,7 +7,7 @@ import {
   mapInput,
   objectNameRule,
   Problems,
-} from "../validation";
+} from "../../validation";
 
 type Peer = k8s.types.input.networking.v1.NetworkPolicyPeer;
 

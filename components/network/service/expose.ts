@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { defaultMonitorPort, portTable } from "../daemons";
+import { defaultMonitorPort, portTable } from "../../daemons";
 import {
   checkFields,
   cidrRange,
@@ -9,9 +9,9 @@ import {
   type Problems,
   type Rule,
   type WithDefaults,
-} from "../validation";
+} from "../../validation";
 import { checkNodePorts, nodePortViolation } from "./nodePorts";
-import { requireEntries } from "./peers";
+import { requireEntries } from "../policy/peers";
 
 /** Kind of the external Service, in Kubernetes' words. */
 export const ServiceType = {

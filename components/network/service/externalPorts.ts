@@ -1,6 +1,6 @@
-import { listeningPorts, type Port } from "../daemons";
-import type { NetworkSettings } from "./settings";
-import { hasOwnProxy } from "./trustedProxy";
+import { listeningPorts, type Port } from "../../daemons";
+import type { NetworkSettings } from "../settings";
+import { hasOwnProxy } from "../trustedProxy";
 
 /** A port of the external Service. */
 export interface ExternalPort extends Port {

@@ -1,8 +1,8 @@
 import { isIPv4 } from "node:net";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { lookupOptions, type Scope } from "../kubernetes";
-import { unknownText } from "../validation";
+import { lookupOptions, type Scope } from "../../kubernetes";
+import { unknownText } from "../../validation";
 
 /** Status of a Service. All fields are missing until the cluster has filled it. */
 interface Status {

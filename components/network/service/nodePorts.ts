@@ -1,6 +1,6 @@
-import { portTable } from "../daemons";
-import { nearestName } from "../package";
-import type { Problems, Violation } from "../validation";
+import { portTable } from "../../daemons";
+import { nearestName } from "../../util";
+import type { Problems, Violation } from "../../validation";
 
 /** Node ports as a user gives them, and the cluster's range. */
 interface NodePorts {

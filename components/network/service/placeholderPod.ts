@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { basePodSpec, containerSpec, limited, outsideMeshes, type Runtime } from "../image";
+import { basePodSpec, containerSpec, limited, outsideMeshes, type Runtime } from "../../image";
 import {
   annotationsOf,
   autonamedMetadata,
@@ -11,9 +11,9 @@ import {
   objectMetadata,
   podDnsName,
   type Scope,
-} from "../kubernetes";
+} from "../../kubernetes";
 import { ServiceType } from "./expose";
-import type { NetworkSettings } from "./settings";
+import type { NetworkSettings } from "../settings";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { listeningPorts, type Port, type Protocol } from "../daemons";
+import { listeningPorts, type Port, type Protocol } from "../../daemons";
 import {
   clientSelector,
   headlessName,
@@ -9,13 +9,13 @@ import {
   nonEmpty,
   type Scope,
   selectorLabels,
-} from "../kubernetes";
-import { beforeChange } from "../validation";
+} from "../../kubernetes";
+import { beforeChange } from "../../validation";
 import { type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
-import { externalPorts } from "./external";
-import { lostUdp, nodeSshWarnings, takesPortsAnew } from "./serviceWarnings";
-import type { NetworkSettings } from "./settings";
-import { hasOwnProxy, trustedLogin } from "./trustedProxy";
+import { externalPorts } from "./externalPorts";
+import { lostUdp, nodeSshWarnings, takesPortsAnew } from "./warnings";
+import type { NetworkSettings } from "../settings";
+import { hasOwnProxy, trustedLogin } from "../trustedProxy";
 
 type ServiceSpec = k8s.types.input.core.v1.ServiceSpec;
 type ServicePort = k8s.types.input.core.v1.ServicePort;

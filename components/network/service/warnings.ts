@@ -1,5 +1,5 @@
-import { portNumber } from "../daemons";
-import { type Inputs, isSameAt, valueAt } from "../validation";
+import { portNumber } from "../../daemons";
+import { type Inputs, isSameAt, valueAt } from "../../validation";
 import { type ExposeSettings, ServiceType } from "./expose";
 
 const nodeSshEnds =

@@ -1,5 +1,5 @@
-import { comparable } from "../package";
-import { isMap, membersAt, placeOf, type Unknown } from "./meant";
+import { comparable } from "../../util";
+import { isMap, membersAt, placeOf, type Unknown } from "./suggestInput";
 import { movedText } from "./moves";
 import { shapeRemedy } from "./remedies";
 import { switchMeant } from "./scalars";

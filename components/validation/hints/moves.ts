@@ -1,5 +1,5 @@
 import type { Group } from "./foreignValues";
-import { isMap, plainPath, plant } from "./meant";
+import { isMap, plainPath, plant } from "./suggestInput";
 import { yamlMembers } from "./yamlLine";
 
 /** What to write for values that belong elsewhere than to the group at this path. */

@@ -1,4 +1,4 @@
-import { comparable, nearestName } from "../package";
+import { comparable, nearestName } from "../../util";
 
 const [on, off] = [
   /^(true|yes|on|y|1|enabled?|ja|oui|s[ií])$/i,

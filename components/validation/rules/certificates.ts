@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import type { InputRule, Rule } from "./problems";
+import type { InputRule, Rule } from "../problems";
 
 /** One certificate or several, as in a PEM file. */
 export const certificateRule: Rule<string> = (value) => {

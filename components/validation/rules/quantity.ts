@@ -1,4 +1,4 @@
-import type { Rule, Violation } from "./problems";
+import type { Rule, Violation } from "../problems";
 
 // Kubernetes' own grammar: sign, digits with at most one point, and one of three kinds of suffix.
 const form = /^([+-]?)([0-9]+(?:\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]+)?$/;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { TitledFinding } from "../../../cli/doctor/finding";
+import type { TitledFinding } from "../../../cli/lib/preflight/result";
 import { Client } from "../../support/client";
 import { runCommand } from "../../support/command";
 import { FrontEnd } from "../../support/frontEnd";

@@ -1,7 +1,7 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { findExecutable } from "../../../cli/common/installed";
+import { findExecutable } from "../../../cli/lib/util/pulumiBinaries";
 import { type CommandResult, runCommand } from "../../support/command";
 import type { Gap } from "../../support/needs";
 import { projectFolder } from "../../support/projectFiles";

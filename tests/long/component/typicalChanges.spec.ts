@@ -1,4 +1,4 @@
-import type { Side } from "../../../cli/diff/side";
+import type { Side } from "../../../cli/lib/plan/compare/snapshot";
 import { expectAllSaid, sideWith, typicalChanges } from "../../support/typicalChanges";
 
 describe("the plan in words", function () {

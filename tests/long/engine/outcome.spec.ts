@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { planBetween } from "../../../cli/diff/plan";
+import { planBetween } from "../../../cli/lib/plan/plan";
 import { addressOf, Client, identitiesOf, promised } from "../../support/outcome";
 import {
   claimClass,

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { planBetween } from "../../../cli/diff/plan";
-import type { Side } from "../../../cli/diff/side";
-import { className } from "../../../cli/rehearse/resource";
+import { planBetween } from "../../../cli/lib/plan/plan";
+import type { Side } from "../../../cli/lib/plan/compare/snapshot";
+import { className } from "../../../cli/lib/evaluate/resources/resource";
 import { changesOf } from "../../support/changes";
 import { deployableChanges, PlannedStack } from "../../support/plannedStack";
 import { builtImage } from "../../support/project";

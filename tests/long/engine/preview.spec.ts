@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { packageRoot } from "../../../components/package";
+import { packageRoot } from "../../../components/util";
 import { outputOf } from "../../support/command";
 import { DiffProject } from "../../support/diffProject";
 import { engineEnvironment, useInstalledEngine } from "../../support/project";

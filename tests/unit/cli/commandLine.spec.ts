@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { failureAnswer } from "../../../cli/pulumi/answer";
+import { failureAnswer } from "../../../cli/lib/pulumi/commandContext";
 import { answerTo } from "../../../cli/run";
 import { projectFolder } from "../../support/projectFiles";
 import { PulumiStub } from "../../support/pulumiStub";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import { refusalOf } from "../support/refusals";
-import { scenarios } from "../support/scenarios";
+import { refusalOf } from "../../support/refusals";
+import { scenarios } from "../../support/scenarios";
 
 const groups = Object.values(scenarios).flatMap((args) => Object.keys(args));
 const members = [

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { componentType, packageRoot } from "../../components/package";
+import { componentType, packageRoot } from "../../../components/util";
 import {
   argsSpec,
   type ObjectSpec,
   referredType,
   type TypeSpec,
-} from "../../components/validation/schema";
+} from "../../../components/validation/schema";
 
 // The pod's specification takes them whole, by Kubernetes' names.
 const handedOn = ["priorityClassName"];

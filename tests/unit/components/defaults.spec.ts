@@ -1,12 +1,12 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
-import { resolveSettings } from "../../components/resolve";
-import { literal, splitDefault } from "../../components/validation";
-import { valueAt } from "../../components/validation/hooks";
-import { exportedDocstrings } from "../../docs/docstrings";
-import { type PropertySpec, readSchema, shortName } from "../../docs/schema";
-import { type OpenNebulaArgs, ServiceType } from "../../index";
-import { sampleKeys } from "../support/sampleKeys";
+import { resolveSettings } from "../../../components/resolve";
+import { literal, splitDefault } from "../../../components/validation";
+import { valueAt } from "../../../components/validation/resourceHooks";
+import { exportedDocstrings } from "../../../docs/docstrings";
+import { type PropertySpec, readSchema, shortName } from "../../../docs/schema";
+import { type OpenNebulaArgs, ServiceType } from "../../../index";
+import { sampleKeys } from "../../support/sampleKeys";
 
 const front = { version: "7.4.0", image: { build: { registry: "registry.example.net" } } };
 const password = "a-password-of-it";

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { packageRoot } from "../../components/package";
-import * as library from "../../index";
-import schema from "../../schema.json";
+import { packageRoot } from "../../../components/util";
+import * as library from "../../../index";
+import schema from "../../../schema.json";
 
 const folder = join(packageRoot(), "components");
 const sources = readdirSync(folder, { recursive: true, encoding: "utf8" })

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { resolveSettings } from "../../components/resolve";
-import { problemsOf } from "../support/refusals";
-import { itJudges } from "../support/ruleTable";
-import { minimal, scenarios } from "../support/scenarios";
-import { valueOf } from "../support/settle";
+import { resolveSettings } from "../../../components/resolve";
+import { problemsOf } from "../../support/refusals";
+import { itJudges } from "../../support/ruleTable";
+import { minimal, scenarios } from "../../support/scenarios";
+import { valueOf } from "../../support/settle";
 
 describe("resolved settings", () => {
   it("keep what the user gave", async () => {

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { resolveSettings } from "../../components/resolve";
-import { secretArgs } from "../../components/secretArgs";
-import { isDeferred, secretArguments } from "../../components/validation";
-import { argsSpec, type ObjectSpec, referredType } from "../../components/validation/schema";
-import type { OpenNebulaArgs } from "../../index";
-import { sampleKeys } from "../support/sampleKeys";
-import { minimal, scenarios } from "../support/scenarios";
-import { valueOf } from "../support/settle";
+import { resolveSettings } from "../../../components/resolve";
+import { secretArgs } from "../../../components/secretArgs";
+import { isDeferred, secretArguments } from "../../../components/validation";
+import { argsSpec, type ObjectSpec, referredType } from "../../../components/validation/schema";
+import type { OpenNebulaArgs } from "../../../index";
+import { sampleKeys } from "../../support/sampleKeys";
+import { minimal, scenarios } from "../../support/scenarios";
+import { valueOf } from "../../support/settle";
 
 const { publicKey } = sampleKeys.openssh;
 

@@ -1,10 +1,10 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
-import { resolveSettings } from "../../components/resolve";
-import { warningsFor } from "../../components/warnings";
-import type { OpenNebulaArgs } from "../../index";
-import { minimal, scenarios } from "../support/scenarios";
-import { unknownUntilUpdate } from "../support/settle";
+import { resolveSettings } from "../../../components/resolve";
+import { warningsFor } from "../../../components/warnings";
+import type { OpenNebulaArgs } from "../../../index";
+import { minimal, scenarios } from "../../support/scenarios";
+import { unknownUntilUpdate } from "../../support/settle";
 
 type Args = Partial<OpenNebulaArgs>;
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../cli/common/json";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import { Library } from "../../support/library";
 
 const [good, bad] = [

@@ -1,13 +1,13 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { errorText, Failure } from "../common/failure";
-import { git } from "../common/git";
-import { isObject } from "../common/json";
-import { load } from "../common/jsYaml";
-import { readProject } from "../common/project";
-import { bringPackages } from "./packages";
-import { writeTree } from "./tree";
+import { errorText, Failure } from "../../../lib/util/errors";
+import { git } from "../../../lib/util/git";
+import { isObject } from "../../../lib/util/json";
+import { load } from "../../../lib/yaml/jsYaml";
+import { readProject } from "../../../lib/yaml/projectFile";
+import { bringPackages } from "./dependencies";
+import { writeTree } from "./worktree";
 
 /** The same project at another commit, in a temporary folder that `remove` deletes. */
 export interface Checkout {

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { Failure } from "../common/failure";
-import { git } from "../common/git";
+import { Failure } from "../../../lib/util/errors";
+import { git } from "../../../lib/util/git";
 
 /**
  * Writes the files of a commit into an empty folder, where programs can ask git for that commit. It is a worktree that the

@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { shell } from "../../components/package";
-import type { Address, Api } from "../cluster/api";
-import { nodeAddress } from "../cluster/ownNode";
-import { problemOf } from "../cluster/podState";
-import { Failure } from "../common/failure";
-import { type JsonObject, objectsAt, textAt, textsAt, valueAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { enumerated } from "../common/words";
-import type { OwnCluster } from "./cluster";
+import { shell } from "../../../../components/util";
+import type { Address, Api } from "../../../lib/kubernetes/client";
+import { nodeAddress } from "../../../lib/kubernetes/localNode";
+import { problemOf } from "../../../lib/kubernetes/podStatus";
+import { Failure } from "../../../lib/util/errors";
+import { type JsonObject, objectsAt, textAt, textsAt, valueAt } from "../../../lib/util/json";
+import { nameOf } from "../../../lib/kubernetes/objectMeta";
+import { enumerated } from "../../../lib/util/text";
+import type { OwnCluster } from "../cluster";
 import type { Host } from "./host";
 
 const pod: Address = {

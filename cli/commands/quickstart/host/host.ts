@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, type StatsFs, statfsSync } from "node:fs";
 import { connect } from "node:net";
-import { ownAddress } from "../cluster/ownNode";
-import { errorText, Failure } from "../common/failure";
-import { findExecutable } from "../common/installed";
-import { normalizeProxyVariables } from "../delivery/proxy";
-import type { Place } from "../pulumi/engine";
-import { Shell } from "../pulumi/shell";
+import { ownAddress } from "../../../lib/kubernetes/localNode";
+import { errorText, Failure } from "../../../lib/util/errors";
+import { findExecutable } from "../../../lib/util/pulumiBinaries";
+import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
+import type { Place } from "../../../lib/pulumi/cli/runner";
+import { Shell } from "../../../lib/pulumi/cli/subprocess";
 
 /** CPU architectures for which OpenNebula has packages, as `uname -m` names them. */
 export type Architecture = "x86_64" | "aarch64";

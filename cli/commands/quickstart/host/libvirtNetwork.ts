@@ -1,4 +1,4 @@
-import { shell } from "../../components/package";
+import { shell } from "../../../../components/util";
 import type { Host } from "./host";
 
 /** The network of libvirt, as `virsh` describes it. */

@@ -1,18 +1,18 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { Address4 } from "ip-address";
-import { imageReferenceRule } from "../../components/image";
-import { componentNameRule } from "../../components/validation";
-import { loginName } from "../cluster/kubeconfig";
-import { isLocalAddress } from "../cluster/localNode";
-import { nodeAddress } from "../cluster/ownNode";
-import { errorText } from "../common/failure";
-import { jsonIn, type JsonObject, objectsAt, textAt } from "../common/json";
-import { classOf } from "../doctor/subject";
-import type { OwnCluster } from "./cluster";
+import { imageReferenceRule } from "../../../../components/image";
+import { componentNameRule } from "../../../../components/validation";
+import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
+import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
+import { nodeAddress } from "../../../lib/kubernetes/localNode";
+import { errorText } from "../../../lib/util/errors";
+import { jsonIn, type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
+import { classOf } from "../../../lib/preflight/context";
+import type { OwnCluster } from "../cluster";
 import type { Host } from "./host";
 import { k3sInstaller, k3sRanges } from "./k3s";
-import type { Wishes } from "./wishes";
+import type { Wishes } from "../options";
 
 // Each check returns a list of messages, which is empty if the check passes. None of them changes the host.
 

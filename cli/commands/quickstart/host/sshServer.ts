@@ -1,4 +1,4 @@
-import { errorText } from "../common/failure";
+import { errorText } from "../../../lib/util/errors";
 import type { Host } from "./host";
 
 /** The SSH server through which the front-end logs in to this host. */

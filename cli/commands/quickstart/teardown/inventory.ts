@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasOwnLabels, podName } from "../../components/kubernetes";
-import { packageName, shell } from "../../components/package";
-import { type Address, addressOf, type Api } from "../cluster/api";
-import { foreignIn } from "../cluster/tenants";
-import { commandName } from "../common/arguments";
-import { errorText } from "../common/failure";
-import { type JsonObject, textAt, valueAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { enumeratedBriefly } from "../common/words";
-import { vmName } from "./firstVm";
-import { OneClient, selectOwned } from "./oneClient";
-import type { StackSettings } from "./settings";
-import { imageNames } from "./vmImage";
-import { InvalidXml, type XmlElement } from "./xml";
+import { hasOwnLabels, podName } from "../../../../components/kubernetes";
+import { packageName, shell } from "../../../../components/util";
+import { type Address, addressOf, type Api } from "../../../lib/kubernetes/client";
+import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
+import { commandName } from "../../../lib/args/parse";
+import { errorText } from "../../../lib/util/errors";
+import { type JsonObject, textAt, valueAt } from "../../../lib/util/json";
+import { nameOf } from "../../../lib/kubernetes/objectMeta";
+import { enumeratedBriefly } from "../../../lib/util/text";
+import { vmName } from "../vm/firstVm";
+import { OneClient, selectOwned } from "../vm/oneClient";
+import type { StackSettings } from "../settings";
+import { imageNames } from "../vm/diskImage";
+import { InvalidXml, type XmlElement } from "../vm/xml";
 
 /** What is known of the stack that this command has made. */
 type Made = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "resources">;

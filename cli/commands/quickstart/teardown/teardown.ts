@@ -1,15 +1,15 @@
-import { shell } from "../../components/package";
-import type { Api } from "../cluster/api";
-import { loginName } from "../cluster/kubeconfig";
-import { nodeAddress } from "../cluster/ownNode";
-import { otherTenants } from "../cluster/tenants";
-import { commandName } from "../common/arguments";
-import { errorText, Failure } from "../common/failure";
-import { nameOf } from "../common/object";
-import { enumerated, enumeratedBriefly } from "../common/words";
-import type { Tools } from "../pulumi/answer";
-import { dismiss } from "./admission";
-import { findCluster, type OwnCluster } from "./cluster";
+import { shell } from "../../../../components/util";
+import type { Api } from "../../../lib/kubernetes/client";
+import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
+import { nodeAddress } from "../../../lib/kubernetes/localNode";
+import { otherTenants } from "../../../lib/frontend/foreignWorkloads";
+import { commandName } from "../../../lib/args/parse";
+import { errorText, Failure } from "../../../lib/util/errors";
+import { nameOf } from "../../../lib/kubernetes/objectMeta";
+import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import { dismiss } from "../host/authorizedKeys";
+import { findCluster, type OwnCluster } from "../cluster";
 import {
   emptyCloud,
   isEnrolled,
@@ -20,16 +20,16 @@ import {
   releaseVolumes,
   removeVolumes,
   untilGone,
-} from "./contents";
-import { removeForwarding } from "./forwarding";
-import type { Host } from "./host";
-import { planHypervisorUpdate, refreshNodeAddress } from "./hostAddress";
-import { isOwnK3s, removeK3s } from "./k3s";
-import { waitForLock } from "./lock";
-import { endNetwork } from "./network";
-import { runVerb } from "./ownCommand";
-import { removeAptProxy } from "./packages";
-import { StackSettings } from "./settings";
+} from "./inventory";
+import { removeForwarding } from "../host/ipForwarding";
+import type { Host } from "../host/host";
+import { planHypervisorUpdate, refreshNodeAddress } from "../host/nodeAddress";
+import { isOwnK3s, removeK3s } from "../host/k3s";
+import { waitForLock } from "../waitForStackLock";
+import { endNetwork } from "../host/libvirtNetwork";
+import { runVerb } from "../runSubcommand";
+import { removeAptProxy } from "../host/packages";
+import { StackSettings } from "../settings";
 
 /** Deletes what this command has made, and nothing that somebody has added since. */
 export async function removeAll(

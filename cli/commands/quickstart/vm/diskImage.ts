@@ -1,6 +1,6 @@
-import { shell } from "../../components/package";
-import { commandName } from "../common/arguments";
-import type { Architecture } from "./host";
+import { shell } from "../../../../components/util";
+import { commandName } from "../../../lib/args/parse";
+import type { Architecture } from "../host/host";
 import { oneadminId, type OneClient } from "./oneClient";
 import type { XmlElement } from "./xml";
 

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { shell } from "../../components/package";
-import { commandName } from "../common/arguments";
-import { errorText } from "../common/failure";
-import type { Architecture } from "./host";
-import type { LibvirtNetwork } from "./network";
+import { shell } from "../../../../components/util";
+import { commandName } from "../../../lib/args/parse";
+import { errorText } from "../../../lib/util/errors";
+import type { Architecture } from "../host/host";
+import type { LibvirtNetwork } from "../host/libvirtNetwork";
 import { type Attributes, oneadminId, type OneClient, readVector } from "./oneClient";
-import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./vmImage";
+import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./diskImage";
 import type { XmlElement } from "./xml";
 
 /** Name of the VM that `quickstart` creates. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Address, Api } from "../cluster/api";
+import type { Address, Api } from "../../../lib/kubernetes/client";
 import { parseXml, type XmlElement } from "./xml";
 
 // The XML element of each kind of object, by the name of its command without "one".

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { instanceOf } from "../cluster/frontEnds";
-import { type JsonObject, mapObject, objectAt, objectsAt, replaceIn, textAt } from "../common/json";
-import { kindOf, nameOf } from "../common/object";
-import type { Backend } from "../pulumi/backend";
-import { jsonOf } from "../pulumi/engine";
-import type { Options } from "../pulumi/options";
-import { rehearse } from "../rehearse/rehearsal";
-import { readerLabel } from "./objects";
-import type { Subject } from "./subject";
+import { instanceOf } from "../../../lib/kubernetes/frontEndLabels";
+import { type JsonObject, mapObject, objectAt, objectsAt, replaceIn, textAt } from "../../../lib/util/json";
+import { kindOf, nameOf } from "../../../lib/kubernetes/objectMeta";
+import type { Backend } from "../../../lib/pulumi/state/backend";
+import { jsonOf } from "../../../lib/pulumi/cli/runner";
+import type { Options } from "../../../lib/pulumi/stackOptions";
+import { rehearse } from "../../../lib/evaluate/evaluate";
+import { readerLabel } from "../clone/manifests";
+import type { Subject } from "../context";
 
 /** Objects by which the repository of the backups is read. */
 export interface Reader {

@@ -1,11 +1,11 @@
 import type { Writable } from "node:stream";
-import { addressOf, type Api } from "../cluster/api";
-import { obstacleOf, problemOf, runs } from "../cluster/podState";
-import { Text } from "../cluster/streams";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../common/json";
-import { awaitedPod } from "./patience";
-import type { Reader } from "./reader";
-import type { User } from "./user";
+import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
+import { Text } from "../../../lib/kubernetes/execStreams";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../lib/util/json";
+import { awaitedPod } from "../clone/waitForPod";
+import type { Reader } from "./readerPod";
+import type { User } from "../interrupt";
 
 /** A backup that a twin begins with. */
 export interface Backup {

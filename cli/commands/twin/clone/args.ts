@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import type { Release, Subject } from "./subject";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
+import type { Release, Subject } from "../context";
 
 /** Where a twin is, and the credentials that only it has. */
 export interface Home {

@@ -1,20 +1,20 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
-import { type Address, type Api, ApiError } from "../cluster/api";
-import { isReady, obstacleOf, type PodProblem, problemOf, runs } from "../cluster/podState";
-import { Text } from "../cluster/streams";
-import { type Absence, watchFrontEnds } from "../cluster/watch";
-import { Failure } from "../common/failure";
-import { type JsonObject, textAt } from "../common/json";
-import { closesNetwork } from "./networkCheck";
-import { closedNetwork, cutOff, stageAnnotation, type Stage, twinNamespace } from "./objects";
-import { ownSeconds } from "./ownTime";
-import { awaitedPod } from "./patience";
-import { removeNamespace } from "./removal";
-import type { Network } from "./report";
-import type { Backup, BackupSource } from "./source";
-import type { Release, Subject } from "./subject";
-import { unlessInterrupted, type User } from "./user";
+import { type Address, type Api, ApiError } from "../../../lib/kubernetes/client";
+import { isReady, obstacleOf, type PodProblem, problemOf, runs } from "../../../lib/kubernetes/podStatus";
+import { Text } from "../../../lib/kubernetes/execStreams";
+import { type Absence, watchFrontEnds } from "../../../lib/frontend/downtimeMonitor";
+import { Failure } from "../../../lib/util/errors";
+import { type JsonObject, textAt } from "../../../lib/util/json";
+import { closesNetwork } from "./networkPolicyCheck";
+import { closedNetwork, cutOff, stageAnnotation, type Stage, twinNamespace } from "./manifests";
+import { ownSeconds } from "../report/startupOverhead";
+import { awaitedPod } from "./waitForPod";
+import { removeNamespace } from "../cleanup";
+import type { Network } from "../report/report";
+import type { Backup, BackupSource } from "../backup/source";
+import type { Release, Subject } from "../context";
+import { unlessInterrupted, type User } from "../interrupt";
 
 /** A pod of the twin can't start, and another try wouldn't help. */
 export class StartFailure extends Error {}

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import type { Subject } from "./subject";
+import type { Api } from "../../../lib/kubernetes/client";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
+import type { Subject } from "../context";
 
 /** Packaged files by path, with the version that has them. */
 export interface Packaged {

@@ -1,12 +1,12 @@
-import { imageFinding } from "../doctor/registry";
-import type { Place } from "../pulumi/engine";
-import { buildImage } from "../pulumi/imageBuild";
-import { deliverImages } from "../pulumi/imageDelivery";
-import type { Cluster } from "../pulumi/login";
-import { Shell } from "../pulumi/shell";
-import type { RehearsedStack } from "../pulumi/stack";
-import type { Subject } from "./subject";
-import type { User } from "./user";
+import { imageFinding } from "../../../lib/preflight/registry";
+import type { Place } from "../../../lib/pulumi/cli/runner";
+import { buildImage } from "../../../lib/images/build";
+import { deliverImages } from "../../../lib/images/loadIntoCluster";
+import type { Cluster } from "../../../lib/pulumi/openStack";
+import { Shell } from "../../../lib/pulumi/cli/subprocess";
+import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
+import type { Subject } from "../context";
+import type { User } from "../interrupt";
 
 /** Builds and pushes the images of front-ends that their registry lacks, as `up` would. */
 export async function provideImages(

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { addressOf, type Api } from "../cluster/api";
-import { obstacleOf, problemOf, runs } from "../cluster/podState";
-import { Text } from "../cluster/streams";
-import { type JsonObject, textAt } from "../common/json";
-import { awaitedPod } from "./patience";
-import type { Release } from "./subject";
-import type { User } from "./user";
+import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
+import { Text } from "../../../lib/kubernetes/execStreams";
+import { type JsonObject, textAt } from "../../../lib/util/json";
+import { awaitedPod } from "./waitForPod";
+import type { Release } from "../context";
+import type { User } from "../interrupt";
 
 /** Access to a cluster for a user. */
 export interface Tools {

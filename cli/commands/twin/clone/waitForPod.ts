@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { JsonObject } from "../common/json";
-import type { User } from "./user";
+import type { JsonObject } from "../../../lib/util/json";
+import type { User } from "../interrupt";
 
 // What is over after some seconds isn't worth a word. A cluster may add a node, and a registry may come back.
 const [shortest, longest] = [5, 300];

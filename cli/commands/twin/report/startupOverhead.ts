@@ -1,6 +1,6 @@
-import { begunAt } from "../cluster/podState";
-import type { JsonObject } from "../common/json";
-import type { Stage } from "./objects";
+import { begunAt } from "../../../lib/kubernetes/podStatus";
+import type { JsonObject } from "../../../lib/util/json";
+import type { Stage } from "../clone/manifests";
 
 /**
  * Seconds of a start that only a twin needs: its database server starts with the pod, and so does what cuts it off. The role

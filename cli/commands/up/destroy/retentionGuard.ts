@@ -1,11 +1,11 @@
-import { componentType } from "../../components/package";
-import type { Api } from "../cluster/api";
-import { isFrontEnd } from "../cluster/frontEnds";
-import { foreignIn } from "../cluster/tenants";
-import { objectAt, textAt, valueAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { enumeratedBriefly } from "../common/words";
-import type { Subject } from "./subject";
+import { componentType } from "../../../../components/util";
+import type { Api } from "../../../lib/kubernetes/client";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
+import { objectAt, textAt, valueAt } from "../../../lib/util/json";
+import { nameOf } from "../../../lib/kubernetes/objectMeta";
+import { enumeratedBriefly } from "../../../lib/util/text";
+import type { Subject } from "../context";
 import { fateOf } from "./volumes";
 
 /**

@@ -1,8 +1,8 @@
-import { componentType } from "../../components/package";
-import type { Api } from "../cluster/api";
-import { commandingPod, isFrontEnd } from "../cluster/frontEnds";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { enumeratedBriefly } from "../common/words";
+import { componentType } from "../../../../components/util";
+import type { Api } from "../../../lib/kubernetes/client";
+import { commandingPod, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
+import { enumeratedBriefly } from "../../../lib/util/text";
 
 const command = [
   "ruby",

@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt, textAt, textsAt } from "../common/json";
-import type { Request } from "./request";
+import { type JsonObject, objectAt, textAt, textsAt } from "../../../lib/util/json";
+import type { Request } from "../options";
 
 /** The resources that `destroy` deletes with these options: all, or those that they choose, with what depends on them. */
 export function affectedBy(

@@ -1,5 +1,5 @@
-import { type JsonObject, textAt } from "../common/json";
-import { enumerated } from "../common/words";
+import { type JsonObject, textAt } from "../../../lib/util/json";
+import { enumerated } from "../../../lib/util/text";
 
 /** A claim in a stack's state. */
 interface Claim {

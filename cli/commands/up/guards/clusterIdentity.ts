@@ -1,12 +1,12 @@
-import { shell } from "../../components/package";
-import { numberOf } from "../cluster/number";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import type { Tools } from "../pulumi/answer";
-import type { Backend } from "../pulumi/backend";
-import type { Cluster } from "../pulumi/login";
-import { readCluster } from "../pulumi/record";
-import type { Request } from "./request";
+import { shell } from "../../../../components/util";
+import { numberOf } from "../../../lib/kubernetes/clusterId";
+import { commandName } from "../../../lib/args/parse";
+import { Failure } from "../../../lib/util/errors";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import type { Backend } from "../../../lib/pulumi/state/backend";
+import type { Cluster } from "../../../lib/pulumi/openStack";
+import { readCluster } from "../../../lib/pulumi/state/stackTags";
+import type { Request } from "../options";
 
 const choosing = "Choose that one, by KUBECONFIG or kubectl config use-context.";
 

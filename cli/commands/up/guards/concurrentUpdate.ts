@@ -1,6 +1,6 @@
-import type { JsonObject } from "../common/json";
-import { readState } from "../pulumi/state";
-import type { Subject } from "./subject";
+import type { JsonObject } from "../../../lib/util/json";
+import { readState } from "../../../lib/pulumi/state/checkpoint";
+import type { Subject } from "../context";
 
 /** The subject with the state of now, if somebody has deployed the stack since its plan was made; undefined if nobody has. */
 export async function deployedSince<Known extends Pick<Subject, "backend" | "recorded">>(

@@ -1,13 +1,13 @@
-import { componentType, shell } from "../../components/package";
-import { addressOf } from "../cluster/api";
-import { isFrontEnd } from "../cluster/frontEnds";
-import { commandName } from "../common/arguments";
-import { objectAt, textAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { enumerated } from "../common/words";
-import type { Step } from "../diff/step";
-import type { Plan } from "./plan";
-import type { Subject } from "./subject";
+import { componentType, shell } from "../../../../components/util";
+import { addressOf } from "../../../lib/kubernetes/client";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { commandName } from "../../../lib/args/parse";
+import { objectAt, textAt } from "../../../lib/util/json";
+import { nameOf } from "../../../lib/kubernetes/objectMeta";
+import { enumerated } from "../../../lib/util/text";
+import type { Step } from "../../../lib/plan/compare/step";
+import type { Plan } from "../plan/plan";
+import type { Subject } from "../context";
 
 /**
  * Why an update is refused that would delete a front-end that runs: only `destroy` does that. Most often, somebody has changed

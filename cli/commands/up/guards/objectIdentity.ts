@@ -1,10 +1,10 @@
-import { shell } from "../../components/package";
-import { addressOf, type Api } from "../cluster/api";
-import { isFrontEnd } from "../cluster/frontEnds";
-import { commandName } from "../common/arguments";
-import { type JsonObject, objectAt, textAt } from "../common/json";
-import { kindOf, nameOf, namespaceOf } from "../common/object";
-import type { Request } from "./request";
+import { shell } from "../../../../components/util";
+import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { commandName } from "../../../lib/args/parse";
+import { type JsonObject, objectAt, textAt } from "../../../lib/util/json";
+import { kindOf, nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta";
+import type { Request } from "../options";
 
 /** An object as the state has it. */
 interface Recorded {

@@ -1,8 +1,8 @@
 import { createInterface } from "node:readline/promises";
 import type { Readable } from "node:stream";
-import { Failure } from "../common/failure";
-import { answerTo } from "../common/question";
-import { enumeratedBriefly } from "../common/words";
+import { Failure } from "../../../lib/util/errors";
+import { answerTo } from "../../../lib/terminal/prompt";
+import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Plan } from "./plan";
 
 /** True if somebody can be asked. */

@@ -1,5 +1,5 @@
-import type { RehearsedStack } from "../pulumi/stack";
-import type { Told } from "./events";
+import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
+import type { Told } from "../progress/engineEvents";
 
 /**
  * What a stack's program declares, from the engine's preview: so the program needn't run once more. Undefined if it builds images,

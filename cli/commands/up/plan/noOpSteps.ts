@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
-import { addressOf, type Api } from "../cluster/api";
-import { asObject, isObject, type Json } from "../common/json";
+import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { asObject, isObject, type Json } from "../../../lib/util/json";
 
 /**
  * True if an update would only write what the cluster has already. Right after a change, the provider sometimes notes an object as

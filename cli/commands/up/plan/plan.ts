@@ -1,15 +1,15 @@
-import { inOneLine } from "../common/output";
-import { enumerated } from "../common/words";
-import { engineSteps } from "../diff/engine/steps";
-import { byFrontEnd, objectName } from "../diff/frontEnds";
-import { type Chapter, chaptersOf } from "../diff/plan";
-import { changedArguments } from "../diff/rules/causes";
-import { isKept } from "../diff/rules/objects";
-import type { Side } from "../diff/side";
-import type { Step } from "../diff/step";
-import { stepTitle } from "../diff/words";
-import type { ChangedArguments } from "../pulumi/record";
-import type { Told } from "./events";
+import { inOneLine } from "../../../lib/terminal/output";
+import { enumerated } from "../../../lib/util/text";
+import { engineSteps } from "../../../lib/plan/engine/steps";
+import { byFrontEnd, objectName } from "../../../lib/plan/frontEndChange";
+import { type Chapter, chaptersOf } from "../../../lib/plan/plan";
+import { changedArguments } from "../../../lib/plan/rules/restartReasons";
+import { isKept } from "../../../lib/plan/rules/auxiliaryResources";
+import type { Side } from "../../../lib/plan/compare/snapshot";
+import type { Step } from "../../../lib/plan/compare/step";
+import { stepTitle } from "../../../lib/plan/render/text";
+import type { ChangedArguments } from "../../../lib/pulumi/state/stackTags";
+import type { Told } from "../progress/engineEvents";
 
 /** What an update will do, from the engine's preview. */
 export interface Plan {

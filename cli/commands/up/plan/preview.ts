@@ -1,18 +1,18 @@
-import { inTime } from "../common/inTime";
-import { readProject } from "../common/project";
-import type { Tools } from "../pulumi/answer";
-import type { Place } from "../pulumi/engine";
-import { readOpen, readRestarts } from "../pulumi/record";
-import type { RehearsedStack } from "../pulumi/stack";
-import { declaredIn } from "./engineStack";
-import { Told } from "./events";
-import { asksForPassphrase, observed } from "./observed";
-import { optionsForPreview } from "./passedOn";
+import { inTime } from "../../../lib/util/async";
+import { readProject } from "../../../lib/yaml/projectFile";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import type { Place } from "../../../lib/pulumi/cli/runner";
+import { readOpen, readRestarts } from "../../../lib/pulumi/state/stackTags";
+import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
+import { declaredIn } from "./desiredFromPreview";
+import { Told } from "../progress/engineEvents";
+import { asksForPassphrase, observed } from "../progress/runWithProgress";
+import { optionsForPreview } from "../pulumiFlags";
 import { type Plan, planOf } from "./plan";
-import { canAsk, hiddenAnswer } from "./question";
-import { isThereAlready } from "./stale";
-import type { Subject } from "./subject";
-import { listUnboundClaims } from "./unusedClaims";
+import { canAsk, hiddenAnswer } from "./confirm";
+import { isThereAlready } from "./noOpSteps";
+import type { Subject } from "../context";
+import { listUnboundClaims } from "../unboundPvcs";
 
 /** What a preview has found. */
 export interface Previewed {

@@ -1,9 +1,9 @@
-import { addressOf, type Api } from "../cluster/api";
-import { instanceOf, isFrontEnd } from "../cluster/frontEnds";
-import { isReady, problemOf } from "../cluster/podState";
-import { type JsonObject, objectAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { inOneLine } from "../common/output";
+import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { instanceOf, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { isReady, problemOf } from "../../../lib/kubernetes/podStatus";
+import { type JsonObject, objectAt } from "../../../lib/util/json";
+import { nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta";
+import { inOneLine } from "../../../lib/terminal/output";
 
 /** Says which front-ends of a state don't answer before the update, and why: what is said of a restart then means little. */
 export async function standstills(

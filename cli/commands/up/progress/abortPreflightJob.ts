@@ -1,8 +1,8 @@
-import { isFinal } from "../../components/testPod";
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { isLabelled } from "../common/object";
-import type { AwaitedJob } from "./events";
+import { isFinal } from "../../../../components/preflight";
+import type { Api } from "../../../lib/kubernetes/client";
+import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
+import { isLabelled } from "../../../lib/kubernetes/objectMeta";
+import type { AwaitedJob } from "./engineEvents";
 
 /**
  * Ends the Job that tries what new pods need, if its pod can't start. Pulumi would wait until the Job's time is over, and

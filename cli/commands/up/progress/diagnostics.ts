@@ -1,7 +1,7 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { shell } from "../../components/package";
-import { readableReason } from "./reasons";
-import { readableRow } from "./rows";
+import { shell } from "../../../../components/util";
+import { readableReason } from "./errorText";
+import { readableRow } from "./nativeOutput";
 
 /** What the program, the providers and the engine have to say, each thing once. */
 export class Messages {

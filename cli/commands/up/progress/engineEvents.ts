@@ -4,9 +4,9 @@ import type {
   StepEventMetadata,
   StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
-import { componentType } from "../../components/package";
-import { guardTypePrefix } from "../../components/updates";
-import { asObject, type Json, textAt, valueAt } from "../common/json";
+import { componentType } from "../../../../components/util";
+import { guardTypePrefix } from "../../../../components/updateGuards";
+import { asObject, type Json, textAt, valueAt } from "../../../lib/util/json";
 
 /** What the engine told of a preview or an update. */
 export class Told {

@@ -1,4 +1,4 @@
-import { readableRow } from "./rows";
+import { readableRow } from "./nativeOutput";
 
 // What Pulumi's provider says around the reason of a failure. The line already has the resource.
 const frames: readonly RegExp[] = [

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { addressOf, type Api } from "../cluster/api";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { isLabelled, newestFirst } from "../common/object";
-import { shortened, visible } from "../common/output";
-import { type AwaitedJob, AwaitedJobs } from "./events";
-import { endIfStuck } from "./stuckTest";
+import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
+import { isLabelled, newestFirst } from "../../../lib/kubernetes/objectMeta";
+import { shortened, visible } from "../../../lib/terminal/output";
+import { type AwaitedJob, AwaitedJobs } from "./engineEvents";
+import { endIfStuck } from "./abortPreflightJob";
 
 /** Takes what a Job says. */
 export type Tell = (job: AwaitedJob, text: string) => void;

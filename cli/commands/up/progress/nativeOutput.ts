@@ -1,10 +1,10 @@
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { progressLine, progressVariable } from "../../components/progress";
-import type { Place } from "../pulumi/engine";
-import type { Tell } from "./progress";
-import type { Terminal } from "./terminal";
+import { progressLine, progressVariable } from "../../../../components/progress";
+import type { Place } from "../../../lib/pulumi/cli/runner";
+import type { Tell } from "./jobLogs";
+import type { Terminal } from "../../../lib/terminal/interactive";
 
 /**
  * Pulumi's own rows, with what Jobs say. It goes to the component, which has Pulumi show it in the row of the Job, beside the

@@ -1,13 +1,13 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
-import { componentType } from "../../components/package";
-import { inOneLine, shortened, visible } from "../common/output";
-import { enumerated } from "../common/words";
-import type { Tools } from "../pulumi/answer";
-import { durationText } from "./duration";
-import { Messages } from "./messages";
-import type { Tell } from "./progress";
-import { readableNote } from "./reasons";
-import type { Terminal } from "./terminal";
+import { componentType } from "../../../../components/util";
+import { inOneLine, shortened, visible } from "../../../lib/terminal/output";
+import { enumerated } from "../../../lib/util/text";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import { durationText } from "../../../lib/util/duration";
+import { Messages } from "./diagnostics";
+import type { Tell } from "./jobLogs";
+import { readableNote } from "./errorText";
+import type { Terminal } from "../../../lib/terminal/interactive";
 
 /** What is done to a resource, once it has ended. Other operations only look, or clean up the state. */
 const verbs: Readonly<Partial<Record<StepEventMetadata["op"], string>>> = {

@@ -1,13 +1,13 @@
-import type { Api } from "../cluster/api";
-import { commandName } from "../common/arguments";
-import type { Tools } from "../pulumi/answer";
-import type { Observed, Place } from "../pulumi/engine";
-import { locksIn, lockText } from "../pulumi/lock";
-import type { Told } from "./events";
-import type { Display } from "./passedOn";
-import { Progress } from "./progress";
-import { Rows, rowsFor } from "./rows";
-import { View } from "./view";
+import type { Api } from "../../../lib/kubernetes/client";
+import { commandName } from "../../../lib/args/parse";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import type { Observed, Place } from "../../../lib/pulumi/cli/runner";
+import { locksIn, lockText } from "../../../lib/pulumi/state/lock";
+import type { Told } from "./engineEvents";
+import type { Display } from "../pulumiFlags";
+import { Progress } from "./jobLogs";
+import { Rows, rowsFor } from "./nativeOutput";
+import { View } from "./renderer";
 
 /** A preview or an update of Pulumi's. */
 export interface Run {

@@ -1,12 +1,12 @@
-import type { Absence } from "../cluster/watch";
-import { enumerated } from "../common/words";
-import { engineSteps } from "../diff/engine/steps";
-import { objectName } from "../diff/frontEnds";
-import type { Chapter } from "../diff/plan";
-import type { Sentence } from "../diff/sentence";
-import type { Operation, Step } from "../diff/step";
-import type { Told } from "./events";
-import type { Plan } from "./plan";
+import type { Absence } from "../../../lib/frontend/downtimeMonitor";
+import { enumerated } from "../../../lib/util/text";
+import { engineSteps } from "../../../lib/plan/engine/steps";
+import { objectName } from "../../../lib/plan/frontEndChange";
+import type { Chapter } from "../../../lib/plan/plan";
+import type { Sentence } from "../../../lib/plan/planItem";
+import type { Operation, Step } from "../../../lib/plan/compare/step";
+import type { Told } from "../progress/engineEvents";
+import type { Plan } from "../plan/plan";
 
 /** How many sentences of a plan came true. */
 export interface Score {

@@ -1,10 +1,10 @@
-import { componentType } from "../../components/package";
-import { enumeratedBriefly } from "../common/words";
-import { objectName } from "../diff/frontEnds";
-import { keyOf } from "../diff/key";
-import { durationText } from "./duration";
-import type { Told } from "./events";
-import type { Plan } from "./plan";
+import { componentType } from "../../../../components/util";
+import { enumeratedBriefly } from "../../../lib/util/text";
+import { objectName } from "../../../lib/plan/frontEndChange";
+import { keyOf } from "../../../lib/plan/compare/resourceKey";
+import { durationText } from "../../../lib/util/duration";
+import type { Told } from "../progress/engineEvents";
+import type { Plan } from "../plan/plan";
 
 /** How an update has ended that isn't done, and what the next one goes on with. */
 export function openText(

@@ -1,12 +1,12 @@
-import { componentType } from "../../components/package";
-import type { Absence } from "../cluster/watch";
-import { commandName } from "../common/arguments";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { inOneLine } from "../common/output";
-import { enumeratedBriefly } from "../common/words";
-import type { Forecasts } from "../pulumi/record";
-import type { Told } from "./events";
-import type { Plan } from "./plan";
+import { componentType } from "../../../../components/util";
+import type { Absence } from "../../../lib/frontend/downtimeMonitor";
+import { commandName } from "../../../lib/args/parse";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
+import { inOneLine } from "../../../lib/terminal/output";
+import { enumeratedBriefly } from "../../../lib/util/text";
+import type { Forecasts } from "../../../lib/pulumi/state/stackTags";
+import type { Told } from "../progress/engineEvents";
+import type { Plan } from "../plan/plan";
 
 /** What people need to know of each front-end after an update. */
 export function frontEndLines({ ended }: Told): string[] {

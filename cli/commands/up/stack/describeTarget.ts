@@ -1,19 +1,19 @@
-import { componentType } from "../../components/package";
-import { isFrontEnd } from "../cluster/frontEnds";
+import { componentType } from "../../../../components/util";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
 import {
   findLogin,
   type Login,
   loginName,
   type ProviderPlace,
   type ProviderSettings,
-} from "../cluster/kubeconfig";
-import { errorText } from "../common/failure";
-import { objectAt } from "../common/json";
-import { enumerated } from "../common/words";
-import type { RecordedProvider, State } from "../pulumi/state";
-import { affectedBy } from "./affected";
-import { creates, type Request } from "./request";
-import { volumesSentence } from "./volumes";
+} from "../../../lib/kubernetes/auth/kubeconfig";
+import { errorText } from "../../../lib/util/errors";
+import { objectAt } from "../../../lib/util/json";
+import { enumerated } from "../../../lib/util/text";
+import type { RecordedProvider, State } from "../../../lib/pulumi/state/checkpoint";
+import { affectedBy } from "../destroy/targets";
+import { creates, type Request } from "../options";
+import { volumesSentence } from "../destroy/volumes";
 
 const sentences: Readonly<Record<Request["command"], (clusters: string) => string>> = {
   preview: (clusters) => `compares with ${clusters} and changes nothing.`,

@@ -1,12 +1,12 @@
-import { numberOf } from "../cluster/number";
-import { errorText } from "../common/failure";
-import { inTime } from "../common/inTime";
-import { warn } from "../common/output";
-import { readProject } from "../common/project";
-import { forgetOpen, noteCluster, noteOpen, readOpen } from "../pulumi/record";
-import type { Told } from "./events";
-import { type Plan, planOf } from "./plan";
-import type { Subject } from "./subject";
+import { numberOf } from "../../../lib/kubernetes/clusterId";
+import { errorText } from "../../../lib/util/errors";
+import { inTime } from "../../../lib/util/async";
+import { warn } from "../../../lib/terminal/output";
+import { readProject } from "../../../lib/yaml/projectFile";
+import { forgetOpen, noteCluster, noteOpen, readOpen } from "../../../lib/pulumi/state/stackTags";
+import type { Told } from "../progress/engineEvents";
+import { type Plan, planOf } from "../plan/plan";
+import type { Subject } from "../context";
 
 /** Runs an update, and remembers which arguments it changes until one has ended well. The next one names them. */
 export async function remembered<T extends { readonly code: number }>(

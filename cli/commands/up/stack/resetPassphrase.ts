@@ -1,26 +1,26 @@
 import { readFileSync } from "node:fs";
-import { shell } from "../../components/package";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { isObject, type Json, type JsonObject, objectAt } from "../common/json";
-import { readProject, readYaml } from "../common/project";
-import { isConfirmed } from "../common/question";
-import { writeWhole } from "../common/wholeFile";
-import { enumerated } from "../common/words";
-import type { Tools } from "../pulumi/answer";
-import { Backend, findBackend } from "../pulumi/backend";
-import { failureOf, type Place, type Result } from "../pulumi/engine";
-import { formerName } from "../pulumi/former";
+import { shell } from "../../../../components/util";
+import { commandName } from "../../../lib/args/parse";
+import { Failure } from "../../../lib/util/errors";
+import { isObject, type Json, type JsonObject, objectAt } from "../../../lib/util/json";
+import { readProject, readYaml } from "../../../lib/yaml/projectFile";
+import { isConfirmed } from "../../../lib/terminal/prompt";
+import { writeWhole } from "../../../lib/util/atomicWrite";
+import { enumerated } from "../../../lib/util/text";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import { Backend, findBackend } from "../../../lib/pulumi/state/backend";
+import { failureOf, type Place, type Result } from "../../../lib/pulumi/cli/runner";
+import { formerName } from "../../../lib/pulumi/state/archivedStack";
 import {
   hasPassphrase,
   isOwnState,
   makeLocalState,
   withKeptPassphrase,
   withPassphrase,
-} from "../pulumi/localState";
-import { fileOfStack, isSecure, withoutSalt } from "../rehearse/stackConfig";
-import { canAsk, hiddenAnswer, secretAnswers } from "./question";
-import type { Request } from "./request";
+} from "../../../lib/pulumi/state/localBackend";
+import { fileOfStack, isSecure, withoutSalt } from "../../../lib/evaluate/config/stackConfig";
+import { canAsk, hiddenAnswer, secretAnswers } from "../plan/confirm";
+import type { Request } from "../options";
 
 /** What `--new-passphrase` needs to know. */
 interface Renewal {

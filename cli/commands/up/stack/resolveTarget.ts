@@ -1,16 +1,16 @@
-import type { ProviderSettings } from "../cluster/kubeconfig";
-import { commandName } from "../common/arguments";
-import { Failure } from "../common/failure";
-import { readProject } from "../common/project";
-import type { Tools } from "../pulumi/answer";
-import { type Backend, configuredProvider } from "../pulumi/backend";
-import { type Cluster, connect } from "../pulumi/login";
-import { readState, type State } from "../pulumi/state";
-import { placeOf } from "../rehearse/language";
-import { announcement, providerOfFrontEnds } from "./cluster";
-import { acquainted, otherCloud } from "./otherCloud";
-import { refuseOtherCluster } from "./otherCluster";
-import { creates, type Request } from "./request";
+import type { ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
+import { commandName } from "../../../lib/args/parse";
+import { Failure } from "../../../lib/util/errors";
+import { readProject } from "../../../lib/yaml/projectFile";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import { type Backend, configuredProvider } from "../../../lib/pulumi/state/backend";
+import { type Cluster, connect } from "../../../lib/pulumi/openStack";
+import { readState, type State } from "../../../lib/pulumi/state/checkpoint";
+import { placeOf } from "../../../lib/evaluate/runtime/languages";
+import { announcement, providerOfFrontEnds } from "./describeTarget";
+import { acquainted, otherCloud } from "../guards/objectIdentity";
+import { refuseOtherCluster } from "../guards/clusterIdentity";
+import { creates, type Request } from "../options";
 
 /** What a command works on. */
 export interface Target {

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { clusterIn, type ProviderSettings } from "../cluster/kubeconfig";
-import { Failure } from "../common/failure";
-import { asObject, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { loadKubeconfig } from "../common/settingsYaml";
-import type { Backend } from "../pulumi/backend";
-import { sealed } from "../takeOver/sealed";
-import type { Request } from "./request";
-import type { Target } from "./target";
+import { clusterIn, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
+import { Failure } from "../../../lib/util/errors";
+import { asObject, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
+import { loadKubeconfig } from "../../../lib/yaml/load";
+import type { Backend } from "../../../lib/pulumi/state/backend";
+import { sealed } from "../../../lib/adopt/secretValues";
+import type { Request } from "../options";
+import type { Target } from "./resolveTarget";
 
 /**
  * Has the state name a front-end's own cluster as the stack's kubeconfig does now. By a new address or certificate, Pulumi takes it for

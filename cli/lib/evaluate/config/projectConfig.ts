@@ -1,5 +1,5 @@
-import { isObject, textAt, type Json, type JsonObject } from "../common/json";
-import type { Project } from "../common/project";
+import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
+import type { Project } from "../../yaml/projectFile";
 
 /** Type of a key: a name, for a list with the type of its items. */
 export type ConfigType = { readonly name: string; readonly items?: ConfigType } | undefined;

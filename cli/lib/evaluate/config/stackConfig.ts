@@ -1,13 +1,13 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { shell } from "../../components/package";
-import { argsSpec } from "../../components/validation";
-import { Failure } from "../common/failure";
-import { holds, isObject, mapObject, objectAt, type Json, type JsonObject } from "../common/json";
-import { type Project, readProject, readYaml } from "../common/project";
-import { type ConfigType, declarations, violation, type Declaration } from "./declarations";
-import { settingPlaceholder } from "./secrets";
-import { checkStackShape } from "./stackShape";
+import { shell } from "../../../../components/util";
+import { argsSpec } from "../../../../components/validation";
+import { Failure } from "../../util/errors";
+import { holds, isObject, mapObject, objectAt, type Json, type JsonObject } from "../../util/json";
+import { type Project, readProject, readYaml } from "../../yaml/projectFile";
+import { type ConfigType, declarations, violation, type Declaration } from "./projectConfig";
+import { settingPlaceholder } from "../resources/secrets";
+import { checkStackShape } from "./validateStackFile";
 
 /** A stack's configuration as the SDK reads it. */
 export interface StackConfig {

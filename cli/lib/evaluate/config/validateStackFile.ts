@@ -1,8 +1,8 @@
-import { unreadSettings } from "../../components/package";
-import { Failure } from "../common/failure";
-import { isObject, type JsonObject } from "../common/json";
-import { readSettingsFile } from "../common/limits";
-import { decoded } from "../common/settingsYaml";
+import { unreadSettings } from "../../../../components/util";
+import { Failure } from "../../util/errors";
+import { isObject, type JsonObject } from "../../util/json";
+import { readSettingsFile } from "../../util/inputLimits";
+import { decoded } from "../../yaml/load";
 
 /** Keys of a stack's file beside its settings. */
 const ofPulumi = /^(config|environment|secretsprovider|encryptedkey|encryptionsalt)$/;

@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { kindOf } from "../common/object";
-import { readYaml } from "../common/project";
-import { toYaml } from "../common/yaml";
-import type { ManifestFile } from "./manifestFiles";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { kindOf } from "../../kubernetes/objectMeta";
+import { readYaml } from "../../yaml/projectFile";
+import { toYaml } from "../../yaml/dump";
+import type { ManifestFile } from "./files";
 
 /**
  * Keeps the claims in a StatefulSet as the folder has them: Kubernetes refuses another size there. The claims have manifests of

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { Failure } from "../common/failure";
-import { isObject, textAt, type Json, type JsonObject } from "../common/json";
-import { isLabelled, kindOf, nameOf, namespaceOf } from "../common/object";
-import { toYaml } from "../common/yaml";
-import { finished, type Manifest } from "./kubernetes";
+import { Failure } from "../../util/errors";
+import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
+import { isLabelled, kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { toYaml } from "../../yaml/dump";
+import { finished, type Manifest } from "./render";
 
 /** A manifest under the name of its file. */
 export interface ManifestFile {

@@ -9,10 +9,10 @@ import {
   textAt,
   valueAt,
   type JsonObject,
-} from "../common/json";
-import { nameOf } from "../common/object";
-import { fixedFields } from "./identity";
-import type { Request } from "./resource";
+} from "../../util/json";
+import { nameOf } from "../../kubernetes/objectMeta";
+import { fixedFields } from "../resources/replacementFields";
+import type { Request } from "../resources/resource";
 import {
   concealed,
   isSecret,
@@ -20,7 +20,7 @@ import {
   placeholder,
   placeholderPrefix,
   revealed,
-} from "./secrets";
+} from "../resources/secrets";
 
 /** A Kubernetes object as it would be applied. */
 export interface Manifest {

@@ -3,13 +3,13 @@ import { credentials } from "@grpc/grpc-js";
 import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { ConstructRequest, type ConstructResponse } from "@pulumi/pulumi/proto/provider_pb";
 import type { RegisterResourceRequest, TransformRequest } from "@pulumi/pulumi/proto/resource_pb";
-import { packageName, packageRoot } from "../../components/package";
-import { answerTo } from "./call";
-import type { Site } from "./monitor";
-import { optionsOf, transformable } from "./request";
-import type { Deployed, Request } from "./resource";
-import { type Service, startService } from "./service";
-import { fromStruct } from "./struct";
+import { packageName, packageRoot } from "../../../../components/util";
+import { answerTo } from "./promisify";
+import type { Site } from "./mockMonitor";
+import { optionsOf, transformable } from "./registration";
+import type { Deployed, Request } from "../resources/resource";
+import { type Service, startService } from "../runtime/pluginProcess";
+import { fromStruct } from "./protoStruct";
 
 /** This package as a plugin: it constructs components for programs in other languages, in a separate process. */
 export class Plugin {

@@ -3,12 +3,12 @@ import { CallResponse, InvokeResponse } from "@pulumi/pulumi/proto/provider_pb";
 import * as resource from "@pulumi/pulumi/proto/resource_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
-import { errorText } from "../common/failure";
-import type { JsonObject } from "../common/json";
-import type { Monitor } from "./monitor";
-import type { Plugin } from "./plugin";
-import { requestOf } from "./request";
-import { fromStruct, toStruct } from "./struct";
+import { errorText } from "../../util/errors";
+import type { JsonObject } from "../../util/json";
+import type { Monitor } from "./mockMonitor";
+import type { Plugin } from "./componentPlugin";
+import { requestOf } from "./registration";
+import { fromStruct, toStruct } from "./protoStruct";
 import type { Transforms } from "./transforms";
 
 /** Handles one gRPC call. */

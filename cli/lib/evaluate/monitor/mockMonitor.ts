@@ -1,16 +1,16 @@
-import { errorText } from "../common/failure";
-import { mapObject, objectAt, replaceIn, textAt, type Json, type JsonObject } from "../common/json";
-import { loadAll } from "../common/jsYaml";
-import { kindOf } from "../common/object";
-import type { Project } from "../common/project";
-import { identityOf } from "./identity";
-import { manifestOf, type Manifest } from "./kubernetes";
-import { answerFor, isAnswered, type Placeholder } from "./placeholders";
-import { publicKeyAnswer } from "./publicKey";
-import { className, providerUrn, urnOf } from "./resource";
-import type { Lookup, Deployed, Registration, Request } from "./resource";
-import { placeholder, secretTexts, wholeSecrets } from "./secrets";
-import { unknownValue, withoutOutputValues } from "./signatures";
+import { errorText } from "../../util/errors";
+import { mapObject, objectAt, replaceIn, textAt, type Json, type JsonObject } from "../../util/json";
+import { loadAll } from "../../yaml/jsYaml";
+import { kindOf } from "../../kubernetes/objectMeta";
+import type { Project } from "../../yaml/projectFile";
+import { identityOf } from "../resources/replacementFields";
+import { manifestOf, type Manifest } from "../manifests/render";
+import { answerFor, isAnswered, type Placeholder } from "../resources/placeholders";
+import { publicKeyAnswer } from "./tlsInvoke";
+import { className, providerUrn, urnOf } from "../resources/resource";
+import type { Lookup, Deployed, Registration, Request } from "../resources/resource";
+import { placeholder, secretTexts, wholeSecrets } from "../resources/secrets";
+import { unknownValue, withoutOutputValues } from "../resources/signatures";
 
 /** The stack that is rehearsed, as its program, the monitor and plugins know it. */
 export interface Site {

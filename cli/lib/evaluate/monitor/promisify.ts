@@ -1,5 +1,5 @@
 import type { ServiceError } from "@grpc/grpc-js";
-import { Failure } from "../common/failure";
+import { Failure } from "../../util/errors";
 
 /** Turns a gRPC call with a callback into a promise. */
 export function answerTo<Answer>(

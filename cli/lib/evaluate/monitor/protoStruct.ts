@@ -1,5 +1,5 @@
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import type { JsonObject } from "../common/json";
+import type { JsonObject } from "../../util/json";
 
 /** Reads the values of a message. */
 export function fromStruct(message: Struct | undefined): JsonObject {

@@ -4,8 +4,8 @@ import {
   TransformRequest,
   TransformResourceOptions,
 } from "@pulumi/pulumi/proto/resource_pb";
-import type { Alias, Request } from "./resource";
-import { fromStruct } from "./struct";
+import type { Alias, Request } from "../resources/resource";
+import { fromStruct } from "./protoStruct";
 
 /** A registration as transforms get it: it has the same options under other names. */
 export function transformable(message: RegisterResourceRequest): TransformRequest {

@@ -4,11 +4,11 @@ import { credentials } from "@grpc/grpc-js";
 import { type GetSchemaRequest, GetSchemaResponse } from "@pulumi/pulumi/proto/codegen/loader_pb";
 import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as provider from "@pulumi/pulumi/proto/provider_pb";
-import { packageName, packageRoot } from "../../components/package";
-import { Failure } from "../common/failure";
-import { findPlugin } from "../common/installed";
-import { answerTo } from "./call";
-import { startService } from "./service";
+import { packageName, packageRoot } from "../../../../components/util";
+import { Failure } from "../../util/errors";
+import { findPlugin } from "../../util/pulumiBinaries";
+import { answerTo } from "./promisify";
+import { startService } from "../runtime/pluginProcess";
 
 /** The schema of a package: this one's file, or the answer of another package's plugin. */
 export async function schemaOf(

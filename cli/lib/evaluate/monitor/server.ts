@@ -16,11 +16,11 @@ import {
   SetRootResourceResponse,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
-import { answersOf, type Handler, unary } from "./answers";
-import { type Endpoint, listen } from "./endpoint";
-import type { Monitor } from "./monitor";
-import { Plugin } from "./plugin";
-import { schemaOf } from "./schemas";
+import { answersOf, type Handler, unary } from "./handlers";
+import { type Endpoint, listen } from "./listener";
+import type { Monitor } from "./mockMonitor";
+import { Plugin } from "./componentPlugin";
+import { schemaOf } from "./schemaLoader";
 import { Transforms } from "./transforms";
 
 /** Serves the engine's gRPC protocol for programs in any language, with the monitor behind it. */

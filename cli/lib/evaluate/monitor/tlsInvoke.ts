@@ -1,5 +1,5 @@
-import { textAt, type JsonObject } from "../common/json";
-import { placeholderPrefix, placeholder } from "./secrets";
+import { textAt, type JsonObject } from "../../util/json";
+import { placeholderPrefix, placeholder } from "../resources/secrets";
 
 /**
  * Answers getPublicKey of the tls provider: manifests contain public keys. For the placeholder of an encrypted private key

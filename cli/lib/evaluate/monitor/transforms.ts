@@ -10,9 +10,9 @@ import {
   type TransformRequest,
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { answerTo } from "./call";
-import type { Monitor } from "./monitor";
-import { optionsOf, transformable } from "./request";
+import { answerTo } from "./promisify";
+import type { Monitor } from "./mockMonitor";
+import { optionsOf, transformable } from "./registration";
 
 /** Runs the transforms of a program, which are functions in the program's own process. */
 export class Transforms {

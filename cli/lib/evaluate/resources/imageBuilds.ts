@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../common/json";
+import { asObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../util/json";
 import type { Registration } from "./resource";
 import { covered, placeholderPrefix, revealed } from "./secrets";
 

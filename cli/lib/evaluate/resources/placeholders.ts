@@ -1,8 +1,8 @@
 import { isIPv6 } from "node:net";
-import { componentType, packageName } from "../../components/package";
-import { asObject, listAt, objectAt, textAt, type Json, type JsonObject } from "../common/json";
-import { kindOf, nameOf, namespaceOf } from "../common/object";
-import { type Manifest } from "./kubernetes";
+import { componentType, packageName } from "../../../../components/util";
+import { asObject, listAt, objectAt, textAt, type Json, type JsonObject } from "../../util/json";
+import { kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { type Manifest } from "../manifests/render";
 import { className, type Request } from "./resource";
 import {
   isSecret,

@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import { asObject, type JsonObject, ordered, textAt, valueAt } from "../common/json";
+import { asObject, type JsonObject, ordered, textAt, valueAt } from "../../util/json";
 import type { Registration } from "./resource";
 import { revealed } from "./secrets";
 

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../common/json";
+import type { Json, JsonObject } from "../../util/json";
 
 /** A former identity of a resource: its URN, or the parts that were different. */
 export type Alias =

@@ -6,7 +6,7 @@ import {
   type JsonObject,
   replaceIn,
   valueAt,
-} from "../common/json";
+} from "../../util/json";
 import { signatureKey, signatures } from "./signatures";
 
 /** Prefix of every placeholder for a secret; the image's `prepare` role refuses such values. */

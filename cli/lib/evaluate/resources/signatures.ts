@@ -6,7 +6,7 @@ import {
   type JsonObject,
   replaceIn,
   valueAt,
-} from "../common/json";
+} from "../../util/json";
 
 /** The mark of the SDK and the engine for a value that only an update knows. */
 export const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";

@@ -1,4 +1,4 @@
-import { withoutGit } from "../common/git";
+import { withoutGit } from "../../util/git";
 
 // Rights of the job of GitHub or GitLab that runs this, and the files by which a program changes the job's later steps.
 const ofJobs =

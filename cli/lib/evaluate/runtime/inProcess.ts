@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { answersOf } from "./answers";
-import type { Monitor } from "./monitor";
-import { Plugin } from "./plugin";
-import { Transforms } from "./transforms";
+import { answersOf } from "../monitor/handlers";
+import type { Monitor } from "../monitor/mockMonitor";
+import { Plugin } from "../monitor/componentPlugin";
+import { Transforms } from "../monitor/transforms";
 
 /** Runs a program in this process, with the monitor in the place of the engine's. */
 export async function runInProcess(
@@ -26,7 +26,7 @@ export async function runInProcess(
 /** The client that the SDK gets instead of a connection to the engine. */
 function clientOf(monitor: Monitor): object {
   const address = async (): Promise<string> => {
-    const { serve } = await import("./server.js");
+    const { serve } = await import("../monitor/server.js");
     return (await serve(monitor)).address;
   };
   const plugin = new Plugin(monitor.site, address);

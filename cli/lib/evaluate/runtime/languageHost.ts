@@ -1,11 +1,11 @@
 import { credentials } from "@grpc/grpc-js";
 import { LanguageRuntimeClient } from "@pulumi/pulumi/proto/language_grpc_pb";
 import { ProgramInfo, RunRequest, type RunResponse } from "@pulumi/pulumi/proto/language_pb";
-import { answerTo } from "./call";
-import { environmentFor, type Launch } from "./language";
-import type { Ending } from "./program";
-import { startService } from "./service";
-import { toStruct } from "./struct";
+import { answerTo } from "../monitor/promisify";
+import { environmentFor, type Launch } from "./languages";
+import type { Ending } from "./runProgram";
+import { startService } from "./pluginProcess";
+import { toStruct } from "../monitor/protoStruct";
 
 /** Runs a program with Pulumi's language host, as the engine does. */
 export async function runByHost(host: string, launch: Launch, address: string): Promise<Ending> {

@@ -1,14 +1,14 @@
 import { existsSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { packageRoot } from "../../components/package";
-import { Failure } from "../common/failure";
-import { findExecutable } from "../common/installed";
-import { textAt, type Json, type JsonObject } from "../common/json";
-import { limits, limitText } from "../common/limits";
-import type { Project } from "../common/project";
-import { programEnvironment } from "./credentials";
-import type { Site } from "./monitor";
+import { packageRoot } from "../../../../components/util";
+import { Failure } from "../../util/errors";
+import { findExecutable } from "../../util/pulumiBinaries";
+import { textAt, type Json, type JsonObject } from "../../util/json";
+import { limits, limitText } from "../../util/inputLimits";
+import type { Project } from "../../yaml/projectFile";
+import { programEnvironment } from "./environment";
+import type { Site } from "../monitor/mockMonitor";
 
 /** A program to run, and its settings. */
 export interface Launch extends Site {
@@ -128,7 +128,7 @@ function node({ project, folder, program: entry, traces }: Launch, address: stri
   ];
   const script = scriptOf(program);
   if (script !== undefined || !project.typeScript) {
-    const runner = path.join(packageRoot(), "bin", "cli", "rehearse", "runner.js");
+    const runner = path.join(packageRoot(), "bin/cli/lib/evaluate/runtime/nodeRunner.js");
     const args = [...options, runner, script ?? program];
     return { file: process.execPath, args, hasMonitor: true };
   }
@@ -195,7 +195,7 @@ function python({ project, folder, program, traces }: Launch): Own {
   return {
     file: interpreters.find((place) => existsSync(place)) ?? "python3",
     args: [
-      ...["-u", path.join(packageRoot(), "cli", "rehearse", "program.py"), folder],
+      ...["-u", path.join(packageRoot(), "cli/lib/evaluate/runtime/program.py"), folder],
       path.resolve(folder, program),
     ],
     env: traces ? { REHEARSAL_TRACES: "1" } : {},

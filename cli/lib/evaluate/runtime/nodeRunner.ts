@@ -1,14 +1,14 @@
-import "../common/compileCache";
+import "../../util/compileCache";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { serialize } from "node:v8";
 import type * as pulumi from "@pulumi/pulumi";
-import { defer } from "./deferred";
+import { defer } from "./lazyRequire";
 import { runInProcess } from "./inProcess";
-import { Monitor, type Site } from "./monitor";
-import { findingsStream } from "./program";
+import { Monitor, type Site } from "../monitor/mockMonitor";
+import { findingsStream } from "./runProgram";
 
 // Rehearses a JavaScript program with the monitor in the same process. Pulumi's own runner takes twice the time: it
 // attaches a debugger, loads tracing and connects to the monitor over the network.

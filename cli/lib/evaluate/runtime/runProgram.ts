@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { Readable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
 import { deserialize } from "node:v8";
-import { Failure } from "../common/failure";
-import { limits } from "../common/limits";
-import type { Command } from "./language";
-import type { Findings, Site } from "./monitor";
+import { Failure } from "../../util/errors";
+import { limits } from "../../util/inputLimits";
+import type { Command } from "./languages";
+import type { Findings, Site } from "../monitor/mockMonitor";
 
 /** End of a program. */
 export interface Ending {

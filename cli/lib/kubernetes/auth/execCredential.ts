@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { isatty } from "node:tty";
-import { errorText } from "../common/failure";
-import { jsonIn, type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../common/json";
+import { errorText } from "../../util/errors";
+import { jsonIn, type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../util/json";
 
 /** What a login plugin answers with. */
 interface Credential {

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { shell } from "../../components/package";
-import { errorText } from "../common/failure";
-import { accountHome } from "../common/home";
+import { shell } from "../../../../components/util";
+import { errorText } from "../../util/errors";
+import { accountHome } from "../../util/homeDir";
 import {
   asObject,
   isObject,
@@ -14,8 +14,8 @@ import {
   replaceIn,
   textAt,
   valueAt,
-} from "../common/json";
-import { decoded, loadKubeconfig } from "../common/settingsYaml";
+} from "../../util/json";
+import { decoded, loadKubeconfig } from "../../yaml/load";
 
 /** The settings that select the cluster of a Kubernetes provider. */
 export interface ProviderSettings {

@@ -1,8 +1,8 @@
-import { objectAt, textAt } from "../common/json";
+import { objectAt, textAt } from "../../util/json";
 import { fieldChanges } from "./fields";
-import { keyOf } from "./key";
+import { keyOf } from "./resourceKey";
 import { chosenPaths, replacingPaths } from "./replacement";
-import { type Declared, kindOf } from "./side";
+import { type Declared, kindOf } from "./snapshot";
 import type { Step } from "./step";
 
 /**

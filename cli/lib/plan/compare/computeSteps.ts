@@ -1,8 +1,8 @@
 import { cascadeFrom, isDeletedFirst } from "./cascade";
-import { Meanings } from "./folding";
-import { isRenamed, type Pair, Pairing } from "./pairs";
-import { difference } from "./reasons";
-import type { Side } from "./side";
+import { Meanings } from "./normalizeGenerated";
+import { isRenamed, type Pair, Pairing } from "./matchResources";
+import { difference } from "./resourceDiff";
+import type { Side } from "./snapshot";
 import { type Step, subjectOf } from "./step";
 
 /**

@@ -1,5 +1,5 @@
-import { isObject, type Json, jsonIn, type JsonObject } from "../common/json";
-import { isFingerprint } from "./side";
+import { isObject, type Json, jsonIn, type JsonObject } from "../../util/json";
+import { isFingerprint } from "./snapshot";
 
 /** One field that differs; undefined stands for a side without it. */
 export interface FieldChange {

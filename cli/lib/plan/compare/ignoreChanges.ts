@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, mapObject } from "../common/json";
+import { isObject, type Json, type JsonObject, mapObject } from "../../util/json";
 import { segments } from "./fields";
 
 /**

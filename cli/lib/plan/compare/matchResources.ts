@@ -1,5 +1,5 @@
-import { inheritedKey } from "./key";
-import type { Declared, Side } from "./side";
+import { inheritedKey } from "./resourceKey";
+import type { Declared, Side } from "./snapshot";
 
 /** A resource on both sides, or on one of them. */
 export interface Pair {

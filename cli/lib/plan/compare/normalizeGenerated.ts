@@ -1,11 +1,11 @@
-import { asObject, type JsonObject, replaceIn, textsAt } from "../common/json";
-import { identityEnd } from "../rehearse/placeholders";
-import { placeholderPrefix, placeholderText } from "../rehearse/secrets";
+import { asObject, type JsonObject, replaceIn, textsAt } from "../../util/json";
+import { identityEnd } from "../../evaluate/resources/placeholders";
+import { placeholderPrefix, placeholderText } from "../../evaluate/resources/secrets";
 import { type FieldChange, fieldChanges } from "./fields";
-import { withIgnored } from "./ignored";
-import { keyOf, shownKey } from "./key";
-import { isRenamed, type Pair } from "./pairs";
-import { type Declared, isFingerprint } from "./side";
+import { withIgnored } from "./ignoreChanges";
+import { keyOf, shownKey } from "./resourceKey";
+import { isRenamed, type Pair } from "./matchResources";
+import { type Declared, isFingerprint } from "./snapshot";
 
 /**
  * Resources behind generated names and values. Each rehearsal generates new ones, so a comparison shows the resource

@@ -1,6 +1,6 @@
-import { isObject, mapObject, type Json } from "../common/json";
-import { placeholderPrefix } from "../rehearse/secrets";
-import { signatureKey, signatures, unknownValue } from "../rehearse/signatures";
+import { isObject, mapObject, type Json } from "../../util/json";
+import { placeholderPrefix } from "../../evaluate/resources/secrets";
+import { signatureKey, signatures, unknownValue } from "../../evaluate/resources/signatures";
 
 /** An input in readable form: a resource by its URN, an asset or archive by its source. Secrets stay marked. */
 export function readable(value: Json): Json {

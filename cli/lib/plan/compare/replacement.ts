@@ -1,9 +1,9 @@
-import { kubernetesProvider } from "../cluster/chosen";
-import { isObject, type Json, type JsonObject } from "../common/json";
-import { fixedFields, isMadeWhole } from "../rehearse/identity";
-import { isMade } from "../rehearse/placeholders";
+import { kubernetesProvider } from "../../kubernetes/providerCluster";
+import { isObject, type Json, type JsonObject } from "../../util/json";
+import { fixedFields, isMadeWhole } from "../../evaluate/resources/replacementFields";
+import { isMade } from "../../evaluate/resources/placeholders";
 import { type FieldChange, fieldChanges, segments } from "./fields";
-import { type Declared, isFingerprint } from "./side";
+import { type Declared, isFingerprint } from "./snapshot";
 
 type Subject = Pick<Declared, "type" | "inputs" | "changesInPlace">;
 

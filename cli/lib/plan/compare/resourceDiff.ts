@@ -1,10 +1,10 @@
-import { kubernetesProvider } from "../cluster/chosen";
-import { enumerated } from "../common/words";
+import { kubernetesProvider } from "../../kubernetes/providerCluster";
+import { enumerated } from "../../util/text";
 import { fieldChanges } from "./fields";
-import { foldedInputs, inputChanges, type Meanings } from "./folding";
-import { keyOf, shownKey } from "./key";
+import { foldedInputs, inputChanges, type Meanings } from "./normalizeGenerated";
+import { keyOf, shownKey } from "./resourceKey";
 import { chosenPaths, replacingPaths } from "./replacement";
-import type { Declared } from "./side";
+import type { Declared } from "./snapshot";
 import type { Step } from "./step";
 
 /**

@@ -1,4 +1,4 @@
-import { className } from "../rehearse/resource";
+import { className } from "../../evaluate/resources/resource";
 
 /**
  * The key of the resource that a URN stands for, by which it is found in any stack: its chain of types below the stack, and

@@ -1,6 +1,6 @@
 import { createHmac } from "node:crypto";
-import { componentType } from "../../components/package";
-import { activeCluster, kubernetesProvider } from "../cluster/chosen";
+import { componentType } from "../../../../components/util";
+import { activeCluster, kubernetesProvider } from "../../kubernetes/providerCluster";
 import {
   asObject,
   isObject,
@@ -9,16 +9,16 @@ import {
   mapObject,
   replaceIn,
   textAt,
-} from "../common/json";
-import { nameOf } from "../common/object";
-import type { Rehearsal } from "../rehearse/rehearsal";
+} from "../../util/json";
+import { nameOf } from "../../kubernetes/objectMeta";
+import type { Rehearsal } from "../../evaluate/evaluate";
 import {
   className,
   formerUrns,
   type Lifecycle,
   providerUrn,
   type Registration,
-} from "../rehearse/resource";
+} from "../../evaluate/resources/resource";
 import {
   mapScalars,
   marked,
@@ -26,9 +26,9 @@ import {
   placeholderText,
   replaced,
   revealed,
-} from "../rehearse/secrets";
-import { keyOf } from "./key";
-import { readable } from "./readable";
+} from "../../evaluate/resources/secrets";
+import { keyOf } from "./resourceKey";
+import { readable } from "./readableValues";
 
 /** A resource as one side of a comparison declares it. */
 export interface Declared {

@@ -1,5 +1,5 @@
 import type { FieldChange } from "./fields";
-import { type Declared, kindOf } from "./side";
+import { type Declared, kindOf } from "./snapshot";
 
 /** "rename": only the name or the parent changes, by an alias, and the object stays. */
 export type Operation = "create" | "update" | "replace" | "delete" | "rename";

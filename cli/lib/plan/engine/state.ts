@@ -1,5 +1,5 @@
 import type { StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
-import { componentType } from "../../../components/package";
+import { componentType } from "../../../../components/util";
 import {
   asObject,
   isObject,
@@ -8,12 +8,12 @@ import {
   textAt,
   type Json,
   type JsonObject,
-} from "../../common/json";
-import { signatureKey, signatures } from "../../rehearse/signatures";
-import { segments } from "../fields";
-import { keyOf } from "../key";
-import { readable } from "../readable";
-import { type Declared, secretMark } from "../side";
+} from "../../util/json";
+import { signatureKey, signatures } from "../../evaluate/resources/signatures";
+import { segments } from "../compare/fields";
+import { keyOf } from "../compare/resourceKey";
+import { readable } from "../compare/readableValues";
+import { type Declared, secretMark } from "../compare/snapshot";
 
 /** Side of a step. */
 export type End = "before" | "after";

@@ -1,9 +1,9 @@
 import type { OpType, StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
-import { inputChanges, Meanings } from "../folding";
-import { isRenamed } from "../pairs";
-import { replacingPaths } from "../replacement";
-import type { Declared, Side } from "../side";
-import { type Operation, type Step, subjectOf } from "../step";
+import { inputChanges, Meanings } from "../compare/normalizeGenerated";
+import { isRenamed } from "../compare/matchResources";
+import { replacingPaths } from "../compare/replacement";
+import type { Declared, Side } from "../compare/snapshot";
+import { type Operation, type Step, subjectOf } from "../compare/step";
 import { declaredBy, type End, frontEndOf } from "./state";
 
 // Other operations only read resources or clean up the state.

@@ -1,6 +1,6 @@
-import { inOneLine, visible } from "../common/output";
-import { type Plan, verdictOf } from "./plan";
-import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "./words";
+import { inOneLine, visible } from "../../terminal/output";
+import { type Plan, verdictOf } from "../plan";
+import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "./text";
 
 /**
  * The comment's first line, by which it is found again. It isn't shown. Jobs that compare other stacks or projects have

@@ -1,9 +1,9 @@
-import { holds, type Json } from "../common/json";
-import { inOneLine, shortened } from "../common/output";
-import type { FieldChange } from "./fields";
-import type { Plan } from "./plan";
-import { isFingerprint } from "./side";
-import type { Step } from "./step";
+import { holds, type Json } from "../../util/json";
+import { inOneLine, shortened } from "../../terminal/output";
+import type { FieldChange } from "../compare/fields";
+import type { Plan } from "../plan";
+import { isFingerprint } from "../compare/snapshot";
+import type { Step } from "../compare/step";
 
 /** Lead of what the cluster says about the death of a hypervisor, where others are removed. */
 export const outlookLead = "After the removal of hypervisors";

@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
-import { type Rule, sentence } from "../sentence";
-import { changedArguments } from "./causes";
+import { type Rule, sentence } from "../planItem";
+import { changedArguments } from "./restartReasons";
 
 // Who changes these expects another address.
 const chosen = /^(expose|hostname|hypervisors|monitorAddress)\b/;

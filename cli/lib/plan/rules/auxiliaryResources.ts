@@ -1,8 +1,8 @@
-import { componentType } from "../../../components/package";
-import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEnds";
-import { type Rule, type Sentence, sentence } from "../sentence";
-import type { Step } from "../step";
-import { because } from "./causes";
+import { componentType } from "../../../../components/util";
+import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
+import { type Rule, type Sentence, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { because } from "./restartReasons";
 
 /** Images that are built. */
 export const imageRule: Rule = ({ steps, existed }) =>

@@ -1,9 +1,9 @@
-import { changesBelow, type FrontEndChange, stepAt } from "../frontEnds";
-import { type Rule, type Sentence, type Sentences, sentence } from "../sentence";
-import type { Operation, Step } from "../step";
-import { because, changedArguments } from "./causes";
-import { isForTls } from "./edge";
-import { isDown } from "./pod";
+import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
+import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
+import type { Operation, Step } from "../compare/step";
+import { because, changedArguments } from "./restartReasons";
+import { isForTls } from "./tls";
+import { isDown } from "./podRestart";
 
 /** Field of oneadmin's password in the Secret with the credentials. */
 export const passwordField = "stringData.oneadmin-password";

@@ -1,9 +1,9 @@
-import { valueAt } from "../../common/json";
-import { enumerated } from "../../common/words";
-import { type FrontEndChange, stepAt } from "../frontEnds";
-import { type Rule, type Sentence, sentence } from "../sentence";
-import { argumentsOf } from "./causes";
-import { explained } from "./pod";
+import { valueAt } from "../../util/json";
+import { enumerated } from "../../util/text";
+import { type FrontEndChange, stepAt } from "../frontEndChange";
+import { type Rule, type Sentence, sentence } from "../planItem";
+import { argumentsOf } from "./restartReasons";
+import { explained } from "./podRestart";
 
 /** What people know of the roles that can be switched off, and whether they run without being asked for. */
 const roles: Readonly<Record<string, readonly [name: string, runs: boolean]>> = {

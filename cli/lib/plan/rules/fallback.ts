@@ -1,12 +1,12 @@
-import { enumerated, enumeratedBriefly } from "../../common/words";
-import { isMade } from "../../rehearse/placeholders";
-import { type FrontEndChange, objectName } from "../frontEnds";
-import { isBelow } from "../replacement";
-import { type Sentence, type Sentences, sentence } from "../sentence";
-import type { Step } from "../step";
-import { because, changing, writtenArguments } from "./causes";
-import { isKept, plainSentence } from "./objects";
-import { explained, isDown } from "./pod";
+import { enumerated, enumeratedBriefly } from "../../util/text";
+import { isMade } from "../../evaluate/resources/placeholders";
+import { type FrontEndChange, objectName } from "../frontEndChange";
+import { isBelow } from "../compare/replacement";
+import { type Sentence, type Sentences, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { because, changing, writtenArguments } from "./restartReasons";
+import { isKept, plainSentence } from "./auxiliaryResources";
+import { explained, isDown } from "./podRestart";
 
 // Their users are objects with sentences of their own.
 const servants = [

@@ -1,8 +1,8 @@
-import type { FrontEndChange } from "../frontEnds";
-import { type Rule, type Sentence, sentence } from "../sentence";
-import type { Step } from "../step";
-import { because, changedArguments } from "./causes";
-import { explained } from "./pod";
+import type { FrontEndChange } from "../frontEndChange";
+import { type Rule, type Sentence, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { because, changedArguments } from "./restartReasons";
+import { explained } from "./podRestart";
 
 /** What happens, and details of it. */
 type Words = readonly [head: string, ...details: string[]];

@@ -1,12 +1,12 @@
-import { comparedVersions } from "../../../components/validation";
-import { jsonIn, objectsAt, textAt, valueAt } from "../../common/json";
-import { enumerated, enumeratedBriefly } from "../../common/words";
-import { isMade } from "../../rehearse/placeholders";
-import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEnds";
-import { composed, type Rule, type Sentence, sentence } from "../sentence";
-import type { Step } from "../step";
-import { argumentsOf, because } from "./causes";
-import { calm, explained, isRestarting } from "./pod";
+import { comparedVersions } from "../../../../components/validation";
+import { jsonIn, objectsAt, textAt, valueAt } from "../../util/json";
+import { enumerated, enumeratedBriefly } from "../../util/text";
+import { isMade } from "../../evaluate/resources/placeholders";
+import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
+import { composed, type Rule, type Sentence, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { argumentsOf, because } from "./restartReasons";
+import { calm, explained, isRestarting } from "./podRestart";
 import { prospectClauses, recoverySteps } from "./recovery";
 
 const plan = "data[hypervisors.json]";

@@ -1,11 +1,11 @@
-import { componentType } from "../../../components/package";
-import { refusalsOf } from "../../../components/updates";
-import { enumerated } from "../../common/words";
-import { type FrontEndChange, objectName, stepAt, textsAt } from "../frontEnds";
-import { type Rule, type Sentence, sentence } from "../sentence";
-import type { Step } from "../step";
-import { argumentsOf, because } from "./causes";
-import { explained } from "./pod";
+import { componentType } from "../../../../components/util";
+import { refusalsOf } from "../../../../components/updateGuards";
+import { enumerated } from "../../util/text";
+import { type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
+import { type Rule, type Sentence, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { argumentsOf, because } from "./restartReasons";
+import { explained } from "./podRestart";
 
 /** A front-end that is created or deleted. */
 export const lifeRule: Rule = ({ name, existed, exists, steps }) => {

@@ -1,9 +1,9 @@
-import { type Json, objectsAt, valueAt } from "../../common/json";
-import { enumerated, quoted } from "../../common/words";
-import { changesBelow, type FrontEndChange, objectName, textsAt } from "../frontEnds";
-import { type Rule, type Sentence, type Sentences, sentence } from "../sentence";
-import type { Step } from "../step";
-import { explained } from "./pod";
+import { type Json, objectsAt, valueAt } from "../../util/json";
+import { enumerated, quoted } from "../../util/text";
+import { changesBelow, type FrontEndChange, objectName, textsAt } from "../frontEndChange";
+import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { explained } from "./podRestart";
 
 /** Changes of the front-end's addresses, and of the clients that can connect to them. */
 export const networkRule: Rule = (change) =>

@@ -1,6 +1,6 @@
-import { changesBelow, type FrontEndChange, stepAt } from "../frontEnds";
-import { composed } from "../sentence";
-import { because } from "./causes";
+import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
+import { composed } from "../planItem";
+import { because } from "./restartReasons";
 
 /** Field of a StatefulSet whose changes restart its pods. */
 export const podTemplate = "spec.template";

@@ -1,10 +1,10 @@
-import { isObject, type JsonObject, objectsAt, textAt } from "../../common/json";
-import { enumeratedBriefly } from "../../common/words";
-import type { FrontEndChange } from "../frontEnds";
-import { composed, listed, type Rule, sentence } from "../sentence";
-import type { Step } from "../step";
-import { argumentsOf, because } from "./causes";
-import { calm } from "./pod";
+import { isObject, type JsonObject, objectsAt, textAt } from "../../util/json";
+import { enumeratedBriefly } from "../../util/text";
+import type { FrontEndChange } from "../frontEndChange";
+import { composed, listed, type Rule, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { argumentsOf, because } from "./restartReasons";
+import { calm } from "./podRestart";
 
 /** What becomes of a hypervisor's virtual machines if it dies, as far as the arguments tell. */
 type Prospect = "elsewhere" | "unproven" | "alone" | "waiting";

@@ -1,9 +1,9 @@
-import { enumerated, enumeratedBriefly } from "../../common/words";
-import { type FrontEndChange, objectName } from "../frontEnds";
-import { isRenamed } from "../pairs";
-import { type Sentence, sentence } from "../sentence";
-import type { Step } from "../step";
-import { explained } from "./pod";
+import { enumerated, enumeratedBriefly } from "../../util/text";
+import { type FrontEndChange, objectName } from "../frontEndChange";
+import { isRenamed } from "../compare/matchResources";
+import { type Sentence, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { explained } from "./podRestart";
 
 /** One sentence for all resources that have another name, or other parents, by aliases. */
 export function renameSentence(steps: readonly Step[]): Sentence | undefined {

@@ -1,14 +1,14 @@
-import { restoreContainerName } from "../../../components/backup";
-import { comparedVersions } from "../../../components/validation";
-import { valueAt } from "../../common/json";
-import { enumerated } from "../../common/words";
-import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEnds";
-import { type Restart, restartSentence, type Rule, type Sentence, sentence } from "../sentence";
-import type { Step } from "../step";
-import { argumentsOf, because, causeOf } from "./causes";
-import { passwordField } from "./keys";
-import { placeholderSteps, testSteps } from "./objects";
-import { isRestarting, podTemplate } from "./pod";
+import { restoreContainerName } from "../../../../components/backup";
+import { comparedVersions } from "../../../../components/validation";
+import { valueAt } from "../../util/json";
+import { enumerated } from "../../util/text";
+import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
+import { type Restart, restartSentence, type Rule, type Sentence, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { argumentsOf, because, causeOf } from "./restartReasons";
+import { passwordField } from "./credentials";
+import { placeholderSteps, testSteps } from "./auxiliaryResources";
+import { isRestarting, podTemplate } from "./podRestart";
 
 // Typical time from the deletion of a pod until its successor is ready. The image is there already, by the test pod.
 const restartSeconds = 20;

@@ -1,11 +1,11 @@
-import { componentType } from "../../../components/package";
-import { isDefault } from "../../../components/validation";
-import { isObject, type Json, type JsonObject } from "../../common/json";
-import { enumeratedBriefly } from "../../common/words";
-import type { FieldChange } from "../fields";
-import { changesBelow, type FrontEndChange, stepAt } from "../frontEnds";
-import { isFingerprint } from "../side";
-import type { Step } from "../step";
+import { componentType } from "../../../../components/util";
+import { isDefault } from "../../../../components/validation";
+import { isObject, type Json, type JsonObject } from "../../util/json";
+import { enumeratedBriefly } from "../../util/text";
+import type { FieldChange } from "../compare/fields";
+import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
+import { isFingerprint } from "../compare/snapshot";
+import type { Step } from "../compare/step";
 
 /** Reason why a pod with these changes restarts, as the end of a sentence: "`timeZone` changes". */
 export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]): string {

@@ -1,13 +1,13 @@
-import { claimSuffix } from "../../../components/storage";
-import { amountOf } from "../../../components/validation";
-import type { Json } from "../../common/json";
-import { quoted } from "../../common/words";
-import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEnds";
-import { composed, type Rule, type Sentence, type Sentences, sentence } from "../sentence";
-import type { Step } from "../step";
-import { because } from "./causes";
-import { isKept } from "./objects";
-import { calm, explained, restartsDatabase } from "./pod";
+import { claimSuffix } from "../../../../components/storage";
+import { amountOf } from "../../../../components/validation";
+import type { Json } from "../../util/json";
+import { quoted } from "../../util/text";
+import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
+import { composed, type Rule, type Sentence, type Sentences, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { because } from "./restartReasons";
+import { isKept } from "./auxiliaryResources";
+import { calm, explained, restartsDatabase } from "./podRestart";
 
 /** Changes of the volumes and the database. */
 export const dataRule: Rule = (change) => {

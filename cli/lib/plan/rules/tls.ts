@@ -1,9 +1,9 @@
-import { portTable } from "../../../components/daemons";
-import { enumerated } from "../../common/words";
-import { changesBelow, type FrontEndChange, objectName } from "../frontEnds";
-import { type Rule, type Sentence, type Sentences, sentence } from "../sentence";
-import type { Step } from "../step";
-import { explained, isDown } from "./pod";
+import { portTable } from "../../../../components/daemons";
+import { enumerated } from "../../util/text";
+import { changesBelow, type FrontEndChange, objectName } from "../frontEndChange";
+import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
+import type { Step } from "../compare/step";
+import { explained, isDown } from "./podRestart";
 
 /** Sentences about TLS for clients, and its certificate. */
 export const edgeRule: Rule = (change) => {

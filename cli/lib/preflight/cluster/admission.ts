@@ -1,11 +1,11 @@
-import { type Api, ApiError } from "../cluster/api";
-import { errorText } from "../common/failure";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { objectsOf, type RehearsedStack } from "../pulumi/stack";
-import { constraintBefore, constraintText } from "./constraints";
-import { ok, fails, warning, type Finding } from "./finding";
-import { usesHostNetwork } from "./subject";
+import { type Api, ApiError } from "../../kubernetes/client";
+import { errorText } from "../../util/errors";
+import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
+import { constraintBefore, constraintText } from "./openShiftScc";
+import { ok, fails, warning, type Finding } from "../result";
+import { usesHostNetwork } from "../context";
 
 type Maker = "Job" | "StatefulSet";
 

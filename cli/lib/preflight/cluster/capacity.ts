@@ -1,9 +1,9 @@
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../common/json";
-import { kindOf, nameOf } from "../common/object";
-import { enumerated, sizeText } from "../common/words";
-import { objectsOf } from "../pulumi/stack";
-import { ok, warning, type Finding } from "./finding";
+import type { Api } from "../../kubernetes/client";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../util/json";
+import { kindOf, nameOf } from "../../kubernetes/objectMeta";
+import { enumerated, sizeText } from "../../util/text";
+import { objectsOf } from "../../pulumi/desiredState";
+import { ok, warning, type Finding } from "../result";
 import {
   acceptsNeighbours,
   type Amounts,
@@ -14,8 +14,8 @@ import {
   requestsOf,
   tolerates,
 } from "./nodes";
-import type { Subject } from "./subject";
-import { owns, podsOf, type WantedPod } from "./wantedPods";
+import type { Subject } from "../context";
+import { owns, podsOf, type WantedPod } from "./desiredPods";
 
 /** A node, what is free there, and which pods stay there. */
 interface Room {

@@ -1,11 +1,11 @@
-import { enforcedLevel } from "../../components/kubernetes";
-import { type JsonObject, objectAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { objectsOf } from "../pulumi/stack";
+import { enforcedLevel } from "../../../../components/kubernetes";
+import { type JsonObject, objectAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { objectsOf } from "../../pulumi/desiredState";
 import { bareFindings, podFinding } from "./admission";
-import { constraintBefore } from "./constraints";
-import { ok, fails, warning, type Finding } from "./finding";
-import { type Subject, usesHostNetwork } from "./subject";
+import { constraintBefore } from "./openShiftScc";
+import { ok, fails, warning, type Finding } from "../result";
+import { type Subject, usesHostNetwork } from "../context";
 
 /** Checks whether each namespace exists, or will be created, and accepts the pod. */
 export async function namespaceFindings(subject: Subject): Promise<Finding[]> {

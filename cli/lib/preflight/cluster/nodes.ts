@@ -1,4 +1,4 @@
-import { amountOf } from "../../components/validation";
+import { amountOf } from "../../../../components/validation";
 import {
   type Json,
   type JsonObject,
@@ -7,8 +7,8 @@ import {
   textAt,
   textsAt,
   valueAt,
-} from "../common/json";
-import { isLabelled, nameOf, namespaceOf } from "../common/object";
+} from "../../util/json";
+import { isLabelled, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 
 /** Amounts of CPU, memory and whatever else a node has, in cores, bytes and pieces. */
 export type Amounts = Readonly<Record<string, number>>;

@@ -1,6 +1,6 @@
-import type { Api } from "../cluster/api";
-import type { JsonObject } from "../common/json";
-import { usesHostNetwork } from "./subject";
+import type { Api } from "../../kubernetes/client";
+import type { JsonObject } from "../../util/json";
+import { usesHostNetwork } from "../context";
 
 const group = "security.openshift.io";
 

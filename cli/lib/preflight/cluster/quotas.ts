@@ -1,9 +1,9 @@
-import type { Api } from "../cluster/api";
-import { errorText } from "../common/failure";
-import { kindOf, nameOf } from "../common/object";
-import { objectsOf, type RehearsedStack } from "../pulumi/stack";
-import { fails, type Finding } from "./finding";
-import type { Subject } from "./subject";
+import type { Api } from "../../kubernetes/client";
+import { errorText } from "../../util/errors";
+import { kindOf, nameOf } from "../../kubernetes/objectMeta";
+import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
+import { fails, type Finding } from "../result";
+import type { Subject } from "../context";
 
 /** Says what a cluster's own limits refuse; nothing if they leave room. */
 export async function limitFindings({ api, stack }: Subject): Promise<Finding[]> {

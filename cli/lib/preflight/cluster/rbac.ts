@@ -1,8 +1,8 @@
-import type { Access, Api } from "../cluster/api";
-import { enumerated } from "../common/words";
-import { ok, fails, warning, type Finding } from "./finding";
-import { givenRights, neededRights, type Right } from "./rights";
-import type { Subject } from "./subject";
+import type { Access, Api } from "../../kubernetes/client";
+import { enumerated } from "../../util/text";
+import { ok, fails, warning, type Finding } from "../result";
+import { givenRights, neededRights, type Right } from "./requiredPermissions";
+import type { Subject } from "../context";
 
 const advice = "ask the cluster's administrator for a role that has them";
 

@@ -4,17 +4,17 @@ import {
   getQuorum,
   type Replica,
   zoneLabel,
-} from "../../components/replicas";
-import { ApiError } from "../cluster/api";
-import { isReady } from "../cluster/podState";
-import { describeBundledDatabase, findReplicas } from "../cluster/replicas";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { enumeratedBriefly } from "../common/words";
-import { frontEndsOf, objectsOf } from "../pulumi/stack";
-import { fails, type Finding, ok, warning } from "./finding";
+} from "../../../../components/replicas";
+import { ApiError } from "../../kubernetes/client";
+import { isReady } from "../../kubernetes/podStatus";
+import { describeBundledDatabase, findReplicas } from "../../frontend/replicas";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { enumeratedBriefly } from "../../util/text";
+import { frontEndsOf, objectsOf } from "../../pulumi/desiredState";
+import { fails, type Finding, ok, warning } from "../result";
 import { isSelected, tolerates } from "./nodes";
-import type { Subject } from "./subject";
+import type { Subject } from "../context";
 
 /** Checks that all replicas are available, and that no single node's failure would stop the API. */
 export async function checkAvailability({ api, stack }: Subject): Promise<Finding[]> {

@@ -1,7 +1,7 @@
-import type { Access } from "../cluster/api";
-import { objectsAt, textAt, textsAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import type { DeclaredResource, RehearsedStack } from "../pulumi/stack";
+import type { Access } from "../../kubernetes/client";
+import { objectsAt, textAt, textsAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import type { DeclaredResource, RehearsedStack } from "../../pulumi/desiredState";
 
 /** A right that `up` needs. */
 export interface Right {

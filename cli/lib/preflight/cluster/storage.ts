@@ -1,11 +1,11 @@
-import { claimSuffix } from "../../components/storage";
-import { type Address, addressOf, type Api } from "../cluster/api";
-import { leavingText } from "../cluster/leavingClaim";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { objectsOf } from "../pulumi/stack";
-import { ok, fails, warning, type Finding } from "./finding";
-import { classOf, type Subject } from "./subject";
+import { claimSuffix } from "../../../../components/storage";
+import { type Address, addressOf, type Api } from "../../kubernetes/client";
+import { leavingText } from "../../kubernetes/terminatingPvc";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { objectsOf } from "../../pulumi/desiredState";
+import { ok, fails, warning, type Finding } from "../result";
+import { classOf, type Subject } from "../context";
 
 const backups = "backup.repository.volume";
 

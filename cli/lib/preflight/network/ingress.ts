@@ -1,9 +1,9 @@
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { objectsOf } from "../pulumi/stack";
-import { ok, fails, warning, type Finding } from "./finding";
-import { classOf, conditionOf, type Subject } from "./subject";
+import type { Api } from "../../kubernetes/client";
+import { type JsonObject, objectsAt, textAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { objectsOf } from "../../pulumi/desiredState";
+import { ok, fails, warning, type Finding } from "../result";
+import { classOf, conditionOf, type Subject } from "../context";
 
 const gateways = "gateway.networking.k8s.io/v1";
 const ingressClass = ["networking.k8s.io/v1", "IngressClass"] as const;

@@ -1,9 +1,9 @@
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectAt, textAt, textsAt, valueAt } from "../common/json";
-import { namespaceOf } from "../common/object";
-import { objectsOf } from "../pulumi/stack";
-import { ok, fails, warning, type Finding } from "./finding";
-import { conditionOf, type Subject } from "./subject";
+import type { Api } from "../../kubernetes/client";
+import { type JsonObject, objectAt, textAt, textsAt, valueAt } from "../../util/json";
+import { namespaceOf } from "../../kubernetes/objectMeta";
+import { objectsOf } from "../../pulumi/desiredState";
+import { ok, fails, warning, type Finding } from "../result";
+import { conditionOf, type Subject } from "../context";
 
 const certManager = "cert-manager.io";
 

@@ -1,9 +1,9 @@
-import { commandingPod } from "../cluster/frontEnds";
-import { program } from "../cluster/program";
-import { errorText } from "../common/failure";
-import { frontEndsOf } from "../pulumi/stack";
-import { ok, fails, warning, type Finding } from "./finding";
-import type { Subject } from "./subject";
+import { commandingPod } from "../../kubernetes/frontEndLabels";
+import { program } from "../../frontend/inlineScript";
+import { errorText } from "../../util/errors";
+import { frontEndsOf } from "../../pulumi/desiredState";
+import { ok, fails, warning, type Finding } from "../result";
+import type { Subject } from "../context";
 
 /** Result of a login to an LDAP server, as doctor/login.rb prints it. */
 export interface Attempt {

@@ -1,9 +1,9 @@
-import { addressesOf } from "../cluster/frontEnds";
-import { type JsonObject, objectsAt, textAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { objectsOf } from "../pulumi/stack";
-import { ok, warning, type Finding } from "./finding";
-import type { Subject } from "./subject";
+import { addressesOf } from "../../kubernetes/frontEndLabels";
+import { type JsonObject, objectsAt, textAt } from "../../util/json";
+import { nameOf } from "../../kubernetes/objectMeta";
+import { objectsOf } from "../../pulumi/desiredState";
+import { ok, warning, type Finding } from "../result";
+import type { Subject } from "../context";
 
 /** Checks whether the cluster has the load balancer that the stack needs. */
 export async function balancerFindings({ api, stack }: Subject): Promise<Finding[]> {

@@ -1,10 +1,10 @@
-import type { Api } from "../cluster/api";
-import { type JsonObject, objectAt, objectsAt, textsAt, valueAt } from "../common/json";
-import { nameOf, namespaceOf } from "../common/object";
-import { objectsOf, type RehearsedStack } from "../pulumi/stack";
-import { fails, type Finding, ok } from "./finding";
-import { isChosen } from "./nodes";
-import { type Subject, usesHostNetwork } from "./subject";
+import type { Api } from "../../kubernetes/client";
+import { type JsonObject, objectAt, objectsAt, textsAt, valueAt } from "../../util/json";
+import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
+import { fails, type Finding, ok } from "../result";
+import { isChosen } from "../cluster/nodes";
+import { type Subject, usesHostNetwork } from "../context";
 
 type Direction = "Ingress" | "Egress";
 

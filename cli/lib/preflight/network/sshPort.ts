@@ -1,9 +1,9 @@
-import { addressesOf } from "../cluster/frontEnds";
-import { objectsAt, textAt, textsAt } from "../common/json";
-import { nameOf } from "../common/object";
-import { objectsOf } from "../pulumi/stack";
-import { warning, type Finding } from "./finding";
-import { type Subject, usesHostNetwork } from "./subject";
+import { addressesOf } from "../../kubernetes/frontEndLabels";
+import { objectsAt, textAt, textsAt } from "../../util/json";
+import { nameOf } from "../../kubernetes/objectMeta";
+import { objectsOf } from "../../pulumi/desiredState";
+import { warning, type Finding } from "../result";
+import { type Subject, usesHostNetwork } from "../context";
 
 /** Warns of the sysctl that a pod in its node's network can't set for itself. */
 export function sysctlFindings({ stack }: Pick<Subject, "stack">): Finding[] {

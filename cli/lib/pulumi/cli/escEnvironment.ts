@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { absoluteKubeconfig } from "../cluster/kubeconfig";
-import { readProject } from "../common/project";
-import { placeOf } from "../rehearse/language";
-import { importsEnvironment } from "../rehearse/stackConfig";
-import { failureOf, type Place, type Pulumi } from "./engine";
+import { absoluteKubeconfig } from "../../kubernetes/auth/kubeconfig";
+import { readProject } from "../../yaml/projectFile";
+import { placeOf } from "../../evaluate/runtime/languages";
+import { importsEnvironment } from "../../evaluate/config/stackConfig";
+import { failureOf, type Place, type Pulumi } from "./runner";
 
 /** Text that Pulumi shows instead of a secret that it can't decrypt. */
 export const hiddenValue = "[secret]";

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
-import { installedFirst, isExecutable } from "../common/installed";
-import { jsonIn, textAt } from "../common/json";
+import { installedFirst, isExecutable } from "../../util/pulumiBinaries";
+import { jsonIn, textAt } from "../../util/json";
 
 /** How to start the Pulumi CLI. */
 export interface Executable {

@@ -1,4 +1,4 @@
-import type { Place, Pulumi, Result } from "./engine";
+import type { Place, Pulumi, Result } from "./runner";
 
 /**
  * Pulumi, with its first answers asked for before the code that needs them is loaded, since both take as long. A question is answered

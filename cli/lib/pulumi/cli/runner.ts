@@ -10,13 +10,13 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { comparedVersions } from "../../components/package";
-import type { Json } from "../common/json";
-import { warn } from "../common/output";
+import { comparedVersions } from "../../../../components/util";
+import type { Json } from "../../util/json";
+import { warn } from "../../terminal/output";
 import { EventLog } from "./eventLog";
 import { findPulumi } from "./executable";
 import { findValue, parseCommandLine } from "./flags";
-import { passSignals } from "./signals";
+import { passSignals } from "./forwardSignals";
 
 /** The folder and the environment variables of a command. */
 export interface Place {

@@ -6,8 +6,8 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
-import { errorText } from "../common/failure";
-import type { Place } from "./engine";
+import { errorText } from "../../util/errors";
+import type { Place } from "./runner";
 
 /** Runs commands in a folder. The signal ends the running command. */
 export class Shell {

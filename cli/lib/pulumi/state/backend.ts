@@ -1,10 +1,10 @@
-import type { ProviderSettings } from "../cluster/kubeconfig";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../common/json";
-import { readProject } from "../common/project";
-import { withoutAgents } from "./ahead";
-import { engineVersion, failureOf, jsonOf, type Place, type Pulumi, type Result } from "./engine";
-import { environmentVariables, hiddenValue } from "./environment";
-import { stateFolder, statePlaces } from "./localState";
+import type { ProviderSettings } from "../../kubernetes/auth/kubeconfig";
+import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { readProject } from "../../yaml/projectFile";
+import { withoutAgents } from "../cli/prefetch";
+import { engineVersion, failureOf, jsonOf, type Place, type Pulumi, type Result } from "../cli/runner";
+import { environmentVariables, hiddenValue } from "../cli/escEnvironment";
+import { stateFolder, statePlaces } from "./localBackend";
 
 /** A stack's configuration, as an update gets it. */
 export interface Configuration {

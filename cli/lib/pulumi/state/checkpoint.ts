@@ -1,5 +1,5 @@
-import { type ProviderSettings, settingsBy } from "../cluster/kubeconfig";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../common/json";
+import { type ProviderSettings, settingsBy } from "../../kubernetes/auth/kubeconfig";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../util/json";
 import type { Backend } from "./backend";
 
 /** A Kubernetes provider that has objects in a stack's state. */

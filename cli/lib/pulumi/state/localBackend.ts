@@ -2,10 +2,10 @@ import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { commandName } from "../common/arguments";
-import { warn } from "../common/output";
-import { isConfirmed } from "../common/question";
-import type { Place } from "./engine";
+import { commandName } from "../../args/parse";
+import { warn } from "../../terminal/output";
+import { isConfirmed } from "../../terminal/prompt";
+import type { Place } from "../cli/runner";
 
 const problem = "Pulumi isn't logged in to a backend";
 

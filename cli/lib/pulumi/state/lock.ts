@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, sep } from "node:path";
-import { commandName } from "../common/arguments";
-import { jsonIn, textAt, valueAt } from "../common/json";
+import { commandName } from "../../args/parse";
+import { jsonIn, textAt, valueAt } from "../../util/json";
 
 /** A process that has locked a stack's state, as Pulumi notes it. */
 export interface Lock {

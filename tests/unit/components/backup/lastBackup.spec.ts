@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { lastBackupOf } from "../../../components/backup/lastBackup";
+import { lastBackupOf } from "../../../../components/backup/lastBackup";
 
 describe("the last backup", () => {
   it("is unknown before the first one", () => {

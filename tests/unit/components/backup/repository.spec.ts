@@ -4,11 +4,11 @@ import {
   resticRepository,
   type Repository,
   resolveRepository,
-} from "../../../components/backup/repository";
-import { Problems } from "../../../components/validation/problems";
-import { itJudges } from "../../support/ruleTable";
-import { sampleKeys } from "../../support/sampleKeys";
-import { valueOf } from "../../support/settle";
+} from "../../../../components/backup/repository";
+import { Problems } from "../../../../components/validation/problems";
+import { itJudges } from "../../../support/ruleTable";
+import { sampleKeys } from "../../../support/sampleKeys";
+import { valueOf } from "../../../support/settle";
 
 const [caCertificate = ""] = rootCertificates;
 const s3 = { bucket: "one-backups", accessKeyId: "AKIA", secretAccessKey: "canary" };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { restoreRequest, snapshotRule } from "../../../components/backup/restoreSettings";
-import { resolveSettings } from "../../../components/resolve";
-import { itDecides, itJudges } from "../../support/ruleTable";
-import { valueOf } from "../../support/settle";
+import { restoreRequest, snapshotRule } from "../../../../components/backup/restoreSettings";
+import { resolveSettings } from "../../../../components/resolve";
+import { itDecides, itJudges } from "../../../support/ruleTable";
+import { valueOf } from "../../../support/settle";
 
 const repository = { volume: { existingClaim: "nas" } };
 const password = "a-password-of-it";

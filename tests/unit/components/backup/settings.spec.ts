@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { hostRule } from "../../../components/backup/backup";
-import { resolveRetention, retentionOptions } from "../../../components/backup/retention";
-import { Problems } from "../../../components/validation/problems";
-import type { Retention } from "../../../index";
-import { itDecides, itJudges } from "../../support/ruleTable";
+import { hostRule } from "../../../../components/backup/settings";
+import { resolveRetention, retentionOptions } from "../../../../components/backup/retention";
+import { Problems } from "../../../../components/validation/problems";
+import type { Retention } from "../../../../index";
+import { itDecides, itJudges } from "../../../support/ruleTable";
 
 describe("backups", () => {
   it("are kept by hours, days, weeks and months, or only as the user says", () => {

@@ -1,5 +1,5 @@
-import { itJudges } from "../../support/ruleTable";
-import { sampleKeys } from "../../support/sampleKeys";
+import { itJudges } from "../../../support/ruleTable";
+import { sampleKeys } from "../../../support/sampleKeys";
 
 const endpoint = "https://s3.example.net";
 const first = { endpoint, bucket: "machines", accessKeyId: "id-1", secretAccessKey: "key" };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { keyOf, keyRule } from "../../../components/configuration/key";
+import { keyOf, keyRule } from "../../../../components/configuration/key";
 
 describe("A key of a configuration file", () => {
   for (const [path, levels, word] of [

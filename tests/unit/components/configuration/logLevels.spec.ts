@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { openSettings } from "../../../components/configuration/logLevels";
-import { settingLine } from "../../../components/configuration/settings";
-import type { Services } from "../../../index";
-import { settingsOf } from "../../support/podParts";
-import { itJudges } from "../../support/ruleTable";
+import { openSettings } from "../../../../components/configuration/logLevels";
+import { settingLine } from "../../../../components/configuration/settings";
+import type { Services } from "../../../../index";
+import { settingsOf } from "../../../support/podParts";
+import { itJudges } from "../../../support/ruleTable";
 
 const levels = (services: Services): string[] =>
   openSettings(settingsOf({ services })).map((setting) =>

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { unknownSettings } from "../../../components/configuration/settings";
+import { unknownSettings } from "../../../../components/configuration/settings";
 
 const oned = "/etc/one/oned.conf";
 const [flow, gate] = ["/etc/one/oneflow-server.conf", "/etc/one/onegate-server.conf"];

@@ -5,10 +5,10 @@ import {
   type Setting,
   settingLine,
   settingLines,
-} from "../../../components/configuration/settings";
-import { Problems } from "../../../components/validation/problems";
-import { itJudges } from "../../support/ruleTable";
-import { isKnown, unknownUntilUpdate, valueOf } from "../../support/settle";
+} from "../../../../components/configuration/settings";
+import { Problems } from "../../../../components/validation/problems";
+import { itJudges } from "../../../support/ruleTable";
+import { isKnown, unknownUntilUpdate, valueOf } from "../../../support/settle";
 
 const oned = "/etc/one/oned.conf";
 const flow = "/etc/one/oneflow-server.conf";

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { rotates } from "../../../components/credentials/keyRotation";
-import type { KeyRotation } from "../../../index";
-import { settingsOf } from "../../support/podParts";
-import { itJudges } from "../../support/ruleTable";
-import { publicKeyNamed, sampleKeys } from "../../support/sampleKeys";
+import { rotates } from "../../../../components/credentials/keyRotation";
+import type { KeyRotation } from "../../../../index";
+import { settingsOf } from "../../../support/podParts";
+import { itJudges } from "../../../support/ruleTable";
+import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
 
 describe("rotation of keys", () => {
   const cases: readonly (readonly [isUnderWay: boolean, KeyRotation | undefined])[] = [

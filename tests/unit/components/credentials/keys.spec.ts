@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import sshpk from "sshpk";
-import { passwordRule } from "../../../components/credentials/credentials";
+import { passwordRule } from "../../../../components/credentials/credentials";
 import {
   privateKeyInput,
   privateKeyRule,
   publicKeyRule,
-} from "../../../components/credentials/sshKeys";
-import { itDecides } from "../../support/ruleTable";
-import { publicKeyNamed, sampleKeys } from "../../support/sampleKeys";
+} from "../../../../components/credentials/sshKeys";
+import { itDecides } from "../../../support/ruleTable";
+import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
 
 const key = sampleKeys.pkcs1.privateKey;
 /** Only the name of the cipher in it tells that it has a passphrase. */

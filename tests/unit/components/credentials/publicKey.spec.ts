@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { publicKeyOf } from "../../../components/credentials/publicKey";
-import { sampleKeys } from "../../support/sampleKeys";
+import { publicKeyOf } from "../../../../components/credentials/publicKey";
+import { sampleKeys } from "../../../support/sampleKeys";
 
 describe("the public part of a private key", () => {
   for (const form of ["pkcs1", "pkcs8", "sec1", "openssh"] as const) {

@@ -6,8 +6,8 @@ import {
   listeningPorts,
   type PortSettings,
   portTable,
-} from "../../../components/daemons";
-import { packageRoot } from "../../../components/package";
+} from "../../../../components/daemons";
+import { packageRoot } from "../../../../components/util";
 
 const resolved = { monitorPort: defaultMonitorPort, services: {}, tls: {} };
 const all = { ...resolved, services: { oneform: { enabled: true }, oneks: { enabled: true } } };

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Probes } from "../../../components/daemons/daemon";
-import { daemons } from "../../../components/daemons/table";
-import { packageRoot } from "../../../components/package";
+import type { Probes } from "../../../../components/daemons/daemon";
+import { daemons } from "../../../../components/daemons/registry";
+import { packageRoot } from "../../../../components/util";
 
 function probesOf(name: string): Probes | undefined {
   return daemons.find((role) => role.name === name)?.probes;

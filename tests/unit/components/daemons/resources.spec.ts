@@ -1,4 +1,4 @@
-import { itJudges } from "../../support/ruleTable";
+import { itJudges } from "../../../support/ruleTable";
 
 itJudges("resources of a role", (resources) => ({ services: { oned: { resources } } }), {
   allowed: [

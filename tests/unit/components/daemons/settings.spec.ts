@@ -4,9 +4,9 @@ import {
   enabledDaemons,
   resolveDaemons,
   type Services,
-} from "../../../components/daemons";
-import { Problems } from "../../../components/validation/problems";
-import { itJudges } from "../../support/ruleTable";
+} from "../../../../components/daemons";
+import { Problems } from "../../../../components/validation/problems";
+import { itJudges } from "../../../support/ruleTable";
 
 const resolved = (services?: Services): Services => resolveDaemons(new Problems(), services);
 const tls = { names: [], publicNames: false, timeoutSeconds: 60 };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { isMoved } from "../../../components/database/migration";
+import { isMoved } from "../../../../components/database/migration";
 
 describe("a move from SQLite", () => {
   const asked = { template: { spec: { env: [{ name: "OPENNEBULA_DB_MIGRATE_FROM" }] } } };

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { problemsOf } from "../../support/refusals";
-import { itJudges } from "../../support/ruleTable";
+import { problemsOf } from "../../../support/refusals";
+import { itJudges } from "../../../support/ruleTable";
 
 const external = { host: "db.example.net", existingSecret: "db-login" };
 

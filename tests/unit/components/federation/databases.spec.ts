@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import type { OpenNebulaArgs } from "../../../components/args";
-import { createFederation } from "../../../components/federation";
-import { resolveSettings } from "../../../components/resolve";
-import { minimal } from "../../support/scenarios";
-import { valueOf } from "../../support/settle";
+import type { OpenNebulaArgs } from "../../../../components/args";
+import { createFederation } from "../../../../components/federation";
+import { resolveSettings } from "../../../../components/resolve";
+import { minimal } from "../../../support/scenarios";
+import { valueOf } from "../../../support/settle";
 
 const database = { host: "db.example.net", existingSecret: "login" };
 

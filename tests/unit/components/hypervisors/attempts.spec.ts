@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "chai";
-import { packageRoot } from "../../../components/package";
-import { skipWithout } from "../../support/skip";
+import { packageRoot } from "../../../../components/util";
+import { skipWithout } from "../../../support/skip";
 
 describe("the number by which the next `up` begins another Job", () => {
   skipWithout("bash", "sed", "jq");

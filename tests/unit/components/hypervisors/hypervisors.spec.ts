@@ -1,5 +1,5 @@
-import { itJudges } from "../../support/ruleTable";
-import { publicKeyNamed, sampleKeys } from "../../support/sampleKeys";
+import { itJudges } from "../../../support/ruleTable";
+import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
 
 itJudges("a hypervisor", (more) => ({ hypervisors: [{ name: "kvm1", ...more }] }), {
   allowed: [

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { prepareCommand } from "../../../components/hypervisors/hostScript";
-import { runCommand } from "../../support/command";
-import { libvirt, PlainMachine } from "../../support/plainMachine";
-import { valueOf } from "../../support/settle";
+import { prepareCommand } from "../../../../components/hypervisors/hostScript";
+import { runCommand } from "../../../support/command";
+import { libvirt, PlainMachine } from "../../../support/plainMachine";
+import { valueOf } from "../../../support/settle";
 
 describe("the script that makes a KVM host of a machine", () => {
   const machine = new PlainMachine();

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { PlainMachine } from "../../support/plainMachine";
+import { PlainMachine } from "../../../support/plainMachine";
 
 describe("the script that prepares a hypervisor for a lease", () => {
   const machine = new PlainMachine();

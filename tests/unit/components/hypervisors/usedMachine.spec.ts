@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { libvirt, PlainMachine } from "../../support/plainMachine";
+import { libvirt, PlainMachine } from "../../../support/plainMachine";
 
 describe("the script that makes a KVM host of a machine that is in use", () => {
   const machine = new PlainMachine();

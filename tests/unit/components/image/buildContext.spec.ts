@@ -5,9 +5,9 @@ import {
   ownBuildContext,
   readBuildContext,
   stageBuildContext,
-} from "../../../components/image/buildContext";
-import { packageRoot } from "../../../components/package";
-import { scratchForEach } from "../../support/scratch";
+} from "../../../../components/image/buildContext";
+import { packageRoot } from "../../../../components/util";
+import { scratchForEach } from "../../../support/scratch";
 
 describe("build context", () => {
   const scratch = scratchForEach();

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type ImageBuild, planImage } from "../../../components/image/image";
-import { settingsOf } from "../../support/podParts";
-import { itJudges } from "../../support/ruleTable";
+import { type ImageBuild, planImage } from "../../../../components/image/image";
+import { settingsOf } from "../../../support/podParts";
+import { itJudges } from "../../../support/ruleTable";
 
 const context = { files: [], digest: "0123456789abcdef" };
 const build: ImageBuild = { registry: "localhost:5000" };

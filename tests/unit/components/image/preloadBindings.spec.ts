@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
-import { projectFolder } from "../../support/projectFiles";
-import { scratchForEach } from "../../support/scratch";
-import { skipWithout } from "../../support/skip";
+import { outputOf } from "../../../support/command";
+import { projectFolder } from "../../../support/projectFiles";
+import { scratchForEach } from "../../../support/scratch";
+import { skipWithout } from "../../../support/skip";
 
 describe("the build's check of preloaded libraries", () => {
   const scratch = scratchForEach();

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { publishedImage } from "../../../components/image";
-import { migratorsViolation } from "../../../components/testPod/migrators";
+import { publishedImage } from "../../../../components/image";
+import { migratorsViolation } from "../../../../components/preflight/migrators";
 
 const [old, first, second] = ["a", "b", "c"].map((digit) => `sha256:${digit.repeat(64)}`);
 const images = {

@@ -3,8 +3,8 @@ import {
   platformRule,
   registryRule,
   versionRule,
-} from "../../../components/image/references";
-import { itDecides, itJudges } from "../../support/ruleTable";
+} from "../../../../components/image/references";
+import { itDecides, itJudges } from "../../../support/ruleTable";
 
 const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
 

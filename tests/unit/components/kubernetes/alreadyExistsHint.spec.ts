@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { adviceOn } from "../../../components/kubernetes/existingObject";
-import { foreignNamespace } from "../../../components/kubernetes/namespace";
+import { adviceOn } from "../../../../components/kubernetes/alreadyExistsHint";
+import { foreignNamespace } from "../../../../components/kubernetes/namespace";
 
 const urn =
   "urn:pulumi:dev::cloud::opennebula-kubernetes:index:OpenNebula$kubernetes:apps/v1:StatefulSet::one";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt } from "../../../cli/common/json";
-import { Cluster } from "../../../components/kubernetes/cluster";
-import { transferFields } from "../../../components/kubernetes/fieldOwnership";
-import { providerRecords } from "../../support/providerRecords";
+import { type JsonObject, objectAt, objectsAt } from "../../../../cli/lib/util/json";
+import { Cluster } from "../../../../components/kubernetes/cluster";
+import { transferFields } from "../../../../components/kubernetes/fieldOwnership";
+import { providerRecords } from "../../../support/providerRecords";
 
 describe("the transfer of a new object's fields", () => {
   const { live, state } = providerRecords["created by 4.32"];

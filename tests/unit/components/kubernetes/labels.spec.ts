@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { problemsOf } from "../../support/refusals";
-import { itJudges } from "../../support/ruleTable";
+import { problemsOf } from "../../../support/refusals";
+import { itJudges } from "../../../support/ruleTable";
 
 const own = ["name", "instance", "component", "version", "part-of", "managed-by"];
 const text = (bytes: number) => "x".repeat(bytes - 1);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { objectAt } from "../../../cli/common/json";
+import { objectAt } from "../../../../cli/lib/util/json";
 import {
   claimTemplates,
   findLive,
@@ -8,11 +8,11 @@ import {
   namesAccount,
   noAccount,
   unusedClaims,
-} from "../../../components/kubernetes";
-import { rejectsBarePods } from "../../../components/kubernetes/barePods";
-import { clusterForEach } from "../../support/apiStub";
-import { frontEndOf, objectOf } from "../../support/declaredStack";
-import { connectToStub, frontEndIn, runGuard } from "../../support/liveFrontEnd";
+} from "../../../../components/kubernetes";
+import { rejectsBarePods } from "../../../../components/kubernetes/barePods";
+import { clusterForEach } from "../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../support/declaredStack";
+import { connectToStub, frontEndIn, runGuard } from "../../../support/liveFrontEnd";
 
 describe("the live state that the component reads", () => {
   const stub = clusterForEach();

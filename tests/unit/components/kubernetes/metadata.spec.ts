@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { commonLabels } from "../../../components/kubernetes/metadata";
-import { settingsOf } from "../../support/podParts";
+import { commonLabels } from "../../../../components/kubernetes/metadata";
+import { settingsOf } from "../../../support/podParts";
 
 describe("metadata", () => {
   it("has Kubernetes' recommended labels, of which none gives way to the user's", () => {

@@ -3,10 +3,10 @@ import {
   enforcedLevel,
   type FoundNamespace,
   isOwn,
-} from "../../../components/kubernetes/foundNamespace";
-import { namespaceRule } from "../../../components/kubernetes/namespace";
-import { problemsOf } from "../../support/refusals";
-import { itDecides } from "../../support/ruleTable";
+} from "../../../../components/kubernetes/foundNamespace";
+import { namespaceRule } from "../../../../components/kubernetes/namespace";
+import { problemsOf } from "../../../support/refusals";
+import { itDecides } from "../../../support/ruleTable";
 
 const system = ["default", "kube-system", "kube-public", "kube-node-lease", "kube-flannel"];
 const free = ["one", "defaults", "my-default", "kube", "kubernetes", "kubevirt", "opennebula", "0"];

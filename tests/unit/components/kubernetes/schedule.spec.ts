@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { scheduleRule, secondsBetween, spread } from "../../../components/kubernetes/schedule";
-import { itDecides } from "../../support/ruleTable";
-import { valueOf } from "../../support/settle";
+import { scheduleRule, secondsBetween, spread } from "../../../../components/kubernetes/schedule";
+import { itDecides } from "../../../support/ruleTable";
+import { valueOf } from "../../../support/settle";
 
 const [minute, hour, day] = [60, 3600, 86_400];
 

@@ -1,5 +1,5 @@
 import { rootCertificates } from "node:tls";
-import { itJudges } from "../../support/ruleTable";
+import { itJudges } from "../../../support/ruleTable";
 
 const [certificate = "", other = ""] = rootCertificates;
 const directory = { hosts: ["ldap.example.net"], base: "dc=example,dc=net" };

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { dashboard } from "../../../components/metrics/dashboard";
-import { itJudges } from "../../support/ruleTable";
+import { dashboard } from "../../../../components/metrics/dashboard";
+import { itJudges } from "../../../support/ruleTable";
 
 itJudges("arguments of measurements", (metrics) => ({ metrics }), {
   refused: [

@@ -3,9 +3,9 @@ import {
   lostUdp,
   nodeSshWarnings,
   takesPortsAnew,
-} from "../../../components/network/serviceWarnings";
-import type { Expose } from "../../../index";
-import { settingsOf } from "../../support/podParts";
+} from "../../../../components/network/service/warnings";
+import type { Expose } from "../../../../index";
+import { settingsOf } from "../../../support/podParts";
 
 describe("port 22 of a node", () => {
   const balanced = { type: "LoadBalancer" } as const;

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { endpointsOf } from "../../../components/network/endpoints";
-import { externalPorts, loopbackDaemons } from "../../../components/network/external";
-import type { OpenNebulaArgs } from "../../../index";
-import { settingsOf } from "../../support/podParts";
-import { valueOf } from "../../support/settle";
+import { endpointsOf } from "../../../../components/network/endpoints";
+import { externalPorts, loopbackDaemons } from "../../../../components/network/service/externalPorts";
+import type { OpenNebulaArgs } from "../../../../index";
+import { settingsOf } from "../../../support/podParts";
+import { valueOf } from "../../../support/settle";
 
 const endpoints = (args: Partial<OpenNebulaArgs>, address = "192.0.2.1") =>
   valueOf(endpointsOf(settingsOf(args), pulumi.output(address)));

@@ -6,9 +6,9 @@ import {
   proxyEntries,
   resolveTransparentProxy,
   type TransparentProxy,
-} from "../../../components/network/tproxy";
-import { Problems } from "../../../components/validation/problems";
-import { collected } from "../../support/refusals";
+} from "../../../../components/network/tproxy";
+import { Problems } from "../../../../components/validation/problems";
+import { collected } from "../../../support/refusals";
 
 const entry = (servicePort: number, more: Partial<ProxiedService> = {}): ProxiedService => ({
   servicePort,

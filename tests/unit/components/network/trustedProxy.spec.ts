@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { policySpec } from "../../../components/network/policy";
-import { externalServiceSpec } from "../../../components/network/services";
-import { settingsOf } from "../../support/podParts";
-import { itJudges } from "../../support/ruleTable";
+import { policySpec } from "../../../../components/network/policy/networkPolicy";
+import { externalServiceSpec } from "../../../../components/network/service/services";
+import { settingsOf } from "../../../support/podParts";
+import { itJudges } from "../../../support/ruleTable";
 
 const login = (value: string) => ({
   version: "7.0.1",

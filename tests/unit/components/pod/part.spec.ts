@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { joinedContainerParts } from "../../../components/pod/part";
+import { joinedContainerParts } from "../../../../components/pod/part";
 
 describe("what several features give to one container", () => {
   const probe = { exec: { command: ["true"] } };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { hostAliases } from "../../../components/pod/pod";
-import type { OpenNebulaArgs } from "../../../index";
-import { containerOf, containersOf, type PlainPod, podOf } from "../../support/podParts";
-import { scenarios } from "../../support/scenarios";
+import { hostAliases } from "../../../../components/pod/pod";
+import type { OpenNebulaArgs } from "../../../../index";
+import { containerOf, containersOf, type PlainPod, podOf } from "../../../support/podParts";
+import { scenarios } from "../../../support/scenarios";
 
 const off = { enabled: false };
 const resources = { limits: { memory: "4Gi" } };

@@ -1,4 +1,4 @@
-import { itJudges } from "../../support/ruleTable";
+import { itJudges } from "../../../support/ruleTable";
 
 const exists = { key: "cloud", operator: "Exists" };
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { digestOf } from "../../../components/pod/statefulset";
+import { digestOf } from "../../../../components/pod/statefulset";
 
 describe("the digest of what is deployed", () => {
   const digest = digestOf([1, { a: { b: 1, c: [1, 2] }, d: "x" }]);

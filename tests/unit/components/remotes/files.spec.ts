@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { resolveRemotes, unknownPlaces } from "../../../components/remotes/files";
-import { Problems } from "../../../components/validation/problems";
-import { itJudges } from "../../support/ruleTable";
+import { resolveRemotes, unknownPlaces } from "../../../../components/remotes/files";
+import { Problems } from "../../../../components/validation/problems";
+import { itJudges } from "../../../support/ruleTable";
 
 const places = [
   ...["hooks/ft/fence_host.sh", "vmm/kvm/deploy", "tm/my-tm/clone", "datastore/fs/cp"],

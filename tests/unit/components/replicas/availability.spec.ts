@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../cli/common/json";
+import type { JsonObject } from "../../../../cli/lib/util/json";
 import {
   describeCriticalDomains,
   describeOutage,
   pickCommandPod,
   readReplicas,
-} from "../../../components/replicas";
+} from "../../../../components/replicas";
 import {
   buildCluster,
   buildLocalVolume,
@@ -14,7 +14,7 @@ import {
   buildReplicas,
   createReader,
   type PodState,
-} from "../../support/liveReplicas";
+} from "../../../support/liveReplicas";
 
 const down = buildNode("n0", { ready: false });
 const cordoned = buildNode("n0", { cordoned: true });

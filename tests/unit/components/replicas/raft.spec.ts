@@ -1,4 +1,4 @@
-import { itJudges } from "../../support/ruleTable";
+import { itJudges } from "../../../support/ruleTable";
 
 const storage = { datastores: { accessMode: "ReadWriteMany" } };
 const server = { host: "db.example.net", existingSecret: "login" };

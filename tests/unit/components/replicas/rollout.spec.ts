@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../cli/common/json";
-import type { RolloutState } from "../../../components/replicas/liveStatefulSet";
-import { guardRestart } from "../../../components/replicas/rolloutGuard";
-import { RolloutSupervisor } from "../../../components/replicas/rolloutSupervisor";
+import type { JsonObject } from "../../../../cli/lib/util/json";
+import type { RolloutState } from "../../../../components/replicas/liveStatefulSet";
+import { guardRestart } from "../../../../components/replicas/rolloutGuard";
+import { RolloutSupervisor } from "../../../../components/replicas/rolloutSupervisor";
 import {
   buildLocalVolume,
   buildNode,
   buildReplicas,
   type PodState,
-} from "../../support/liveReplicas";
+} from "../../../support/liveReplicas";
 
 const down = buildNode("n0", { ready: false });
 const leader = { leads: true };

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { retainVolumes } from "../../../components/storage";
-import { checkExpansion, checkNewClaim } from "../../../components/storage/claimChecks";
-import { clusterForEach } from "../../support/apiStub";
-import { frontEndOf, objectOf } from "../../support/declaredStack";
-import { frontEndIn, runGuard } from "../../support/liveFrontEnd";
+import { retainVolumes } from "../../../../components/storage";
+import { checkExpansion, checkNewClaim } from "../../../../components/storage/claimChecks";
+import { clusterForEach } from "../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../support/declaredStack";
+import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";
 
 const claimOf = (storage = "20Gi", spec = {}) => ({
   ...objectOf("PersistentVolumeClaim", "data-one-0"),

@@ -1,4 +1,4 @@
-import { itJudges } from "../../support/ruleTable";
+import { itJudges } from "../../../support/ruleTable";
 
 const hasNoEffect = (volume: string): string =>
   `${volume}.storageClass: has no effect on the claim that ${volume}.existingClaim names; leave one`;

@@ -1,5 +1,5 @@
-import { publicUrlRule } from "../../../components/sunstone/publicUrl";
-import { itDecides, itJudges } from "../../support/ruleTable";
+import { publicUrlRule } from "../../../../components/sunstone/publicUrl";
+import { itDecides, itJudges } from "../../../support/ruleTable";
 
 const publicUrl = "https://cloud.example.net";
 

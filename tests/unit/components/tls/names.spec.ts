@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { clientName, unnamedCertificate } from "../../../components/network/clientName";
-import { certificateNames } from "../../../components/tls/names";
-import type { OpenNebulaArgs } from "../../../index";
-import { settingsOf } from "../../support/podParts";
-import { valueOf } from "../../support/settle";
+import { clientName, unnamedCertificate } from "../../../../components/network/clientName";
+import { certificateNames } from "../../../../components/tls/names";
+import type { OpenNebulaArgs } from "../../../../index";
+import { settingsOf } from "../../../support/podParts";
+import { valueOf } from "../../../support/settle";
 
 async function namesOf(args: Partial<OpenNebulaArgs>, hostname: string, clientAddress: string) {
   const settings = settingsOf({ tls: { selfSigned: {} }, ...args });

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { certificateSpec, missingIssuer } from "../../../components/tls/issued";
-import { certificateNameRule, resolveTls } from "../../../components/tls/settings";
-import { Problems } from "../../../components/validation/problems";
-import type { Issuer } from "../../../index";
-import { itDecides, itJudges } from "../../support/ruleTable";
-import { valueOf } from "../../support/settle";
+import { certificateSpec, missingIssuer } from "../../../../components/tls/issued";
+import { certificateNameRule, resolveTls } from "../../../../components/tls/settings";
+import { Problems } from "../../../../components/validation/problems";
+import type { Issuer } from "../../../../index";
+import { itDecides, itJudges } from "../../../support/ruleTable";
+import { valueOf } from "../../../support/settle";
 
 itJudges("where the certificate comes from", (tls) => ({ tls }), {
   allowed: [

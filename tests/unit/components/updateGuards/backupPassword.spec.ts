@@ -1,5 +1,5 @@
-import { checkBackupPassword } from "../../../components/updates/backupPassword";
-import { itSays } from "../../support/updateSteps";
+import { checkBackupPassword } from "../../../../components/updateGuards/backupPassword";
+import { itSays } from "../../../support/updateSteps";
 
 const own = (password: string, formerBackupPassword?: string, repository?: object) => ({
   backup: { password, repository },

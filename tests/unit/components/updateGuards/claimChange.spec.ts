@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checkClaimChange } from "../../../components/updates/claimChange";
-import { unknownUntilUpdate } from "../../support/settle";
-import { itSays } from "../../support/updateSteps";
+import { checkClaimChange } from "../../../../components/updateGuards/claimChange";
+import { unknownUntilUpdate } from "../../../support/settle";
+import { itSays } from "../../../support/updateSteps";
 
 const going = { storage: { retain: false } };
 const fast = { storageClass: "fast" };

@@ -1,5 +1,5 @@
-import { checkDataRemoval } from "../../../components/updates/dataRemoval";
-import { itSays } from "../../support/updateSteps";
+import { checkDataRemoval } from "../../../../components/updateGuards/dataRemoval";
+import { itSays } from "../../../support/updateSteps";
 
 const storage = { retain: false };
 const before = { storage };

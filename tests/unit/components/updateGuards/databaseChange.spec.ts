@@ -1,6 +1,6 @@
-import { checkDatabaseChange } from "../../../components/updates/databaseChange";
-import { unknownUntilUpdate } from "../../support/settle";
-import { itSays } from "../../support/updateSteps";
+import { checkDatabaseChange } from "../../../../components/updateGuards/databaseChange";
+import { unknownUntilUpdate } from "../../../support/settle";
+import { itSays } from "../../../support/updateSteps";
 
 const sqlite = {};
 const external = { database: { host: "db.example.net", existingSecret: "login" } };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { exposedBackups } from "../../../components/copies";
-import { checkExposure } from "../../../components/updates/exposure";
-import { unknownUntilUpdate } from "../../support/settle";
-import { itSays } from "../../support/updateSteps";
+import { exposedBackups } from "../../../../components/backupReplication";
+import { checkExposure } from "../../../../components/updateGuards/exposure";
+import { unknownUntilUpdate } from "../../../support/settle";
+import { itSays } from "../../../support/updateSteps";
 
 const endpoint = "https://s3.example.net";
 const place = { endpoint, bucket: "backups", accessKeyId: "id-1" };

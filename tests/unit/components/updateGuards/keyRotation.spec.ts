@@ -1,5 +1,5 @@
-import { checkKeyRotation, checkPasswordRotation } from "../../../components/updates/keyRotation";
-import { itSays } from "../../support/updateSteps";
+import { checkKeyRotation, checkPasswordRotation } from "../../../../components/updateGuards/keyRotation";
+import { itSays } from "../../../support/updateSteps";
 
 for (const [kind, place] of [
   ["databasePasswordGenerations", { database: { bundled: {} } }],

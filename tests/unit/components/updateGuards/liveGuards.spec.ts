@@ -1,18 +1,18 @@
 import { expect } from "chai";
-import { packageName } from "../../../components/package";
-import { rejectRecreation, rejectSecondOwner } from "../../../components/updates/existingFrontEnd";
+import { packageName } from "../../../../components/util";
+import { rejectRecreation, rejectSecondOwner } from "../../../../components/updateGuards/existingFrontEnd";
 import {
   rejectLeftDatabase,
   rejectOutdatedState,
-} from "../../../components/updates/liveStatefulSet";
+} from "../../../../components/updateGuards/liveStatefulSet";
 import {
   type Observation,
   rejectLostVolume,
   rejectTerminatingClaims,
-} from "../../../components/updates/volumeLoss";
-import { clusterForEach } from "../../support/apiStub";
-import { frontEndOf, objectOf } from "../../support/declaredStack";
-import { frontEndIn, runGuard } from "../../support/liveFrontEnd";
+} from "../../../../components/updateGuards/volumeLoss";
+import { clusterForEach } from "../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../support/declaredStack";
+import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";
 
 const getError = async (guard: () => unknown) => (await runGuard(guard)).error;
 

@@ -1,8 +1,8 @@
 import {
   checkDatastoresRemoval,
   checkFederationRemoval,
-} from "../../../components/updates/removals";
-import { itSays } from "../../support/updateSteps";
+} from "../../../../components/updateGuards/removals";
+import { itSays } from "../../../support/updateSteps";
 
 const images = { storage: { datastores: {} } };
 

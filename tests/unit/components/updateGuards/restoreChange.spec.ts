@@ -3,9 +3,9 @@ import {
   checkRestoredPod,
   checkRestoreOfRunning,
   checkRestoreRemoval,
-} from "../../../components/updates/restoreChange";
-import type { Inputs } from "../../../components/validation";
-import { itSays } from "../../support/updateSteps";
+} from "../../../../components/updateGuards/restoreChange";
+import type { Inputs } from "../../../../components/validation";
+import { itSays } from "../../../support/updateSteps";
 
 const restore = { snapshot: "latest" };
 const credentials = { oneadminPassword: "a", sshPrivateKey: "b", sshHostKey: "c" };

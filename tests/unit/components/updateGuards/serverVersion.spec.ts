@@ -1,5 +1,5 @@
-import { checkServerVersion } from "../../../components/updates/serverVersion";
-import { itSays } from "../../support/updateSteps";
+import { checkServerVersion } from "../../../../components/updateGuards/serverVersion";
+import { itSays } from "../../../support/updateSteps";
 
 const server = (reference?: string, more: object = {}) => ({
   database: { bundled: { ...(reference !== undefined && { reference }) } },

@@ -1,6 +1,6 @@
-import { checkSshKeyChange } from "../../../components/updates/sshKeyChange";
-import { sampleKeys } from "../../support/sampleKeys";
-import { itSays } from "../../support/updateSteps";
+import { checkSshKeyChange } from "../../../../components/updateGuards/sshKeyChange";
+import { sampleKeys } from "../../../support/sampleKeys";
+import { itSays } from "../../../support/updateSteps";
 
 const { pkcs1, pkcs8, sec1, openssh } = sampleKeys;
 const own = (key: { readonly privateKey: string }, keyRotation = {}) => ({

@@ -1,5 +1,5 @@
-import { checkAll } from "../../../components/updates/updateChecks";
-import { itSays } from "../../support/updateSteps";
+import { checkAll } from "../../../../components/updateGuards/updateChecks";
+import { itSays } from "../../../support/updateSteps";
 
 const [before, after] = [[2], [1, 2]];
 

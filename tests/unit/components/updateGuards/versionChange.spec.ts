@@ -1,5 +1,5 @@
-import { checkVersionChange } from "../../../components/updates/versionChange";
-import { itSays } from "../../support/updateSteps";
+import { checkVersionChange } from "../../../../components/updateGuards/versionChange";
+import { itSays } from "../../../support/updateSteps";
 
 /** Steps that are written like "7.4.0-7.4.1". */
 const between = (steps: string) =>

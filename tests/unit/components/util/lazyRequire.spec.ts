@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { outputOf } from "../../support/command";
-import { projectFolder } from "../../support/projectFiles";
+import { outputOf } from "../../../support/command";
+import { projectFolder } from "../../../support/projectFiles";
 
 const program = `
   require("./bin/stack/quickly.js");

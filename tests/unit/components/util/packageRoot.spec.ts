@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { packageName, packageRoot } from "../../../components/package";
-import { projectFolder } from "../../support/projectFiles";
-import { scratchForEach } from "../../support/scratch";
+import { packageName, packageRoot } from "../../../../components/util";
+import { projectFolder } from "../../../support/projectFiles";
+import { scratchForEach } from "../../../support/scratch";
 
 describe("folder of the package", () => {
   const folder = scratchForEach();

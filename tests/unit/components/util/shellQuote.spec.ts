@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect } from "chai";
 import fc from "fast-check";
-import { shell } from "../../../components/package";
+import { shell } from "../../../../components/util";
 
 /** The words that a shell reads. A terminal's shell replaces "!" as well. */
 function wordsOf(lines: readonly string[]): string[] {

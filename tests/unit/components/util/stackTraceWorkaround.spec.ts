@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { expect } from "chai";
-import { readableStack } from "../../../components/package/traces";
+import { readableStack } from "../../../../components/util/stackTraceWorkaround";
 
 describe("the stack of an error", () => {
   const line = "    at applyHelperAsync (/project/node_modules/@pulumi";

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { isDeferred } from "../../../components/validation/deferred";
-import { checkInput } from "../../../components/validation/inputs";
-import { Problems, type Rule } from "../../../components/validation/problems";
-import { isKnown, unknownUntilUpdate, valueOf } from "../../support/settle";
+import { isDeferred } from "../../../../components/validation/deferred";
+import { checkInput } from "../../../../components/validation/inputs";
+import { Problems, type Rule } from "../../../../components/validation/problems";
+import { isKnown, unknownUntilUpdate, valueOf } from "../../../support/settle";
 
 const short: Rule<string> = (value) => (value.length > 3 ? "is too long; shorten it." : undefined);
 const open = 'p: "abcd" is too long; shorten it.';

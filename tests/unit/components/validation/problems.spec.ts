@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { Problems, errorMessage } from "../../../components/validation/problems";
+import { Problems, errorMessage } from "../../../../components/validation/problems";
 
 describe("problems", () => {
   const tooLong = (value: string): string | undefined =>

@@ -11,9 +11,9 @@ import {
   ResourceHookRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { answerTo } from "../../../cli/rehearse/call";
-import { marked } from "../../../cli/rehearse/secrets";
-import { toStruct } from "../../../cli/rehearse/struct";
+import { answerTo } from "../../../../cli/lib/evaluate/monitor/promisify";
+import { marked } from "../../../../cli/lib/evaluate/resources/secrets";
+import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
 import {
   beforeUpdate,
   type Inputs,
@@ -21,9 +21,9 @@ import {
   onFailure,
   plainValues,
   valueAt,
-} from "../../../components/validation/hooks";
-import { withOwnState } from "../../support/settle";
-import type { JsonObject } from "../../support/wire";
+} from "../../../../components/validation/resourceHooks";
+import { withOwnState } from "../../../support/settle";
+import type { JsonObject } from "../../../support/wire";
 
 /** Declares a hook with the SDK set up as in a plugin, and returns the callback that the engine would invoke. */
 async function registered(declare: () => unknown): Promise<Callback> {

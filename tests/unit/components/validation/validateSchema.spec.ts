@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { Problems } from "../../../components/validation/problems";
-import { checkShape } from "../../../components/validation/shape";
-import { problemsOf } from "../../support/refusals";
-import { itJudges } from "../../support/ruleTable";
-import { minimal } from "../../support/scenarios";
-import { unknownUntilUpdate } from "../../support/settle";
+import { Problems } from "../../../../components/validation/problems";
+import { checkShape } from "../../../../components/validation/validateSchema";
+import { problemsOf } from "../../../support/refusals";
+import { itJudges } from "../../../support/ruleTable";
+import { minimal } from "../../../support/scenarios";
+import { unknownUntilUpdate } from "../../../support/settle";
 
 const later = pulumi.output("x");
 const until = unknownUntilUpdate();

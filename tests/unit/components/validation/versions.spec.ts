@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { comparedVersions, isAtLeast } from "../../../components/package";
+import { comparedVersions, isAtLeast } from "../../../../components/util";
 
 describe("versions", () => {
   it("are compared number by number, and what is left out is 0", () => {

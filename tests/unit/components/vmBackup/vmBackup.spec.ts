@@ -1,5 +1,5 @@
-import { forMembers } from "../../support/members";
-import { itJudges } from "../../support/ruleTable";
+import { forMembers } from "../../../support/members";
+import { itJudges } from "../../../support/ruleTable";
 
 const s3 = { bucket: "machines", accessKeyId: "id", secretAccessKey: "key" };
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { backupLines } from "../../../../cli/backup/command";
+import { backupLines } from "../../../../../cli/commands/backup/command";
 
 const made = {
   name: "one",

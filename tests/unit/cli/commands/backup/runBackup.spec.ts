@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { backUp, type BackupMade } from "../../../../cli/backup/backups";
-import { jobOf } from "../../../../cli/backup/job";
-import { type JsonObject, objectAt } from "../../../../cli/common/json";
-import { nameOf } from "../../../../cli/common/object";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf, stackOf } from "../../../support/declaredStack";
+import { backUp, type BackupMade } from "../../../../../cli/commands/backup/runBackup";
+import { jobOf } from "../../../../../cli/lib/frontend/jobs";
+import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
+import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { clusterForEach } from "../../../../support/apiStub";
+import { objectOf, stackOf } from "../../../../support/declaredStack";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const spec = { template: { spec: { containers: [{ name: "backup" }] } } };

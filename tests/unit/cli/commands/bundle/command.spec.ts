@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { bundle } from "../../../cli/bundle/command";
-import { usedImages } from "../../../cli/bundle/images";
-import type { JsonObject } from "../../../cli/common/json";
-import { type Answer, failureAnswer } from "../../../cli/pulumi/answer";
-import { runCommand } from "../../support/command";
-import { buildOf, frontEndOf, objectOf, stackOf } from "../../support/declaredStack";
-import { PulumiStub } from "../../support/pulumiStub";
-import { scratchForEach } from "../../support/scratch";
+import { bundle } from "../../../../../cli/commands/bundle/command";
+import { usedImages } from "../../../../../cli/commands/bundle/images";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { type Answer, failureAnswer } from "../../../../../cli/lib/pulumi/commandContext";
+import { runCommand } from "../../../../support/command";
+import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { PulumiStub } from "../../../../support/pulumiStub";
+import { scratchForEach } from "../../../../support/scratch";
 
 const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
 const reference = `registry.example.net:5000/cloud/opennebula@${digest}`;

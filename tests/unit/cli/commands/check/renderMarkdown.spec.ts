@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { prove } from "../../../../cli/check/prove";
-import { findingsIn } from "../../../../cli/common/findings";
-import type { JsonObject } from "../../../../cli/common/json";
-import { temporaryFolder } from "../../../support/scratch";
+import { prove } from "../../../../../cli/commands/check/smokeTest";
+import { findingsIn } from "../../../../../cli/lib/frontend/checkFindings";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { temporaryFolder } from "../../../../support/scratch";
 
 const compared = { machines: 12, hypervisors: 2, findings: [], notCompared: [] };
 const answer = (...results: JsonObject[]): JsonObject => ({

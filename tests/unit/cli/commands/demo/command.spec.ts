@@ -1,15 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../cli/common/json";
-import { demo } from "../../../cli/demo/command";
-import { DemoFrontEnd } from "../../../cli/demo/frontEnd";
-import { MadeClusters } from "../../../cli/demo/madeCluster";
-import { newKeys, simulatedFrontEnd } from "../../../cli/simulation/manifests";
-import { operationOnCluster } from "../../support/apiStub";
-import { evaluating } from "../../support/inProcess";
-import { kubeconfigOf } from "../../support/operation";
-import { temporaryFolder } from "../../support/scratch";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../cli/lib/util/json";
+import { demo } from "../../../../../cli/commands/demo/command";
+import { DemoFrontEnd } from "../../../../../cli/commands/demo/frontEnd";
+import { MadeClusters } from "../../../../../cli/commands/demo/localCluster";
+import { newKeys, simulatedFrontEnd } from "../../../../../cli/lib/simulation/manifests";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { evaluating } from "../../../../support/inProcess";
+import { kubeconfigOf } from "../../../../support/operation";
+import { temporaryFolder } from "../../../../support/scratch";
 
 const place = (labels: JsonObject): JsonObject => ({
   apiVersion: "v1",

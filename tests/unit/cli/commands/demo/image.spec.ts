@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { ownAddress } from "../../../cli/cluster/ownNode";
-import type { JsonObject } from "../../../cli/common/json";
-import { imageFor } from "../../../cli/delivery/frontEndImage";
-import { Steps } from "../../../cli/pulumi/imageBuild";
-import { handover, loadImage, planDelivery } from "../../../cli/pulumi/imageDelivery";
-import { Shell } from "../../../cli/pulumi/shell";
-import { evaluating } from "../../support/inProcess";
-import { recordedCommands } from "../../support/recordedCommands";
+import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { imageFor } from "../../../../../cli/lib/simulation/frontEndImage";
+import { Steps } from "../../../../../cli/lib/images/build";
+import { handover, loadImage, planDelivery } from "../../../../../cli/lib/images/loadIntoCluster";
+import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { evaluating } from "../../../../support/inProcess";
+import { recordedCommands } from "../../../../support/recordedCommands";
 
 function node(architecture: string, runtime = "containerd://2.1.4"): JsonObject {
   return { status: { nodeInfo: { architecture, containerRuntimeVersion: runtime } } };

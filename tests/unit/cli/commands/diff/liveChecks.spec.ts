@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { type Ask, dangersBefore, outlookAfter, trialOf } from "../../../../cli/diff/cloud";
-import { jsonText } from "../../../../cli/diff/json";
-import { markdownText } from "../../../../cli/diff/markdown";
-import { type Plan, planBetween } from "../../../../cli/diff/plan";
-import { terminalText } from "../../../../cli/diff/terminal";
-import { frontEnd, sideOf } from "../../../support/sides";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { type Ask, dangersBefore, outlookAfter, trialOf } from "../../../../../cli/commands/diff/liveChecks";
+import { jsonText } from "../../../../../cli/commands/diff/renderJson";
+import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import { type Plan, planBetween } from "../../../../../cli/lib/plan/plan";
+import { terminalText } from "../../../../../cli/commands/diff/renderText";
+import { frontEnd, sideOf } from "../../../../support/sides";
 
 /** The plan for other arguments of a front-end. */
 function planFrom(before: JsonObject, after: JsonObject): Plan {

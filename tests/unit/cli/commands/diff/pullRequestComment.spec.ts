@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { requestErrorText } from "../../../../cli/common/failure";
-import { githubDiscussion, gitlabDiscussion, postComment } from "../../../../cli/diff/comment";
-import { markerOf } from "../../../../cli/diff/markdown";
-import { by, Forum } from "../../../support/forum";
-import { scratchForEach } from "../../../support/scratch";
+import { requestErrorText } from "../../../../../cli/lib/util/errors";
+import { githubDiscussion, gitlabDiscussion, postComment } from "../../../../../cli/commands/diff/pullRequestComment";
+import { markerOf } from "../../../../../cli/lib/plan/render/markdown";
+import { by, Forum } from "../../../../support/forum";
+import { scratchForEach } from "../../../../support/scratch";
 
 const issue = "/repos/cloud/infrastructure/issues";
 const [one, two] = [`${markerOf()}\none`, `${markerOf()}\ntwo`];

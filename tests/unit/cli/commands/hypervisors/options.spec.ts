@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { declaration } from "../../../../cli/hypervisors/actions";
-import { type Maintenance, maintenanceIn } from "../../../../cli/hypervisors/request";
-import { readLine } from "../../../../cli/pulumi/options";
+import { declaration } from "../../../../../cli/commands/hypervisors/actions";
+import { type Maintenance, maintenanceIn } from "../../../../../cli/commands/hypervisors/options";
+import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
 
 const program = ["--program", "bin/stack/index.js"];
 const read = (args: readonly string[], env: NodeJS.ProcessEnv = {}): Maintenance =>

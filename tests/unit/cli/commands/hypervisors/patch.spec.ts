@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { patch } from "../../../../cli/hypervisors/patch";
-import { clusterForEach } from "../../../support/apiStub";
-import { at } from "../../../support/wire";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { patch } from "../../../../../cli/commands/hypervisors/patch";
+import { clusterForEach } from "../../../../support/apiStub";
+import { at } from "../../../../support/wire";
 
 const cronJob: JsonObject = {
   apiVersion: "batch/v1",

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { ApiError } from "../../../../cli/cluster/api";
-import type { JsonObject } from "../../../../cli/common/json";
-import { login } from "../../../../cli/login/command";
-import { refusals } from "../../../../cli/login/refused";
-import { componentType } from "../../../../components/package";
-import { operationOnCluster } from "../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
+import { ApiError } from "../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { login } from "../../../../../cli/commands/login/command";
+import { refusals } from "../../../../../cli/commands/login/verifyPassword";
+import { componentType } from "../../../../../components/util";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 
 const placeholder = "http://one.load-balancer.invalid:2616/fireedge/sunstone";
 

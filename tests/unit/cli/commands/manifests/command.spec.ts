@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { overview } from "../../../cli/manifests/overview";
-import { document, summary } from "../../../cli/manifests/summary";
-import type { ImageBuild } from "../../../cli/rehearse/images";
-import type { ManifestFile } from "../../../cli/rehearse/manifestFiles";
-import type { Rehearsal } from "../../../cli/rehearse/rehearsal";
-import { OpenNebula } from "../../../index";
-import { rehearseFunction } from "../../support/inProcess";
-import { registrationOf, rehearsalOf } from "../../support/resources";
-import { minimal } from "../../support/scenarios";
+import { overview } from "../../../../../cli/commands/manifests/overview";
+import { document, summary } from "../../../../../cli/commands/manifests/summary";
+import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
+import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
+import type { Rehearsal } from "../../../../../cli/lib/evaluate/evaluate";
+import { OpenNebula } from "../../../../../index";
+import { rehearseFunction } from "../../../../support/inProcess";
+import { registrationOf, rehearsalOf } from "../../../../support/resources";
+import { minimal } from "../../../../support/scenarios";
 
 const image: ImageBuild = {
   name: "one:7",

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parted } from "../../../../cli/one/words";
+import { parted } from "../../../../../cli/commands/one/args";
 
 describe("the command line of one", () => {
   for (const [own, command, more] of [

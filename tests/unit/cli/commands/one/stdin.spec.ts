@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { PassThrough, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { expect } from "chai";
-import { endingCall } from "../../../../cli/one/input";
+import { endingCall } from "../../../../../cli/commands/one/stdin";
 
 /** Runs a command with the streams of a call. `unread` has an error if it leaves input, for which an API server would wait. */
 async function run(input: Readable, passesEnd: boolean, ...words: string[]) {

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { Shell } from "../../../../cli/pulumi/shell";
-import { type Access, formatAccess } from "../../../../cli/quickstart/ending";
-import { Host } from "../../../../cli/quickstart/host";
-import { ensureUserKeys, readUserKeys } from "../../../../cli/quickstart/userKeys";
-import { scratchForEach } from "../../../support/scratch";
-import { skipWithout } from "../../../support/skip";
+import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { type Access, formatAccess } from "../../../../../cli/commands/quickstart/summary";
+import { Host } from "../../../../../cli/commands/quickstart/host/host";
+import { ensureUserKeys, readUserKeys } from "../../../../../cli/commands/quickstart/host/userKeys";
+import { scratchForEach } from "../../../../support/scratch";
+import { skipWithout } from "../../../../support/skip";
 
 describe("the SSH keys of quickstart's first VM", () => {
   skipWithout("ssh-keygen");

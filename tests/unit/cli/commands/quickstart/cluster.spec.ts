@@ -1,19 +1,19 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect } from "chai";
-import { findLocalNode } from "../../../../cli/cluster/localNode";
-import { ownAddress } from "../../../../cli/cluster/ownNode";
-import { findCluster } from "../../../../cli/quickstart/cluster";
-import { listens } from "../../../../cli/quickstart/host";
-import { planHypervisorUpdate } from "../../../../cli/quickstart/hostAddress";
-import { isForeignNode } from "../../../../cli/quickstart/k3s";
+import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
+import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { findCluster } from "../../../../../cli/commands/quickstart/cluster";
+import { listens } from "../../../../../cli/commands/quickstart/host/host";
+import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/nodeAddress";
+import { isForeignNode } from "../../../../../cli/commands/quickstart/host/k3s";
 import {
   chooseHypervisorName,
   readVersion,
   StackSettings,
-} from "../../../../cli/quickstart/settings";
-import { operationOnCluster } from "../../../support/apiStub";
-import { projectFolder } from "../../../support/projectFiles";
+} from "../../../../../cli/commands/quickstart/settings";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { projectFolder } from "../../../../support/projectFiles";
 
 const nodeAt = (address: string) => ({
   ...{ apiVersion: "v1", kind: "Node", metadata: { name: "one" } },

@@ -3,24 +3,24 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ownAddress } from "../../../cli/cluster/ownNode";
-import { Shell } from "../../../cli/pulumi/shell";
-import { admit, dismiss, isAdmitted } from "../../../cli/quickstart/admission";
-import { untilGone } from "../../../cli/quickstart/contents";
-import { Host, missingRoom } from "../../../cli/quickstart/host";
-import { waitForLock } from "../../../cli/quickstart/lock";
+import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { admit, dismiss, isAdmitted } from "../../../../../cli/commands/quickstart/host/authorizedKeys";
+import { untilGone } from "../../../../../cli/commands/quickstart/teardown/inventory";
+import { Host, missingRoom } from "../../../../../cli/commands/quickstart/host/host";
+import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStackLock";
 import {
   type ChosenNetwork,
   endNetwork,
   freeRange,
   readNetwork,
   startNetwork,
-} from "../../../cli/quickstart/network";
-import { tryPorts } from "../../../cli/quickstart/ports";
-import { forgetProbes } from "../../../cli/quickstart/removal";
-import { StackSettings } from "../../../cli/quickstart/settings";
-import { operationOnCluster } from "../../support/apiStub";
-import { temporaryFolder } from "../../support/scratch";
+} from "../../../../../cli/commands/quickstart/host/libvirtNetwork";
+import { tryPorts } from "../../../../../cli/commands/quickstart/host/firewallCheck";
+import { forgetProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
+import { StackSettings } from "../../../../../cli/commands/quickstart/settings";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { temporaryFolder } from "../../../../support/scratch";
 
 const nodeAt = (address: string) => ({
   ...{ apiVersion: "v1", kind: "Node", metadata: { name: "one" } },

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { certificateEnd, certificateLine } from "../../../../cli/status/certificate";
-import { Authority } from "../../../support/authority";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { skipWithout } from "../../../support/skip";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { certificateEnd, certificateLine } from "../../../../../cli/commands/status/certificate";
+import { Authority } from "../../../../support/authority";
+import { frontEndOf, objectOf } from "../../../../support/declaredStack";
+import { skipWithout } from "../../../../support/skip";
 
 const day = 24 * 3600 * 1000;
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { agreementLines, lastAgreement } from "../../../../cli/status/agreement";
+import { agreementLines, lastAgreement } from "../../../../../cli/commands/status/consistency";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 const time = "2026-01-02T03:04:05Z";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { usedVolume } from "../../../../cli/status/pod";
+import { usedVolume } from "../../../../../cli/commands/status/pod";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { liveStack } from "../../../../cli/pulumi/live";
-import { differencesOf } from "../../../../cli/status/differences";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf, resourceOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { liveStack } from "../../../../../cli/lib/pulumi/liveObjects";
+import { differencesOf } from "../../../../../cli/commands/status/drift";
+import { clusterForEach } from "../../../../support/apiStub";
+import { objectOf, resourceOf } from "../../../../support/declaredStack";
 
 const service = (port: number, metadata: JsonObject = {}): JsonObject =>
   objectOf("Service", "one", { metadata, spec: { ports: [{ name: "oned", port }] } });

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { isFrontEnd } from "../../../../cli/cluster/frontEnds";
-import type { JsonObject } from "../../../../cli/common/json";
-import { serviceStatus } from "../../../../cli/status/addresses";
-import { leavingClaims } from "../../../../cli/status/claims";
-import { hypervisorStatus } from "../../../../cli/status/hypervisors";
-import { podStatus } from "../../../../cli/status/pod";
-import { backupStatus, jobStatus } from "../../../../cli/status/records";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
+import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { serviceStatus } from "../../../../../cli/commands/status/addresses";
+import { leavingClaims } from "../../../../../cli/commands/status/terminatingPvcs";
+import { hypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus";
+import { podStatus } from "../../../../../cli/commands/status/pod";
+import { backupStatus, jobStatus } from "../../../../../cli/lib/frontend/jobResults";
+import { clusterForEach } from "../../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 
 const time = "2026-01-02T03:04:05Z";
 

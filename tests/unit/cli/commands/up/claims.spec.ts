@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { Api } from "../../../../cli/cluster/api";
-import type { JsonObject } from "../../../../cli/common/json";
-import type { Operation, Step } from "../../../../cli/diff/step";
-import { listUnboundClaims, removeUnused } from "../../../../cli/up/unusedClaims";
-import { checkDataRemoval } from "../../../../components/updates/dataRemoval";
+import type { Api } from "../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import type { Operation, Step } from "../../../../../cli/lib/plan/compare/step";
+import { listUnboundClaims, removeUnused } from "../../../../../cli/commands/up/unboundPvcs";
+import { checkDataRemoval } from "../../../../../components/updateGuards/dataRemoval";
 
 const type = "kubernetes:core/v1:PersistentVolumeClaimPatch";
 const claimOf = (phase: string, spec: JsonObject = {}): JsonObject => ({

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { kubeconfigOf, Operation } from "../../../support/operation";
-import type { StubStack } from "../../../support/pulumiStub";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { kubeconfigOf, Operation } from "../../../../support/operation";
+import type { StubStack } from "../../../../support/pulumiStub";
 
 const server = "https://one.example.net:6443";
 const other = kubeconfigOf("https://b", "b");

@@ -1,11 +1,11 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { componentType } from "../../../../components/package";
-import { operationOnCluster } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { begins, ends, says, urnOf } from "../../../support/engineEvents";
-import { changeOf } from "../../../support/pulumiStub";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { componentType } from "../../../../../components/util";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../../support/declaredStack";
+import { begins, ends, says, urnOf } from "../../../../support/engineEvents";
+import { changeOf } from "../../../../support/pulumiStub";
 
 const one = { type: componentType, name: "one" };
 const set = { type: "kubernetes:apps/v1:StatefulSet", name: "one", frontEnd: "one" };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { readRequest } from "../../../../cli/up/request";
+import { readRequest } from "../../../../../cli/commands/up/options";
 
 function words(line: string): string[] {
   return line.split(" ").filter((word) => word !== "");

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import type { Address } from "../../../../cli/cluster/api";
-import type { Streams } from "../../../../cli/cluster/streams";
-import type { JsonObject } from "../../../../cli/common/json";
-import { provideImages, sayDangers } from "../../../../cli/up/ready";
-import { readRequest } from "../../../../cli/up/request";
-import { clusterForEach } from "../../../support/apiStub";
-import { buildOf, frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
-import { Operation } from "../../../support/operation";
-import { recordedCommands } from "../../../support/recordedCommands";
+import type { Address } from "../../../../../cli/lib/kubernetes/client";
+import type { Streams } from "../../../../../cli/lib/kubernetes/execStreams";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { provideImages, sayDangers } from "../../../../../cli/commands/up/prepare";
+import { readRequest } from "../../../../../cli/commands/up/options";
+import { clusterForEach } from "../../../../support/apiStub";
+import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { Operation } from "../../../../support/operation";
+import { recordedCommands } from "../../../../support/recordedCommands";
 
 const name = "opennebula:7.4.0-1a2b3c";
 

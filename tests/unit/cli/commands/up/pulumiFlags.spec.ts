@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { displayFor, optionsForPreview, optionsForUpdate } from "../../../../cli/up/passedOn";
+import { displayFor, optionsForPreview, optionsForUpdate } from "../../../../../cli/commands/up/pulumiFlags";
 
 const words = (line: string): string[] => line.split(" ").filter((word) => word !== "");
 

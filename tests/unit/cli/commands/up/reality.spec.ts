@@ -1,18 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { type JsonObject, objectsAt, textAt } from "../../../../cli/common/json";
-import { kindOf } from "../../../../cli/common/object";
-import { Backend } from "../../../../cli/pulumi/backend";
-import type { RehearsedStack } from "../../../../cli/pulumi/stack";
-import { destroy } from "../../../../cli/up/command";
-import { deployedSince } from "../../../../cli/up/since";
-import { unwantedLoss } from "../../../../cli/up/unwantedLoss";
-import { componentType } from "../../../../components/package";
-import { operationOnCluster } from "../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
-import { urnOf } from "../../../support/engineEvents";
-import { projectFolder } from "../../../support/projectFiles";
+import { type JsonObject, objectsAt, textAt } from "../../../../../cli/lib/util/json";
+import { kindOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import type { RehearsedStack } from "../../../../../cli/lib/pulumi/desiredState";
+import { destroy } from "../../../../../cli/commands/up/command";
+import { deployedSince } from "../../../../../cli/commands/up/guards/concurrentUpdate";
+import { unwantedLoss } from "../../../../../cli/commands/up/destroy/retentionGuard";
+import { componentType } from "../../../../../components/util";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { urnOf } from "../../../../support/engineEvents";
+import { projectFolder } from "../../../../support/projectFiles";
 
 const urn = urnOf({ type: componentType, name: "one" });
 const known = (uid: string, object: JsonObject, more: JsonObject = {}): JsonObject => ({

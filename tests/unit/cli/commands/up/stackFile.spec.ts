@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Operation } from "../../../support/operation";
+import { Operation } from "../../../../support/operation";
 
 it("up refuses a stack's file of which Pulumi would pass over a part", async () => {
   const operation = new Operation();

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { Address } from "../../../../cli/cluster/api";
-import { Text } from "../../../../cli/cluster/streams";
-import { failureAnswer } from "../../../../cli/pulumi/answer";
-import { Role } from "../../../../cli/vmBackup/role";
-import { clusterForEach } from "../../../support/apiStub";
+import type { Address } from "../../../../../cli/lib/kubernetes/client";
+import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
+import { failureAnswer } from "../../../../../cli/lib/pulumi/commandContext";
+import { Role } from "../../../../../cli/commands/vmBackup/execRole";
+import { clusterForEach } from "../../../../support/apiStub";
 
 const pod: Address = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
 

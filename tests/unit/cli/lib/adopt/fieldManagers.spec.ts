@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { findPulumiEntry } from "../../../../cli/takeOver/fieldManagers";
-import { objectState } from "../../../../cli/takeOver/object";
-import { providerRecords } from "../../../support/providerRecords";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { findPulumiEntry } from "../../../../../cli/lib/adopt/fieldManagers";
+import { objectState } from "../../../../../cli/lib/adopt/objectState";
+import { providerRecords } from "../../../../support/providerRecords";
 
 describe("adoption of an object that Pulumi's real provider wrote", () => {
   for (const [title, { live, state }] of Object.entries(providerRecords)) {

@@ -1,8 +1,8 @@
 import { createPrivateKey } from "node:crypto";
 import { expect } from "chai";
-import { textAt } from "../../../../cli/common/json";
-import { generatedState, generatedValues } from "../../../../cli/takeOver/generated";
-import { sampleKeys } from "../../../support/sampleKeys";
+import { textAt } from "../../../../../cli/lib/util/json";
+import { generatedState, generatedValues } from "../../../../../cli/lib/adopt/generatedSecrets";
+import { sampleKeys } from "../../../../support/sampleKeys";
 
 describe("a generated secret that only the cluster has", () => {
   for (const [kind, output] of [

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { refuseEmptyCloud } from "../../../../cli/takeOver/emptyCloud";
-import { clusterForEach } from "../../../support/apiStub";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { refuseEmptyCloud } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
+import { clusterForEach } from "../../../../support/apiStub";
 
 const program = { restores: () => Promise.resolve(false), fault: () => Promise.resolve(undefined) };
 

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt } from "../../../../cli/common/json";
-import { Backend } from "../../../../cli/pulumi/backend";
-import { importPendingCreates } from "../../../../cli/takeOver/pendingCreates";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf } from "../../../support/declaredStack";
-import { PulumiStub, type StubStack } from "../../../support/pulumiStub";
+import { type JsonObject, objectAt, objectsAt } from "../../../../../cli/lib/util/json";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import { importPendingCreates } from "../../../../../cli/lib/adopt/pendingCreates";
+import { clusterForEach } from "../../../../support/apiStub";
+import { objectOf } from "../../../../support/declaredStack";
+import { PulumiStub, type StubStack } from "../../../../support/pulumiStub";
 
 describe("objects that a killed update was creating", () => {
   const cluster = clusterForEach();

@@ -1,12 +1,12 @@
 import { tmpdir } from "node:os";
 import { expect } from "chai";
-import { readProject, type Project } from "../../../../cli/common/project";
+import { readProject, type Project } from "../../../../../cli/lib/yaml/projectFile";
 import {
   neededSetting,
   readStackConfig,
   type StackConfig,
-} from "../../../../cli/rehearse/stackConfig";
-import { scratchForEach } from "../../../support/scratch";
+} from "../../../../../cli/lib/evaluate/config/stackConfig";
+import { scratchForEach } from "../../../../support/scratch";
 
 const declared = `
 name: sample

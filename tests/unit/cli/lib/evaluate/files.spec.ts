@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import type { Manifest } from "../../../../cli/rehearse/kubernetes";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import type { Manifest } from "../../../../../cli/lib/evaluate/manifests/render";
 import {
   appliedByHand,
   manifestFiles,
   writeFiles,
   type ManifestFile,
-} from "../../../../cli/rehearse/manifestFiles";
-import { scratchForEach } from "../../../support/scratch";
+} from "../../../../../cli/lib/evaluate/manifests/files";
+import { scratchForEach } from "../../../../support/scratch";
 
 function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manifest {
   const content = { apiVersion, kind, metadata };

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt } from "../../../../cli/common/json";
-import { nameOf } from "../../../../cli/common/object";
-import { type Manifest, manifestOf } from "../../../../cli/rehearse/kubernetes";
-import { marked } from "../../../../cli/rehearse/secrets";
-import { requestOf } from "../../../support/resources";
+import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
+import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { type Manifest, manifestOf } from "../../../../../cli/lib/evaluate/manifests/render";
+import { marked } from "../../../../../cli/lib/evaluate/resources/secrets";
+import { requestOf } from "../../../../support/resources";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };
 const metadata = { name: "n" };

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { watchFrontEnds } from "../../../../cli/cluster/watch";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
+import { watchFrontEnds } from "../../../../../cli/lib/frontend/downtimeMonitor";
+import { clusterForEach } from "../../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 
 describe("the time for which an API is away", () => {
   const stub = clusterForEach();

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { hostsOf, showHosts } from "../../../../cli/status/hypervisors";
-import { shell } from "../../../../components/package";
-import { PlayedScripts } from "../../../support/playedScripts";
+import { hostsOf, showHosts } from "../../../../../cli/lib/frontend/hostStatus";
+import { shell } from "../../../../../components/util";
+import { PlayedScripts } from "../../../../support/playedScripts";
 
 const long = "x".repeat(9000);
 const numbers = [...Array(40).keys()];

@@ -1,7 +1,7 @@
 import { delimiter } from "node:path";
 import { expect } from "chai";
-import { credentialsFor } from "../../../../cli/doctor/credentials";
-import { scratchForEach } from "../../../support/scratch";
+import { credentialsFor } from "../../../../../cli/lib/images/dockerCredentials";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("doctor, login to a registry", () => {
   const host = "registry.example.net";

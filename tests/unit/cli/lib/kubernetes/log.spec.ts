@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { clusterForEach } from "../../../support/apiStub";
+import { clusterForEach } from "../../../../support/apiStub";
 
 describe("the log of a pod", () => {
   const cluster = clusterForEach();

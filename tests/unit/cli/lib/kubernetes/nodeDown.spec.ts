@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { backUp } from "../../../../cli/backup/backups";
-import { SchedulingCheck } from "../../../../cli/backup/scheduling";
-import { checkReplicas, readReplicasOf } from "../../../../cli/cluster/replicas";
-import { type JsonObject, objectAt } from "../../../../cli/common/json";
-import { nameOf } from "../../../../cli/common/object";
-import { checkAvailability } from "../../../../cli/doctor/replicas";
-import { formatAvailability, readAvailability } from "../../../../cli/status/availability";
-import { stackStatus } from "../../../../cli/status/frontEnd";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
-import { buildCluster, buildLocalVolume, buildNode, buildPod } from "../../../support/liveReplicas";
+import { backUp } from "../../../../../cli/commands/backup/runBackup";
+import { SchedulingCheck } from "../../../../../cli/lib/frontend/jobScheduling";
+import { checkReplicas, readReplicasOf } from "../../../../../cli/lib/frontend/replicas";
+import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
+import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { checkAvailability } from "../../../../../cli/lib/preflight/cluster/replicas";
+import { formatAvailability, readAvailability } from "../../../../../cli/commands/status/availability";
+import { stackStatus } from "../../../../../cli/commands/status/frontEnd";
+import { clusterForEach } from "../../../../support/apiStub";
+import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { buildCluster, buildLocalVolume, buildNode, buildPod } from "../../../../support/liveReplicas";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const statefulSet = { ...frontEndOf(), spec: { ...objectAt(frontEndOf(), "spec"), replicas: 3 } };

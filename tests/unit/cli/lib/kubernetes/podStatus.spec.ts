@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { obstacleOf, problemOf } from "../../../../cli/cluster/podState";
-import type { JsonObject } from "../../../../cli/common/json";
-import { unreadyPods } from "../../../support/unreadyPods";
+import { obstacleOf, problemOf } from "../../../../../cli/lib/kubernetes/podStatus";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { unreadyPods } from "../../../../support/unreadyPods";
 
 const podWith = (status: object): JsonObject =>
   JSON.parse(JSON.stringify({ status })) as JsonObject;

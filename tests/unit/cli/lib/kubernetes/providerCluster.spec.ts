@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { dump } from "js-yaml";
-import { activeCluster } from "../../../../cli/cluster/chosen";
-import type { JsonObject } from "../../../../cli/common/json";
-import { scratchForEach } from "../../../support/scratch";
+import { activeCluster } from "../../../../../cli/lib/kubernetes/providerCluster";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { scratchForEach } from "../../../../support/scratch";
 
 const config: JsonObject = {
   "current-context": "one",

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { reasonOf } from "../../../../cli/cluster/answers";
+import { reasonOf } from "../../../../../cli/lib/kubernetes/responses";
 
 describe("why no connection to a pod opens", () => {
   for (const [code, words] of [

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../cli/common/json";
-import type { Declared } from "../../../../cli/diff/side";
-import { changeOf, testTexts, texts } from "../../../support/plans";
-import { declared, objectIn } from "../../../support/sides";
+import type { Json, JsonObject } from "../../../../../cli/lib/util/json";
+import type { Declared } from "../../../../../cli/lib/plan/compare/snapshot";
+import { changeOf, testTexts, texts } from "../../../../support/plans";
+import { declared, objectIn } from "../../../../support/sides";
 
 const service = (spec: JsonObject, annotations: JsonObject = {}): Declared =>
   objectIn("Service", { metadata: { annotations }, spec });

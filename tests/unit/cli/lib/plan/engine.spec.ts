@@ -4,17 +4,17 @@ import {
   type StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { disagreements } from "../../../../cli/diff/engine/disagreements";
-import { declaredBy } from "../../../../cli/diff/engine/state";
-import { engineSteps } from "../../../../cli/diff/engine/steps";
-import { reasonOf, viewOf } from "../../../../cli/diff/engine/view";
-import { markdownText } from "../../../../cli/diff/markdown";
-import type { Plan } from "../../../../cli/diff/plan";
-import { secretMark } from "../../../../cli/diff/side";
-import { fieldLines } from "../../../../cli/diff/words";
-import { signatureKey, signatures } from "../../../../cli/rehearse/signatures";
-import { componentType } from "../../../../components/package";
-import { stepNames } from "../../../support/plans";
+import { disagreements } from "../../../../../cli/commands/diff/engineMismatch";
+import { declaredBy } from "../../../../../cli/lib/plan/engine/state";
+import { engineSteps } from "../../../../../cli/lib/plan/engine/steps";
+import { reasonOf, viewOf } from "../../../../../cli/commands/diff/enginePreview";
+import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import type { Plan } from "../../../../../cli/lib/plan/plan";
+import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
+import { fieldLines } from "../../../../../cli/lib/plan/render/text";
+import { signatureKey, signatures } from "../../../../../cli/lib/evaluate/resources/signatures";
+import { componentType } from "../../../../../components/util";
+import { stepNames } from "../../../../support/plans";
 
 const frontEndUrn = `urn:pulumi:dev::cloud::${componentType}::one`;
 

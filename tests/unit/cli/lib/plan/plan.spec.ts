@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { planBetween, verdictOf } from "../../../../cli/diff/plan";
-import { planOf, quietPlan, roleStep, texts } from "../../../support/plans";
-import { declared, frontEnd, objectIn, sideOf } from "../../../support/sides";
+import { planBetween, verdictOf } from "../../../../../cli/lib/plan/plan";
+import { planOf, quietPlan, roleStep, texts } from "../../../../support/plans";
+import { declared, frontEnd, objectIn, sideOf } from "../../../../support/sides";
 
 describe("the plan of a stack", () => {
   it("is empty where nothing changes", () => {

@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../../../cli/common/json";
-import type { Declared } from "../../../../cli/diff/side";
-import { type Given, testTexts } from "../../../support/plans";
-import { declared, objectIn } from "../../../support/sides";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import type { Declared } from "../../../../../cli/lib/plan/compare/snapshot";
+import { type Given, testTexts } from "../../../../support/plans";
+import { declared, objectIn } from "../../../../support/sides";
 
 const claim = (storageClassName: string, name = "one-data"): Declared =>
   objectIn("PersistentVolumeClaim", { spec: { storageClassName } }, name);

@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import type { Json } from "../../../../cli/common/json";
-import { jsonText } from "../../../../cli/diff/json";
-import { markerOf, markdownText } from "../../../../cli/diff/markdown";
-import type { Plan } from "../../../../cli/diff/plan";
-import { secretMark } from "../../../../cli/diff/side";
-import { terminalText } from "../../../../cli/diff/terminal";
-import { fieldLine, fieldLines, orderedSteps, stepTitle } from "../../../../cli/diff/words";
-import { planOf, quietPlan, roleStep } from "../../../support/plans";
+import type { Json } from "../../../../../cli/lib/util/json";
+import { jsonText } from "../../../../../cli/commands/diff/renderJson";
+import { markerOf, markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import type { Plan } from "../../../../../cli/lib/plan/plan";
+import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
+import { terminalText } from "../../../../../cli/commands/diff/renderText";
+import { fieldLine, fieldLines, orderedSteps, stepTitle } from "../../../../../cli/lib/plan/render/text";
+import { planOf, quietPlan, roleStep } from "../../../../support/plans";
 
 const step = roleStep("a", "b");
 const grave = planOf("!Something goes.", [step]);

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { addressesOf } from "../../../../cli/cluster/frontEnds";
-import { type JsonObject, textAt } from "../../../../cli/common/json";
-import { accessFindings } from "../../../../cli/doctor/access";
-import { balancerFindings } from "../../../../cli/doctor/balancer";
-import { versionFinding } from "../../../../cli/doctor/checks";
+import { addressesOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { type JsonObject, textAt } from "../../../../../cli/lib/util/json";
+import { accessFindings } from "../../../../../cli/lib/preflight/cluster/rbac";
+import { balancerFindings } from "../../../../../cli/lib/preflight/network/loadBalancer";
+import { versionFinding } from "../../../../../cli/commands/doctor/runChecks";
 import {
   about,
   exitCodeOf,
@@ -11,12 +11,12 @@ import {
   findingLines,
   ok,
   warning,
-} from "../../../../cli/doctor/finding";
-import { namespaceFindings } from "../../../../cli/doctor/namespace";
-import { sshFindings, sysctlFindings } from "../../../../cli/doctor/port22";
-import { storageFindings } from "../../../../cli/doctor/storage";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { doctorSays, type Special } from "../../../support/looks";
+} from "../../../../../cli/lib/preflight/result";
+import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
+import { sshFindings, sysctlFindings } from "../../../../../cli/lib/preflight/network/sshPort";
+import { storageFindings } from "../../../../../cli/lib/preflight/cluster/storage";
+import { frontEndOf, objectOf } from "../../../../support/declaredStack";
+import { doctorSays, type Special } from "../../../../support/looks";
 
 describe("doctor, findings", () => {
   it("are a line each, and end with 1 only where something fails", () => {

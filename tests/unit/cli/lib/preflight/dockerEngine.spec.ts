@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { askDocker } from "../../../../cli/doctor/docker";
-import { about, findingLines } from "../../../../cli/doctor/finding";
-import { buildOf } from "../../../support/declaredStack";
-import { scratchForEach } from "../../../support/scratch";
+import { askDocker } from "../../../../../cli/lib/preflight/dockerEngine";
+import { about, findingLines } from "../../../../../cli/lib/preflight/result";
+import { buildOf } from "../../../../support/declaredStack";
+import { scratchForEach } from "../../../../support/scratch";
 
 const build = buildOf("localhost:5000/opennebula:7.4.0");
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { deliveryFindings } from "../../../../cli/doctor/delivery";
-import { clusterForEach } from "../../../support/apiStub";
-import { buildOf, objectOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { deliveryFindings } from "../../../../../cli/lib/preflight/images";
+import { clusterForEach } from "../../../../support/apiStub";
+import { buildOf, objectOf } from "../../../../support/declaredStack";
 
 describe("the way of an image to the cluster", () => {
   const cluster = clusterForEach();

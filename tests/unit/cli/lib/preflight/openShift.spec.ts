@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { refusedPods } from "../../../../cli/doctor/admission";
-import { namespaceFindings } from "../../../../cli/doctor/namespace";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
-import { OpenShift, userRange } from "../../../support/openShift";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { refusedPods } from "../../../../../cli/lib/preflight/cluster/admission";
+import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
+import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { OpenShift, userRange } from "../../../../support/openShift";
 
 const securityContext = { runAsUser: 9869, fsGroup: 9869 };
 

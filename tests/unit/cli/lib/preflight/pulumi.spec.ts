@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { engineFinding, stateFinding } from "../../../../cli/doctor/engine";
-import { about, findingLines } from "../../../../cli/doctor/finding";
-import { Backend } from "../../../../cli/pulumi/backend";
-import { MissingPulumi } from "../../../../cli/pulumi/engine";
-import { PulumiStub } from "../../../support/pulumiStub";
+import { engineFinding, stateFinding } from "../../../../../cli/lib/preflight/pulumi";
+import { about, findingLines } from "../../../../../cli/lib/preflight/result";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import { MissingPulumi } from "../../../../../cli/lib/pulumi/cli/runner";
+import { PulumiStub } from "../../../../support/pulumiStub";
 
 const place = { folder: "/", env: {} };
 const missing = new MissingPulumi("there is no pulumi command on PATH");

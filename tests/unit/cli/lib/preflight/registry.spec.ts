@@ -1,11 +1,11 @@
 import type { ServerResponse } from "node:http";
 import { expect } from "chai";
-import { about, findingLines } from "../../../../cli/doctor/finding";
-import { imageFinding, pushFindings } from "../../../../cli/doctor/registry";
-import { repositoryOf, tokenServer } from "../../../../cli/doctor/repository";
-import { buildOf } from "../../../support/declaredStack";
-import { RegistryStub } from "../../../support/registryStub";
-import { scratchForEach } from "../../../support/scratch";
+import { about, findingLines } from "../../../../../cli/lib/preflight/result";
+import { imageFinding, pushFindings } from "../../../../../cli/lib/preflight/registry";
+import { repositoryOf, tokenServer } from "../../../../../cli/lib/images/registryClient";
+import { buildOf } from "../../../../support/declaredStack";
+import { RegistryStub } from "../../../../support/registryStub";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("doctor, place of an image", () => {
   const digest = `sha256:${"a".repeat(64)}`;

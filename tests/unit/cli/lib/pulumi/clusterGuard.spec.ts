@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { openStack } from "../../../../cli/pulumi/login";
-import { operationOnCluster } from "../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { openStack } from "../../../../../cli/lib/pulumi/openStack";
+import { operationOnCluster } from "../../../../support/apiStub";
+import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 
 const tag = "opennebula-kubernetes:cluster";
 const set = (uid: string): JsonObject => {

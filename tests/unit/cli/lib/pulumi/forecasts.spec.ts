@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Backend } from "../../../../cli/pulumi/backend";
-import { takeForecasts, writeForecasts } from "../../../../cli/pulumi/record";
-import { PulumiStub } from "../../../support/pulumiStub";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import { takeForecasts, writeForecasts } from "../../../../../cli/lib/pulumi/state/stackTags";
+import { PulumiStub } from "../../../../support/pulumiStub";
 
 describe("forecasts of outages", () => {
   it("are for the next update alone", async () => {

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { instanceOf } from "../../../../cli/cluster/frontEnds";
-import type { JsonObject } from "../../../../cli/common/json";
-import { nameOf } from "../../../../cli/common/object";
-import { liveStack, type LiveStack } from "../../../../cli/pulumi/live";
-import type { DeclaredResource } from "../../../../cli/pulumi/stack";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf, resourceOf } from "../../../support/declaredStack";
+import { instanceOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { liveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
+import type { DeclaredResource } from "../../../../../cli/lib/pulumi/desiredState";
+import { clusterForEach } from "../../../../support/apiStub";
+import { objectOf, resourceOf } from "../../../../support/declaredStack";
 
 const labels = {
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",

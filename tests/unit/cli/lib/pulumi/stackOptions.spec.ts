@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { flag } from "../../../../cli/common/declaration";
-import { jsonOption, readOptions } from "../../../../cli/pulumi/options";
-import { PulumiStub } from "../../../support/pulumiStub";
-import { scratchForEach } from "../../../support/scratch";
+import { flag } from "../../../../../cli/lib/args/commandSpec";
+import { jsonOption, readOptions } from "../../../../../cli/lib/pulumi/stackOptions";
+import { PulumiStub } from "../../../../support/pulumiStub";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("what verbs are asked that read a stack", () => {
   const folder = scratchForEach();

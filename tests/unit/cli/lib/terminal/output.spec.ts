@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
-import { inOneLine, shortened, visible } from "../../../../cli/common/output";
-import { projectFolder } from "../../../support/projectFiles";
+import { inOneLine, shortened, visible } from "../../../../../cli/lib/terminal/output";
+import { projectFolder } from "../../../../support/projectFiles";
 
 describe("text from outside", () => {
   it("does nothing to a terminal", () => {

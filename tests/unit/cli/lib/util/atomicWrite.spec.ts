@@ -1,8 +1,8 @@
 import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { expect } from "chai";
-import { writeWhole } from "../../../../cli/common/wholeFile";
-import { EventLog } from "../../../../cli/pulumi/eventLog";
-import { scratchForEach } from "../../../support/scratch";
+import { writeWhole } from "../../../../../cli/lib/util/atomicWrite";
+import { EventLog } from "../../../../../cli/lib/pulumi/cli/eventLog";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("a disk that is full", () => {
   const folder = scratchForEach();

@@ -1,13 +1,13 @@
 import { createServer } from "node:http";
 import { expect } from "chai";
-import { allPages } from "../../../../cli/cluster/answers";
-import { jsonOf, limits } from "../../../../cli/common/limits";
-import { readYaml } from "../../../../cli/common/project";
-import { resolveSettings } from "../../../../components/resolve";
-import { amountOf } from "../../../../components/validation";
-import { listen, shut } from "../../../support/listen";
-import { minimal } from "../../../support/scenarios";
-import { scratchForEach } from "../../../support/scratch";
+import { allPages } from "../../../../../cli/lib/kubernetes/responses";
+import { jsonOf, limits } from "../../../../../cli/lib/util/inputLimits";
+import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
+import { resolveSettings } from "../../../../../components/resolve";
+import { amountOf } from "../../../../../components/validation";
+import { listen, shut } from "../../../../support/listen";
+import { minimal } from "../../../../support/scenarios";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("the limits of what comes from outside", () => {
   const folder = scratchForEach();

@@ -1,9 +1,9 @@
 import { symlinkSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { accountHome } from "../../../../cli/common/home";
-import { findExecutable, findPlugin } from "../../../../cli/common/installed";
-import { scratchForEach } from "../../../support/scratch";
+import { accountHome } from "../../../../../cli/lib/util/homeDir";
+import { findExecutable, findPlugin } from "../../../../../cli/lib/util/pulumiBinaries";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("what is installed of Pulumi", () => {
   const folder = scratchForEach();

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { readYaml } from "../../../../cli/common/project";
-import { scratchForEach } from "../../../support/scratch";
+import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
+import { scratchForEach } from "../../../../support/scratch";
 
 describe("a stack's file that YAML refuses", () => {
   const folder = scratchForEach();

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { PowerControl } from "../../../components/hypervisors";
-import { isSameServer } from "../../../components/hypervisors/serverPlace";
-import { Library } from "../../support/library";
-import { rubyOutput } from "../../support/ruby";
+import type { PowerControl } from "../../../../../components/hypervisors";
+import { isSameServer } from "../../../../../components/hypervisors/fencing/deviceIdentity";
+import { Library } from "../../../../support/library";
+import { rubyOutput } from "../../../../support/ruby";
 
 const redfish = "https://bmc.invalid";
 const plug = (number: string, more = {}): PowerControl => ({

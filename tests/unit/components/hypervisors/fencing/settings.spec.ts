@@ -3,9 +3,9 @@ import {
   powerRoles,
   recoveryPlan,
   recoveryWarnings,
-} from "../../../components/hypervisors/recovery";
-import { itJudges } from "../../support/ruleTable";
-import { valueOf } from "../../support/settle";
+} from "../../../../../components/hypervisors/fencing/settings";
+import { itJudges } from "../../../../support/ruleTable";
+import { valueOf } from "../../../../support/settle";
 
 const redfish = "https://kvm1-bmc.example.net";
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { policySpec } from "../../../components/network/policy";
-import type { OpenNebulaArgs } from "../../../index";
-import { settingsOf } from "../../support/podParts";
-import { itJudges } from "../../support/ruleTable";
+import { policySpec } from "../../../../../components/network/policy/networkPolicy";
+import type { OpenNebulaArgs } from "../../../../../index";
+import { settingsOf } from "../../../../support/podParts";
+import { itJudges } from "../../../../support/ruleTable";
 
 const balanced = { type: "LoadBalancer" } as const;
 const local = { ...balanced, externalTrafficPolicy: "Local" } as const;

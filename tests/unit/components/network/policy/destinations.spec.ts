@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { externalServers } from "../../../components/externalServers";
-import { policySpec } from "../../../components/network/policy";
-import type { Access, OpenNebulaArgs, PowerControl } from "../../../index";
-import { settingsOf } from "../../support/podParts";
-import { sampleKeys } from "../../support/sampleKeys";
-import { valueOf } from "../../support/settle";
+import { externalServers } from "../../../../../components/externalServers";
+import { policySpec } from "../../../../../components/network/policy/networkPolicy";
+import type { Access, OpenNebulaArgs, PowerControl } from "../../../../../index";
+import { settingsOf } from "../../../../support/podParts";
+import { sampleKeys } from "../../../../support/sampleKeys";
+import { valueOf } from "../../../../support/settle";
 
 const hypervisorRanges = ["198.51.100.0/24"];
 

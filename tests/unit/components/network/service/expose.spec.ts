@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type Expose, resolveExpose, resolveMonitorPort } from "../../../components/network/expose";
-import { Problems } from "../../../components/validation/problems";
-import { collected } from "../../support/refusals";
+import { type Expose, resolveExpose, resolveMonitorPort } from "../../../../../components/network/service/expose";
+import { Problems } from "../../../../../components/validation/problems";
+import { collected } from "../../../../support/refusals";
 
 const problemsOf = (expose: object): readonly string[] =>
   collected((problems) => resolveExpose(problems, expose));

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { networkOf, plainAddress } from "../../../components/validation/ranges";
-import { settingsOf } from "../../support/podParts";
+import { networkOf, plainAddress } from "../../../../../components/validation/rules/cidrRanges";
+import { settingsOf } from "../../../../support/podParts";
 
 describe("a range of addresses", () => {
   const cases = {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import * as rules from "../../../components/validation/names";
-import { kubernetesValues } from "../../support/kubernetesValues";
-import { itDecides } from "../../support/ruleTable";
+import * as rules from "../../../../../components/validation/rules/names";
+import { kubernetesValues } from "../../../../support/kubernetesValues";
+import { itDecides } from "../../../../support/ruleTable";
 
 const forbidden = Array.from("&|:\\\";/'#{}$<>\t\n").map((character) => `a${character}b`);
 

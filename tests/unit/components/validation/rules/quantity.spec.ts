@@ -4,9 +4,9 @@ import {
   resourceRule,
   sizeRule,
   wholeNumberRule,
-} from "../../../components/validation/quantity";
-import { kubernetesValues } from "../../support/kubernetesValues";
-import { itDecides } from "../../support/ruleTable";
+} from "../../../../../components/validation/rules/quantity";
+import { kubernetesValues } from "../../../../support/kubernetesValues";
+import { itDecides } from "../../../../support/ruleTable";
 
 describe("quantity", () => {
   it("is read as Kubernetes reads it", () => {

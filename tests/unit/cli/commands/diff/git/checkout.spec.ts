@@ -3,8 +3,8 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, readlinkSync, rmSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { checkOut, isDirty } from "../../../../cli/diff/checkout";
-import { DiffProject } from "../../../support/diffProject";
+import { checkOut, isDirty } from "../../../../../../cli/commands/diff/git/checkout";
+import { DiffProject } from "../../../../../support/diffProject";
 
 describe("a checkout of another commit", () => {
   let project: DiffProject;

@@ -2,8 +2,8 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect } from "chai";
-import { bringPackages } from "../../../../cli/diff/packages";
-import { scratchForEach } from "../../../support/scratch";
+import { bringPackages } from "../../../../../../cli/commands/diff/git/dependencies";
+import { scratchForEach } from "../../../../../support/scratch";
 
 describe("the packages of another commit", () => {
   const folder = scratchForEach();

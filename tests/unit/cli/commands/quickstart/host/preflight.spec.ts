@@ -3,24 +3,24 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect } from "chai";
-import { findDockerProblem } from "../../../../cli/delivery/docker";
-import { normalizeProxyVariables, readProxy } from "../../../../cli/delivery/proxy";
-import { Shell } from "../../../../cli/pulumi/shell";
-import { allowForwarding, findForwardingWarning } from "../../../../cli/quickstart/forwarding";
-import { needsImage } from "../../../../cli/quickstart/frontEndImage";
-import { hasKvm, Host, knownSystem } from "../../../../cli/quickstart/host";
-import { configureAptProxy } from "../../../../cli/quickstart/packages";
-import { planFor } from "../../../../cli/quickstart/plan";
+import { findDockerProblem } from "../../../../../../cli/lib/images/dockerAccess";
+import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/buildProxy";
+import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
+import { allowForwarding, findForwardingWarning } from "../../../../../../cli/commands/quickstart/host/ipForwarding";
+import { needsImage } from "../../../../../../cli/commands/quickstart/frontEndImage";
+import { hasKvm, Host, knownSystem } from "../../../../../../cli/commands/quickstart/host/host";
+import { configureAptProxy } from "../../../../../../cli/commands/quickstart/host/packages";
+import { planFor } from "../../../../../../cli/commands/quickstart/plan";
 import {
   checkK3sRequirements,
   checkOptions,
   readHostNetwork,
-} from "../../../../cli/quickstart/preflight";
-import { inspectSshServer } from "../../../../cli/quickstart/sshServer";
-import { operationOnCluster } from "../../../support/apiStub";
-import { outputOf } from "../../../support/command";
-import { projectFolder } from "../../../support/projectFiles";
-import { temporaryFolder } from "../../../support/scratch";
+} from "../../../../../../cli/commands/quickstart/host/preflight";
+import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/sshServer";
+import { operationOnCluster } from "../../../../../support/apiStub";
+import { outputOf } from "../../../../../support/command";
+import { projectFolder } from "../../../../../support/projectFiles";
+import { temporaryFolder } from "../../../../../support/scratch";
 
 /** A Debian 12 host that runs nothing: its commands answer from a table, by the start of the command line. */
 class FakeHost extends Host {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Api } from "../../../../cli/cluster/api";
-import type { JsonObject } from "../../../../cli/common/json";
+import type { Api } from "../../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   emptyCloud,
   isShared,
@@ -8,11 +8,11 @@ import {
   ownNamespace,
   releaseVolumes,
   removeVolumes,
-} from "../../../../cli/quickstart/contents";
-import { clusterForEach } from "../../../support/apiStub";
-import { outputOf } from "../../../support/command";
-import { FakeOneCommands, readText } from "../../../support/fakeOneCommands";
-import { Scratch, temporaryFolder } from "../../../support/scratch";
+} from "../../../../../../cli/commands/quickstart/teardown/inventory";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { outputOf } from "../../../../../support/command";
+import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
+import { Scratch, temporaryFolder } from "../../../../../support/scratch";
 
 const labelsOf = (name: string): JsonObject => ({
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { expect } from "chai";
 import fc from "fast-check";
-import { ensureFirstVm, type VmOptions } from "../../../../cli/quickstart/firstVm";
-import { OneClient } from "../../../../cli/quickstart/oneClient";
-import { selectAppliance } from "../../../../cli/quickstart/vmImage";
-import { InvalidXml, parseXml } from "../../../../cli/quickstart/xml";
-import { outputOf } from "../../../support/command";
-import { FakeOneCommands, readText } from "../../../support/fakeOneCommands";
-import { temporaryFolder } from "../../../support/scratch";
+import { ensureFirstVm, type VmOptions } from "../../../../../../cli/commands/quickstart/vm/firstVm";
+import { OneClient } from "../../../../../../cli/commands/quickstart/vm/oneClient";
+import { selectAppliance } from "../../../../../../cli/commands/quickstart/vm/diskImage";
+import { InvalidXml, parseXml } from "../../../../../../cli/commands/quickstart/vm/xml";
+import { outputOf } from "../../../../../support/command";
+import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
+import { temporaryFolder } from "../../../../../support/scratch";
 
 const key = "ssh-ed25519 AAAAuser";
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type JsonObject, objectsAt, textAt } from "../../../../cli/common/json";
-import { readerOfBackups } from "../../../../cli/twin/reader";
-import type { Subject } from "../../../../cli/twin/subject";
+import { type JsonObject, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
+import { readerOfBackups } from "../../../../../../cli/commands/twin/backup/readerPod";
+import type { Subject } from "../../../../../../cli/commands/twin/context";
 
 const release = { version: "7.4.0", image: "cloud/one:7.4.0" };
 const verification: JsonObject = {

@@ -1,12 +1,12 @@
 import type { Writable } from "node:stream";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { findCopies, removeCopies } from "../../../../cli/twin/copies";
-import { stageAnnotation } from "../../../../cli/twin/objects";
-import { Twin } from "../../../../cli/twin/twin";
-import { attended, type User } from "../../../../cli/twin/user";
-import { clusterForEach } from "../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { findCopies, removeCopies } from "../../../../../../cli/commands/twin/findClones";
+import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/manifests";
+import { Twin } from "../../../../../../cli/commands/twin/clone/clone";
+import { attended, type User } from "../../../../../../cli/commands/twin/interrupt";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { frontEndOf, objectOf, stackOf } from "../../../../../support/declaredStack";
 
 const silent = (): void => undefined;
 const failureOf = (work: Promise<unknown>): Promise<string> =>

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import { driverSentences, packagedIn } from "../../../../cli/twin/drivers";
+import { driverSentences, packagedIn } from "../../../../../../cli/commands/twin/clone/drivers";
 
 const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
 const packaged = (version: string, files: Readonly<Record<string, string>>) =>

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { Api } from "../../../../cli/cluster/api";
-import type { JsonObject } from "../../../../cli/common/json";
-import { provideImages } from "../../../../cli/twin/images";
-import type { Subject } from "../../../../cli/twin/subject";
-import { buildOf } from "../../../support/declaredStack";
-import { kubeconfigOf } from "../../../support/operation";
-import { RegistryStub } from "../../../support/registryStub";
-import { scratchForEach } from "../../../support/scratch";
+import { Api } from "../../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { provideImages } from "../../../../../../cli/commands/twin/clone/images";
+import type { Subject } from "../../../../../../cli/commands/twin/context";
+import { buildOf } from "../../../../../support/declaredStack";
+import { kubeconfigOf } from "../../../../../support/operation";
+import { RegistryStub } from "../../../../../support/registryStub";
+import { scratchForEach } from "../../../../../support/scratch";
 
 describe("the image that a copy needs", () => {
   const folder = scratchForEach();

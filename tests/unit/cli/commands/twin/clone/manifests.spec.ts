@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { isFrontEnd } from "../../../../cli/cluster/frontEnds";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../cli/common/json";
-import { kindOf } from "../../../../cli/common/object";
-import { newKeys, simulatedObjects } from "../../../../cli/simulation/manifests";
-import { formerArgs, nextArgs } from "../../../../cli/twin/args";
-import { twinObjects, withDatabasePassword } from "../../../../cli/twin/objects";
-import type { Subject } from "../../../../cli/twin/subject";
-import { evaluating } from "../../../support/inProcess";
+import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/frontEndLabels";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
+import { kindOf } from "../../../../../../cli/lib/kubernetes/objectMeta";
+import { newKeys, simulatedObjects } from "../../../../../../cli/lib/simulation/manifests";
+import { formerArgs, nextArgs } from "../../../../../../cli/commands/twin/clone/args";
+import { twinObjects, withDatabasePassword } from "../../../../../../cli/commands/twin/clone/manifests";
+import type { Subject } from "../../../../../../cli/commands/twin/context";
+import { evaluating } from "../../../../../support/inProcess";
 
 const args = {
   settings: [{ file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "2" }],

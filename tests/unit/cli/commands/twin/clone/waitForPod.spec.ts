@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Patience } from "../../../../cli/twin/patience";
+import { Patience } from "../../../../../../cli/commands/twin/clone/waitForPod";
 
 const full = "no node takes the pod";
 

@@ -3,7 +3,7 @@ import {
   databaseUpgrade,
   failedMigrator,
   migratorSentences,
-} from "../../../../cli/twin/databaseLog";
+} from "../../../../../../cli/commands/twin/report/databaseLog";
 
 const at = (second: number, text: string): string =>
   `2026-12-22T03:00:${String(second).padStart(2, "0")}.5Z ${text}`;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { forecastText, type Success } from "../../../../cli/twin/report";
+import { forecastText, type Success } from "../../../../../../cli/commands/twin/report/report";
 
 const now = new Date("2026-12-22T12:00:00Z");
 const backup = { time: "2026-12-22T03:12:09Z", version: "7.2.0", seconds: 3 };

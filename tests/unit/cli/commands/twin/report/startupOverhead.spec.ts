@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ownSeconds } from "../../../../cli/twin/ownTime";
+import { ownSeconds } from "../../../../../../cli/commands/twin/report/startupOverhead";
 
 const startOf = (name: string, second: number) => {
   const startedAt = `2026-12-22T03:00:0${second}Z`;

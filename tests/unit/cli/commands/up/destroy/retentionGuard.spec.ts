@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { unwantedLoss } from "../../../../cli/up/unwantedLoss";
-import { componentType } from "../../../../components/package";
-import { objectOf } from "../../../support/declaredStack";
-import { urnOf } from "../../../support/engineEvents";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { unwantedLoss } from "../../../../../../cli/commands/up/destroy/retentionGuard";
+import { componentType } from "../../../../../../components/util";
+import { objectOf } from "../../../../../support/declaredStack";
+import { urnOf } from "../../../../../support/engineEvents";
 
 const labelled = (instance: string): JsonObject => ({
   labels: { "app.kubernetes.io/instance": instance, "app.kubernetes.io/name": "opennebula" },

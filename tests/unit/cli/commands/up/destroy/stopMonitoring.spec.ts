@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { leaveHypervisors, stayOnHypervisors } from "../../../../cli/up/leaving";
-import { componentType } from "../../../../components/package";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { leaveHypervisors, stayOnHypervisors } from "../../../../../../cli/commands/up/destroy/stopMonitoring";
+import { componentType } from "../../../../../../components/util";
 
 const labels = { "app.kubernetes.io/name": "opennebula", "app.kubernetes.io/instance": "one" };
 const set = { kind: "StatefulSet", metadata: { name: "one", namespace: "cloud", labels } };

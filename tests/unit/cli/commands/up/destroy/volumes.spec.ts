@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { fateOf } from "../../../../cli/up/volumes";
+import { fateOf } from "../../../../../../cli/commands/up/destroy/volumes";
 
 describe("what `destroy` deletes", () => {
   const type = "kubernetes:core/v1:Namespace";

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { kindOf } from "../../../../cli/common/object";
-import { componentType } from "../../../../components/package";
-import { operationOnCluster } from "../../../support/apiStub";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { urnOf } from "../../../support/engineEvents";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { kindOf } from "../../../../../../cli/lib/kubernetes/objectMeta";
+import { componentType } from "../../../../../../components/util";
+import { operationOnCluster } from "../../../../../support/apiStub";
+import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
+import { urnOf } from "../../../../../support/engineEvents";
 
 const tag = "opennebula-kubernetes:cluster";
 const service = objectOf("Service", "one");

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect } from "chai";
-import { questionOf, typed, valuesIn } from "../../../../cli/up/question";
+import { questionOf, typed, valuesIn } from "../../../../../../cli/commands/up/plan/confirm";
 
 describe("the question before an update", () => {
   const plain = "Do this? (Y/n, f shows the fields) ";

@@ -1,9 +1,9 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { isThereAlready } from "../../../../cli/up/stale";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { isThereAlready } from "../../../../../../cli/commands/up/plan/noOpSteps";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { objectOf } from "../../../../../support/declaredStack";
 
 describe("an object that the provider would write again", () => {
   const cluster = clusterForEach();

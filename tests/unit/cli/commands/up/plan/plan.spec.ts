@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Told } from "../../../../cli/up/events";
-import { planOf, planText } from "../../../../cli/up/plan";
-import { componentType } from "../../../../components/package";
-import { begins } from "../../../support/engineEvents";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { planOf, planText } from "../../../../../../cli/commands/up/plan/plan";
+import { componentType } from "../../../../../../components/util";
+import { begins } from "../../../../../support/engineEvents";
 
 describe("the plan of the engine's preview", () => {
   it("says that a password changes which only the update makes", () => {

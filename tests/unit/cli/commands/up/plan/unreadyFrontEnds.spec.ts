@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { standstills } from "../../../../cli/up/standstill";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { standstills } from "../../../../../../cli/commands/up/plan/unreadyFrontEnds";
+import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
 
 describe("a front-end before an update", () => {
   const recorded = [{ inputs: frontEndOf() }];

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { endIfStuck } from "../../../../cli/up/stuckTest";
-import { clusterForEach } from "../../../support/apiStub";
+import { endIfStuck } from "../../../../../../cli/commands/up/progress/abortPreflightJob";
+import { clusterForEach } from "../../../../../support/apiStub";
 
 describe("the Job of a test whose pod can't start", () => {
   const cluster = clusterForEach();

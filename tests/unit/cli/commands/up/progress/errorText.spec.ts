@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { readableNote, readableReason } from "../../../../cli/up/reasons";
+import { readableNote, readableReason } from "../../../../../../cli/commands/up/progress/errorText";
 
 const urn =
   "urn:pulumi:dev::sample::opennebula-kubernetes:index:OpenNebula$kubernetes:batch/v1:Job::one-start";

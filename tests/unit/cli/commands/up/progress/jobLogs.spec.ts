@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { AwaitedJobs } from "../../../../cli/up/events";
-import { Progress } from "../../../../cli/up/progress";
-import { progressVariable } from "../../../../components/progress";
-import { operationOnCluster } from "../../../support/apiStub";
-import { begins, ends, fails, type Told } from "../../../support/engineEvents";
+import { AwaitedJobs } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { Progress } from "../../../../../../cli/commands/up/progress/jobLogs";
+import { progressVariable } from "../../../../../../components/progress";
+import { operationOnCluster } from "../../../../../support/apiStub";
+import { begins, ends, fails, type Told } from "../../../../../support/engineEvents";
 
 /** What the engine does with a Job of the front-end "one". */
 function jobCalled(name: string, op: OpType = "create", planning = false): Told {

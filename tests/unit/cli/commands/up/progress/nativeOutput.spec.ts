@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { readableRow, Rows, rowsFor } from "../../../../cli/up/rows";
-import { waitForOutcome } from "../../../../components/testPod/outcome";
+import { readableRow, Rows, rowsFor } from "../../../../../../cli/commands/up/progress/nativeOutput";
+import { waitForOutcome } from "../../../../../../components/preflight/podResult";
 
 const condition = waitForOutcome["pulumi.com/waitFor"].replace("jsonpath=", "");
 const pod = " +  kubernetes:core/v1:Pod one-trial creating (1s)";

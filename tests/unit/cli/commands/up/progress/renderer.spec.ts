@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { Terminal } from "../../../../cli/up/terminal";
-import { View } from "../../../../cli/up/view";
-import { begins, ends, fails, says, type Told, urnOf } from "../../../support/engineEvents";
+import type { Terminal } from "../../../../../../cli/lib/terminal/interactive";
+import { View } from "../../../../../../cli/commands/up/progress/renderer";
+import { begins, ends, fails, says, type Told, urnOf } from "../../../../../support/engineEvents";
 
 const job: Told = { op: "create-replacement", type: "kubernetes:batch/v1:Job", name: "one-start" };
 const pods: Told = { op: "update", type: "kubernetes:apps/v1:StatefulSet", name: "one" };

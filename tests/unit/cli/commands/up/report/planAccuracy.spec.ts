@@ -1,13 +1,13 @@
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import type { Absence } from "../../../../cli/cluster/watch";
-import { Told } from "../../../../cli/up/events";
-import { absenceLines, plainRestarts } from "../../../../cli/up/frontEnd";
-import { type Plan, planOf } from "../../../../cli/up/plan";
-import { scoreLines, scoreOf } from "../../../../cli/up/score";
-import { componentType } from "../../../../components/package";
-import { begins } from "../../../support/engineEvents";
-import { made } from "../../../support/made";
+import type { Absence } from "../../../../../../cli/lib/frontend/downtimeMonitor";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { absenceLines, plainRestarts } from "../../../../../../cli/commands/up/report/summary";
+import { type Plan, planOf } from "../../../../../../cli/commands/up/plan/plan";
+import { scoreLines, scoreOf } from "../../../../../../cli/commands/up/report/planAccuracy";
+import { componentType } from "../../../../../../components/util";
+import { begins } from "../../../../../support/engineEvents";
+import { made } from "../../../../../support/made";
 
 const front = { type: componentType, name: "one" };
 const pods = { type: "kubernetes:apps/v1:StatefulSet", name: "one", frontEnd: "one" };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { Told } from "../../../../cli/up/events";
-import { openText } from "../../../../cli/up/open";
-import { planOf } from "../../../../cli/up/plan";
-import { begins, ends, fails } from "../../../support/engineEvents";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { openText } from "../../../../../../cli/commands/up/report/remainingWork";
+import { planOf } from "../../../../../../cli/commands/up/plan/plan";
+import { begins, ends, fails } from "../../../../../support/engineEvents";
 
 describe("an update that ended early", () => {
   const config = { op: "create", type: "kubernetes:core/v1:ConfigMap", name: "a" } as const;

@@ -1,12 +1,12 @@
 import { setImmediate } from "node:timers/promises";
 import { expect } from "chai";
-import { Backend } from "../../../../cli/pulumi/backend";
-import type { Place } from "../../../../cli/pulumi/engine";
-import { readOpen } from "../../../../cli/pulumi/record";
-import { Told } from "../../../../cli/up/events";
-import { planOf } from "../../../../cli/up/plan";
-import { remembered } from "../../../../cli/up/remembered";
-import { PulumiStub } from "../../../support/pulumiStub";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
+import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { readOpen } from "../../../../../../cli/lib/pulumi/state/stackTags";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { planOf } from "../../../../../../cli/commands/up/plan/plan";
+import { remembered } from "../../../../../../cli/commands/up/stack/pendingChanges";
+import { PulumiStub } from "../../../../../support/pulumiStub";
 
 class SlowPulumi extends PulumiStub {
   override async ask(args: readonly string[], place: Place, input?: string) {

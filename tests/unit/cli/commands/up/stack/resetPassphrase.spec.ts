@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Place } from "../../../../cli/pulumi/engine";
-import { formerName, isFormer } from "../../../../cli/pulumi/former";
-import { encryptedPaths, renewPassphrase } from "../../../../cli/up/newPassphrase";
-import type { Request } from "../../../../cli/up/request";
-import { Operation } from "../../../support/operation";
+import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { formerName, isFormer } from "../../../../../../cli/lib/pulumi/state/archivedStack";
+import { encryptedPaths, renewPassphrase } from "../../../../../../cli/commands/up/stack/resetPassphrase";
+import type { Request } from "../../../../../../cli/commands/up/options";
+import { Operation } from "../../../../../support/operation";
 
 const settings = `config:
   sample:backup:

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { load } from "../../../../cli/common/jsYaml";
-import { toYaml } from "../../../../cli/common/yaml";
-import { withFormerClaims } from "../../../../cli/rehearse/formerClaims";
-import { scratchForEach } from "../../../support/scratch";
+import { load } from "../../../../../../cli/lib/yaml/jsYaml";
+import { toYaml } from "../../../../../../cli/lib/yaml/dump";
+import { withFormerClaims } from "../../../../../../cli/lib/evaluate/manifests/claimTemplates";
+import { scratchForEach } from "../../../../../support/scratch";
 
 describe("the StatefulSet of a folder with manifests", () => {
   const folder = scratchForEach();

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { Monitor } from "../../../../cli/rehearse/monitor";
-import type { Request } from "../../../../cli/rehearse/resource";
-import { marked } from "../../../../cli/rehearse/secrets";
-import { requestOf, siteOf } from "../../../support/resources";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import type { Request } from "../../../../../../cli/lib/evaluate/resources/resource";
+import { marked } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { requestOf, siteOf } from "../../../../../support/resources";
 
 const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m" } };
 const configMap = (more: Partial<Request> = {}): Request =>

@@ -9,11 +9,11 @@ import {
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { Monitor } from "../../../../cli/rehearse/monitor";
-import { requestOf } from "../../../../cli/rehearse/request";
-import { formerUrns, type Registration } from "../../../../cli/rehearse/resource";
-import { Transforms } from "../../../../cli/rehearse/transforms";
-import { registrationOf, siteOf } from "../../../support/resources";
+import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { requestOf } from "../../../../../../cli/lib/evaluate/monitor/registration";
+import { formerUrns, type Registration } from "../../../../../../cli/lib/evaluate/resources/resource";
+import { Transforms } from "../../../../../../cli/lib/evaluate/monitor/transforms";
+import { registrationOf, siteOf } from "../../../../../support/resources";
 
 const stack = "urn:pulumi:dev::cloud";
 const parent = `${stack}::a:b:Parent::above`;

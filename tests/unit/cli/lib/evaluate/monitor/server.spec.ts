@@ -13,13 +13,13 @@ import {
   SetRootResourceRequest,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { expect } from "chai";
-import { answerTo as answer } from "../../../../cli/rehearse/call";
-import { listen } from "../../../../cli/rehearse/endpoint";
-import { Monitor } from "../../../../cli/rehearse/monitor";
-import { serve } from "../../../../cli/rehearse/server";
-import { packageName } from "../../../../components/package";
-import { projectFolder } from "../../../support/projectFiles";
-import { siteOf } from "../../../support/resources";
+import { answerTo as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
+import { listen } from "../../../../../../cli/lib/evaluate/monitor/listener";
+import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { serve } from "../../../../../../cli/lib/evaluate/monitor/server";
+import { packageName } from "../../../../../../components/util";
+import { projectFolder } from "../../../../../support/projectFiles";
+import { siteOf } from "../../../../../support/resources";
 
 describe("the served protocol", () => {
   let monitor: Monitor;

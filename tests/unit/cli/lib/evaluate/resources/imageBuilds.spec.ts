@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { buildImage } from "../../../../cli/pulumi/imageBuild";
-import { Shell } from "../../../../cli/pulumi/shell";
-import { type ImageBuild, imageBuilds } from "../../../../cli/rehearse/images";
-import type { Registration } from "../../../../cli/rehearse/resource";
-import { marked, placeholder } from "../../../../cli/rehearse/secrets";
-import { registrationOf } from "../../../support/resources";
-import { scratchForEach } from "../../../support/scratch";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { buildImage } from "../../../../../../cli/lib/images/build";
+import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
+import { type ImageBuild, imageBuilds } from "../../../../../../cli/lib/evaluate/resources/imageBuilds";
+import type { Registration } from "../../../../../../cli/lib/evaluate/resources/resource";
+import { marked, placeholder } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { registrationOf } from "../../../../../support/resources";
+import { scratchForEach } from "../../../../../support/scratch";
 
 const image = (type: string) => (inputs: JsonObject) => registrationOf(type, "i", { inputs });
 const classic = image("docker:index/image:Image");

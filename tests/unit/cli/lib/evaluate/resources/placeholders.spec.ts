@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   answerFor,
   isAnswered,
   isMade,
   placeholdersIn,
-} from "../../../../cli/rehearse/placeholders";
-import { isSecret } from "../../../../cli/rehearse/secrets";
-import { requestOf } from "../../../support/resources";
+} from "../../../../../../cli/lib/evaluate/resources/placeholders";
+import { isSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { requestOf } from "../../../../../support/resources";
 
 const answerTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>
   answerFor(requestOf(type, "one", { inputs, secretOutputs }), undefined);

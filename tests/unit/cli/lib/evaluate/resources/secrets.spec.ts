@@ -1,6 +1,6 @@
 import * as rpc from "@pulumi/pulumi/runtime/rpc";
 import { expect } from "chai";
-import type { Json } from "../../../../cli/common/json";
+import type { Json } from "../../../../../../cli/lib/util/json";
 import {
   concealed,
   covered,
@@ -11,13 +11,13 @@ import {
   secretSettings,
   secretTexts,
   settingPlaceholder,
-} from "../../../../cli/rehearse/secrets";
+} from "../../../../../../cli/lib/evaluate/resources/secrets";
 import {
   signatureKey,
   signatures,
   unknownValue,
   withoutOutputValues,
-} from "../../../../cli/rehearse/signatures";
+} from "../../../../../../cli/lib/evaluate/resources/signatures";
 
 describe("secrets on the wire", () => {
   const value = {

@@ -1,14 +1,14 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { readProject } from "../../../../cli/common/project";
-import { type Command, commandFor, type Launch, placeOf } from "../../../../cli/rehearse/language";
-import { runByHost } from "../../../../cli/rehearse/languageHost";
-import type { Ending } from "../../../../cli/rehearse/program";
-import { startService } from "../../../../cli/rehearse/service";
-import { projectFolder } from "../../../support/projectFiles";
-import { siteOf } from "../../../support/resources";
-import { type Scratch, scratchForEach } from "../../../support/scratch";
+import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
+import { type Command, commandFor, type Launch, placeOf } from "../../../../../../cli/lib/evaluate/runtime/languages";
+import { runByHost } from "../../../../../../cli/lib/evaluate/runtime/languageHost";
+import type { Ending } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
+import { startService } from "../../../../../../cli/lib/evaluate/runtime/pluginProcess";
+import { projectFolder } from "../../../../../support/projectFiles";
+import { siteOf } from "../../../../../support/resources";
+import { type Scratch, scratchForEach } from "../../../../../support/scratch";
 
 const address = "127.0.0.1:1";
 
@@ -48,7 +48,7 @@ describe("the command that runs a program", () => {
     expect(env).to.include({ PATH: process.env["PATH"] }).and.not.have.property("GITHUB_TOKEN");
   });
 
-  const python = join(projectFolder, "cli", "rehearse", "program.py");
+  const python = join(projectFolder, "cli/lib/evaluate/runtime/program.py");
   for (const [runtime, file, ...expected] of [
     ["go", "", "go", "run", "."],
     ["{ name: go, options: { binary: bin/cloud } }", "", "./bin/cloud"],
@@ -92,7 +92,7 @@ describe("the command that runs a program", () => {
     folder.write("index.js");
     const compiled = command("nodejs", "", "index.js");
     expect(compiled.env).not.to.have.property("PULUMI_NODEJS_TYPESCRIPT");
-    expect(compiled.args).to.include(join(projectFolder, "bin", "cli", "rehearse", "runner.js"));
+    expect(compiled.args).to.include(join(projectFolder, "bin/cli/lib/evaluate/runtime/nodeRunner.js"));
   });
 
   it("has the options of Node that the project names", () => {

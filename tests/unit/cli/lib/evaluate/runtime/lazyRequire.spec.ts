@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { expect } from "chai";
-import { defer } from "../../../../cli/rehearse/deferred";
-import { scratchForEach } from "../../../support/scratch";
+import { defer } from "../../../../../../cli/lib/evaluate/runtime/lazyRequire";
+import { scratchForEach } from "../../../../../support/scratch";
 
 describe("a package that is loaded later", () => {
   const folder = scratchForEach();

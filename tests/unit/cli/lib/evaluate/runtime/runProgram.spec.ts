@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { programEnvironment } from "../../../../cli/rehearse/credentials";
-import { reasonIn, run } from "../../../../cli/rehearse/program";
-import { siteOf } from "../../../support/resources";
+import { programEnvironment } from "../../../../../../cli/lib/evaluate/runtime/environment";
+import { reasonIn, run } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
+import { siteOf } from "../../../../../support/resources";
 
 describe("the reason that a program gives for its end", () => {
   const header = "Running program '/a/index.js' failed with an unhandled exception:\n";

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { Api } from "../../../../cli/cluster/api";
-import { findLogin } from "../../../../cli/cluster/kubeconfig";
-import { type JsonObject, objectAt, valueAt } from "../../../../cli/common/json";
-import { ApiStub } from "../../../support/apiStub";
-import { scratchForEach } from "../../../support/scratch";
+import { Api } from "../../../../../../cli/lib/kubernetes/client";
+import { findLogin } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
+import { type JsonObject, objectAt, valueAt } from "../../../../../../cli/lib/util/json";
+import { ApiStub } from "../../../../../support/apiStub";
+import { scratchForEach } from "../../../../../support/scratch";
 
 /** A cluster that takes one token. */
 class GuardedCluster extends ApiStub {

@@ -1,12 +1,12 @@
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect } from "chai";
-import { Api } from "../../../../cli/cluster/api";
-import { proxyFor } from "../../../../cli/cluster/proxy";
-import type { JsonObject } from "../../../../cli/common/json";
-import { clusterForEach } from "../../../support/apiStub";
-import { listen, shut } from "../../../support/listen";
-import { kubeconfigOf } from "../../../support/operation";
+import { Api } from "../../../../../../cli/lib/kubernetes/client";
+import { proxyFor } from "../../../../../../cli/lib/kubernetes/auth/proxy";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { listen, shut } from "../../../../../support/listen";
+import { kubeconfigOf } from "../../../../../support/operation";
 
 const server = "https://api.cloud.example:6443";
 const proxyAddress = "http://proxy.example:3128";

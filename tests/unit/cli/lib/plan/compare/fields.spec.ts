@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { Json } from "../../../../cli/common/json";
-import { fieldChanges } from "../../../../cli/diff/fields";
-import { withIgnored } from "../../../../cli/diff/ignored";
+import type { Json } from "../../../../../../cli/lib/util/json";
+import { fieldChanges } from "../../../../../../cli/lib/plan/compare/fields";
+import { withIgnored } from "../../../../../../cli/lib/plan/compare/ignoreChanges";
 
 const [a, b] = [{ name: "a" }, { name: "b" }];
 const cases: readonly [title: string, before: Json, after: Json, changes: readonly string[]][] = [

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../cli/common/json";
-import { keyOf } from "../../../../cli/diff/key";
-import { Pairing } from "../../../../cli/diff/pairs";
-import { planBetween } from "../../../../cli/diff/plan";
-import { type Declared, secretMark } from "../../../../cli/diff/side";
-import { declared, sideOf } from "../../../support/sides";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
+import { keyOf } from "../../../../../../cli/lib/plan/compare/resourceKey";
+import { Pairing } from "../../../../../../cli/lib/plan/compare/matchResources";
+import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import { type Declared, secretMark } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { declared, sideOf } from "../../../../../support/sides";
 
 const called = (key: string, ...aliases: string[]): Declared => declared(key, {}, { aliases });
 const below = (parent: string, key: string, ...aliases: string[]): Declared =>

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../cli/common/json";
-import { planBetween } from "../../../../cli/diff/plan";
-import { readable } from "../../../../cli/diff/readable";
-import { sideOf } from "../../../../cli/diff/side";
-import { terminalText } from "../../../../cli/diff/terminal";
-import { Monitor } from "../../../../cli/rehearse/monitor";
-import { marked } from "../../../../cli/rehearse/secrets";
-import { signatureKey, signatures, unknownValue } from "../../../../cli/rehearse/signatures";
-import { rehearsalOf, requestOf, siteOf } from "../../../support/resources";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
+import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import { readable } from "../../../../../../cli/lib/plan/compare/readableValues";
+import { sideOf } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { terminalText } from "../../../../../../cli/commands/diff/renderText";
+import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { marked } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { signatureKey, signatures, unknownValue } from "../../../../../../cli/lib/evaluate/resources/signatures";
+import { rehearsalOf, requestOf, siteOf } from "../../../../../support/resources";
 
 const signed = (kind: keyof typeof signatures, more: JsonObject): JsonObject => ({
   [signatureKey]: signatures[kind],

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import type { FieldChange } from "../../../../cli/diff/fields";
-import { planBetween } from "../../../../cli/diff/plan";
-import { chosenPaths, replacingPaths } from "../../../../cli/diff/replacement";
-import { type Declared, secretMark } from "../../../../cli/diff/side";
-import { stepNames } from "../../../support/plans";
-import { declared, sideOf } from "../../../support/sides";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import type { FieldChange } from "../../../../../../cli/lib/plan/compare/fields";
+import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import { chosenPaths, replacingPaths } from "../../../../../../cli/lib/plan/compare/replacement";
+import { type Declared, secretMark } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { stepNames } from "../../../../../support/plans";
+import { declared, sideOf } from "../../../../../support/sides";
 
 const changed = (path: string, more: Partial<FieldChange> = {}): FieldChange => ({
   path,

@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { type JsonObject, objectAt } from "../../../../cli/common/json";
-import { bareFindings, podFinding } from "../../../../cli/doctor/admission";
-import { ApiStub } from "../../../support/apiStub";
-import { frontEndOf } from "../../../support/declaredStack";
+import { type JsonObject, objectAt } from "../../../../../../cli/lib/util/json";
+import { bareFindings, podFinding } from "../../../../../../cli/lib/preflight/cluster/admission";
+import { ApiStub } from "../../../../../support/apiStub";
+import { frontEndOf } from "../../../../../support/declaredStack";
 
 /** A cluster that notes who makes pods. */
 class Observed extends ApiStub {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { missingRoom } from "../../../../cli/doctor/room";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf, stackOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { missingRoom } from "../../../../../../cli/lib/preflight/cluster/capacity";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { objectOf, stackOf } from "../../../../../support/declaredStack";
 
 const labels = { app: "one" };
 const containers = (cpu: string, memory = "1Gi") => [

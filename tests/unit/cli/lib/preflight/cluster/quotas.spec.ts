@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { beyondLimits } from "../../../../cli/doctor/limits";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf, stackOf } from "../../../support/declaredStack";
+import { beyondLimits } from "../../../../../../cli/lib/preflight/cluster/quotas";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { objectOf, stackOf } from "../../../../../support/declaredStack";
 
 const quota =
   'services "one" is forbidden: exceeded quota: team, requested: services.loadbalancers=1';

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../cli/common/json";
-import { givenRights, neededRights } from "../../../../cli/doctor/rights";
-import { objectOf, resourceOf, stackOf } from "../../../support/declaredStack";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { givenRights, neededRights } from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
+import { objectOf, resourceOf, stackOf } from "../../../../../support/declaredStack";
 
 describe("doctor, rights that a stack needs", () => {
   const kept = { type: "kubernetes:core/v1:PersistentVolumeClaimPatch" };

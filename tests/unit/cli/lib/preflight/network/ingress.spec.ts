@@ -1,10 +1,10 @@
-import type { JsonObject } from "../../../../cli/common/json";
-import { certificateFindings } from "../../../../cli/doctor/certificates";
-import { edgeFindings } from "../../../../cli/doctor/edge";
-import { issuerFindings } from "../../../../cli/doctor/issuers";
-import { Authority, type CertificateFiles } from "../../../support/authority";
-import { frontEndOf, objectOf } from "../../../support/declaredStack";
-import { doctorSays, type Look, type Special } from "../../../support/looks";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { certificateFindings } from "../../../../../../cli/lib/preflight/network/certificates";
+import { edgeFindings } from "../../../../../../cli/lib/preflight/network/ingress";
+import { issuerFindings } from "../../../../../../cli/lib/preflight/network/issuers";
+import { Authority, type CertificateFiles } from "../../../../../support/authority";
+import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
+import { doctorSays, type Look, type Special } from "../../../../../support/looks";
 
 const ingress = (spec: JsonObject, annotations: JsonObject = {}): JsonObject =>
   objectOf("Ingress", "one", { metadata: { annotations }, spec });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { attemptFindings } from "../../../../cli/doctor/ldap";
+import { attemptFindings } from "../../../../../../cli/lib/preflight/network/ldap";
 
 describe("doctor's look at LDAP servers", () => {
   const server = { name: "server 1", host: "ldap.example.net", port: 636, base: "dc=a" };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../cli/common/json";
-import { closedConnections } from "../../../../cli/doctor/closed";
-import { clusterForEach } from "../../../support/apiStub";
-import { objectOf, stackOf } from "../../../support/declaredStack";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
+import { closedConnections } from "../../../../../../cli/lib/preflight/network/networkPolicies";
+import { clusterForEach } from "../../../../../support/apiStub";
+import { objectOf, stackOf } from "../../../../../support/declaredStack";
 
 const labels = (component: string): JsonObject => ({ "app.kubernetes.io/component": component });
 const podOf = (component: string): JsonObject => ({

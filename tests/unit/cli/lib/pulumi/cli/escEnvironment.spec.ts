@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { variablesIn } from "../../../../cli/pulumi/environment";
+import { variablesIn } from "../../../../../../cli/lib/pulumi/cli/escEnvironment";
 
 describe("variables of ESC environments", () => {
   it("are read from Pulumi's second table, with values of several lines", () => {

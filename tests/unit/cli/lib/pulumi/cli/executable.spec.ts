@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { pulumi } from "../../../../cli/pulumi/engine";
-import { findPulumi } from "../../../../cli/pulumi/executable";
-import { scratchForEach } from "../../../support/scratch";
+import { pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { findPulumi } from "../../../../../../cli/lib/pulumi/cli/executable";
+import { scratchForEach } from "../../../../../support/scratch";
 
 describe("Pulumi from the npm package", () => {
   const scratch = scratchForEach();

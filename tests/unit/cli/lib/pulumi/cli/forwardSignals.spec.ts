@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect } from "chai";
-import { passSignals } from "../../../../cli/pulumi/signals";
+import { passSignals } from "../../../../../../cli/lib/pulumi/cli/forwardSignals";
 
 describe("signals for a command that runs", () => {
   /** Starts a command that notes signals and goes on, and returns what this process does at a signal. */

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { askingAhead } from "../../../../cli/pulumi/ahead";
-import type { Place, Pulumi } from "../../../../cli/pulumi/engine";
+import { askingAhead } from "../../../../../../cli/lib/pulumi/cli/prefetch";
+import type { Place, Pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
 
 describe("questions that Pulumi is asked ahead", () => {
   const place: Place = { folder: "/", env: { PULUMI_HOME: "/a", CURSOR_TRACE: "1" } };

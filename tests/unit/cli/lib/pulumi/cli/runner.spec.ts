@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { failureOf, jsonOf, pulumi } from "../../../../cli/pulumi/engine";
-import { scratchForEach } from "../../../support/scratch";
+import { failureOf, jsonOf, pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { scratchForEach } from "../../../../../support/scratch";
 
 describe("Pulumi's command line", () => {
   const folder = scratchForEach();

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../cli/common/json";
-import { Backend } from "../../../../cli/pulumi/backend";
-import { forgetInterruptedJobs } from "../../../../cli/pulumi/state";
-import { PulumiStub } from "../../../support/pulumiStub";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
+import { forgetInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/checkpoint";
+import { PulumiStub } from "../../../../../support/pulumiStub";
 
 const operation = (type: string, resource: string) => ({ type, resource: { type: resource } });
 const job = operation("creating", "kubernetes:batch/v1:Job");

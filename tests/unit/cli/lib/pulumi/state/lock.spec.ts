@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { locksIn, lockText } from "../../../../cli/pulumi/lock";
-import { Operation } from "../../../support/operation";
+import { locksIn, lockText } from "../../../../../../cli/lib/pulumi/state/lock";
+import { Operation } from "../../../../../support/operation";
 
 const { pid: ended } = spawnSync("true");
 const time = "2026-12-23T21:23:00Z";
