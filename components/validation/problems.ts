@@ -20,56 +20,102 @@ export interface InputRule {
   readonly mayBeEmpty?: boolean;
 }
 
-/** The problems of one component's arguments, collected so that a user sees all of them at once. */
-export class Problems {
-  private readonly sentences: string[] = [];
+/** Kind of a validation problem, modeled on the field error types of the Kubernetes API. */
+export type ProblemCode =
+  | "Required"
+  | "Invalid"
+  | "TypeInvalid"
+  | "OutOfRange"
+  | "Duplicate"
+  | "Conflict"
+  | "NotSupported"
+  | "UnknownProperty";
 
-  /** @param hidesValues true if the checked values are secret, so that no message shows them */
-  constructor(private readonly hidesValues = false) {}
+/** One invalid input. */
+export interface Problem {
+  readonly code: ProblemCode;
+  /** Path of the input, such as `hypervisors[0].name`. */
+  readonly propertyPath: string;
+  readonly message: string;
+}
 
-  /** Adds a problem of a property whose value may be shown. */
-  add(property: string, value: unknown, violation: Violation): void {
-    this.sentences.push(
-      this.hidesValues
-        ? secretErrorMessage(property, violation)
-        : errorMessage(property, value, violation),
-    );
-  }
-
-  /** Adds the problem that a value has with a rule, if it has one. A secret value is never shown. */
-  check<T>(property: string, value: T, rule: Rule<T>, isSecret = false): void {
-    const violation = rule(value);
-    if (violation === undefined) return;
-    if (isSecret) this.sentences.push(secretErrorMessage(property, violation));
-    else this.add(property, value, violation);
-  }
-
-  /** Adds a problem that lies in no single value, such as a missing property. */
-  addWithoutValue(property: string, violation: Violation): void {
-    this.sentences.push(`${property}: ${violation}`);
-  }
-
-  get all(): readonly string[] {
-    return this.sentences;
-  }
-
-  // No property paths: the engine prints the whole value behind each path, and a group may hold a password.
-  throwIfAny(resource: string, args: object = {}): void {
-    if (this.sentences.length === 0) return;
-    const list = this.sentences.map((text) => `  - ${text}${whose(args, text)}`).join("\n");
-    const count = this.sentences.length === 1 ? "a problem" : `${this.sentences.length} problems`;
-    throw new pulumi.InputPropertiesError({
-      message: `OpenNebula "${resource}" has ${count} in its arguments:\n${list}`,
-      errors: [],
-    });
+/** Reports all invalid inputs of a component. */
+export class ValidationError extends pulumi.InputPropertiesError {
+  constructor(
+    message: string,
+    readonly problems: readonly Problem[],
+  ) {
+    // `errors` stays empty: the engine prints the value at each property path, and that may be a password.
+    super({ message, errors: [] });
   }
 }
 
-// Users don't count list entries from zero, so an entry with a name, such as a hypervisor, is called by it.
-function whose(args: object, sentence: string): string {
-  const [, list = "", index] = /^(\w+)\[(\d+)\]/.exec(sentence) ?? [];
+/** Collects the problems of a component's inputs, so that the user sees all of them at once. */
+export class Problems {
+  private readonly problems: Problem[] = [];
+
+  /** @param hidesValues whether the checked values are secret and must not appear in messages */
+  constructor(private readonly hidesValues = false) {}
+
+  /** Adds a problem whose message includes the value, unless the values are secret. */
+  add(
+    propertyPath: string,
+    value: unknown,
+    violation: Violation,
+    code: ProblemCode = "Invalid",
+  ): void {
+    const message = this.hidesValues
+      ? secretErrorMessage(propertyPath, violation)
+      : errorMessage(propertyPath, value, violation);
+    this.problems.push({ code, propertyPath, message });
+  }
+
+  /** Adds an `Invalid` problem if the value violates the rule. A secret value is never shown. */
+  check<T>(propertyPath: string, value: T, rule: Rule<T>, isSecret = false): void {
+    const violation = rule(value);
+    if (violation === undefined) return;
+    if (!isSecret) this.add(propertyPath, value, violation);
+    else {
+      const message = secretErrorMessage(propertyPath, violation);
+      this.problems.push({ code: "Invalid", propertyPath, message });
+    }
+  }
+
+  /** Adds a problem that has no single offending value, such as a missing property. */
+  addWithoutValue(propertyPath: string, violation: Violation, code: ProblemCode = "Invalid"): void {
+    this.problems.push({ code, propertyPath, message: `${propertyPath}: ${violation}` });
+  }
+
+  /** The problems, in the order in which they were added. */
+  get list(): readonly Problem[] {
+    return this.problems;
+  }
+
+  /** The messages of the problems. */
+  get all(): readonly string[] {
+    return this.problems.map(({ message }) => message);
+  }
+
+  /** Throws a `ValidationError` that lists the problems, if there are any. */
+  throwIfAny(resource: string, args: object = {}): void {
+    const { length } = this.problems;
+    if (length === 0) return;
+    const lines = this.problems.map(
+      (problem) => `  - ${problem.message}${formatEntryName(args, problem)}`,
+    );
+    const count = length === 1 ? "a problem" : `${length} problems`;
+    throw new ValidationError(
+      `OpenNebula "${resource}" has ${count} in its arguments:\n${lines.join("\n")}`,
+      this.problems,
+    );
+  }
+}
+
+// Users don't count list entries from zero, so the message also names an entry that has a name.
+function formatEntryName(args: object, { propertyPath, message }: Problem): string {
+  const [, list = "", index] = /^(\w+)\[(\d+)\]/.exec(propertyPath) ?? [];
   const name = valueAt(args, [list, index ?? "", "name"]);
-  return typeof name !== "string" || sentence.includes(name) ? "" : ` (${name})`;
+  return typeof name !== "string" || message.includes(name) ? "" : ` (${name})`;
 }
 
 /** The sentence that names property, value, rule and what to do. */

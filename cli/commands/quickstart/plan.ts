@@ -1,18 +1,18 @@
 import { machine } from "node:os";
 import { officialPackages, publishedImage } from "../../../components/image";
+import { readProxy } from "../../lib/images/buildProxy";
+import { findDockerProblem } from "../../lib/images/dockerAccess";
 import { loginName } from "../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { nodeAddress } from "../../lib/kubernetes/localNode";
-import { errorText, Failure } from "../../lib/util/errors";
-import { type JsonObject, textAt } from "../../lib/util/json";
-import { findDockerProblem } from "../../lib/images/dockerAccess";
-import { chooseDelivery } from "../../lib/simulation/frontEndImage";
-import { readProxy } from "../../lib/images/buildProxy";
 import type { Tools } from "../../lib/pulumi/commandContext";
+import { chooseDelivery } from "../../lib/simulation/frontEndImage";
+import { errorText, Failure, UsageError } from "../../lib/util/errors";
+import { type JsonObject, textAt } from "../../lib/util/json";
 import { findCluster, type OwnCluster } from "./cluster";
-import { findForwardingWarning } from "./host/ipForwarding";
 import { needsImage, selectRecipient } from "./frontEndImage";
 import { type Architecture, hasKvm, type Host, knownSystem, missingRoom } from "./host/host";
+import { findForwardingWarning } from "./host/ipForwarding";
 import { isForeignNode, isOwnK3s, k3sRanges } from "./host/k3s";
 import { hasPackages } from "./host/packages";
 import {
@@ -25,10 +25,10 @@ import {
   readHostNetwork,
   tryDownload,
 } from "./host/preflight";
-import { readVersion, StackSettings, writtenSettings } from "./settings";
 import { inspectSshServer } from "./host/sshServer";
 import { findUser, readUserKeys, type User } from "./host/userKeys";
 import type { Wishes } from "./options";
+import { readVersion, StackSettings, writtenSettings } from "./settings";
 
 /** What `quickstart` has found out before its first change. */
 export interface Plan {
@@ -109,7 +109,7 @@ async function gatherFacts(wishes: Wishes, host: Host, { place }: Tools): Promis
   await host.checkRootAccess();
   const cluster = await findCluster(place).catch(async (error: unknown) => {
     // The last run may have been stopped before its k3s answered.
-    if (error instanceof Failure || !(await isOwnK3s(host))) throw error;
+    if (error instanceof UsageError || !(await isOwnK3s(host))) throw error;
     return undefined;
   });
   if (cluster === undefined && (await isForeignNode(host))) {

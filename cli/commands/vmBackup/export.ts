@@ -3,11 +3,11 @@ import { statfs } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { shell } from "../../../components/util";
 import { Text } from "../../lib/kubernetes/execStreams";
-import { Failure } from "../../lib/util/errors";
+import { Failure, UsageError } from "../../lib/util/errors";
 import { sizeText } from "../../lib/util/text";
-import { fill, hasArrived } from "./verifyDownload";
-import { Progress } from "./progress";
 import { type Role, RoleFailure } from "./execRole";
+import { Progress } from "./progress";
+import { fill, hasArrived } from "./verifyDownload";
 
 /** Asks the role. If the connection breaks, it throws another error than a RoleFailure. */
 type Asked = Pick<Role, "ask">;
@@ -136,7 +136,7 @@ export class Download {
         throw new Error(`${this.disk.file} didn't arrive completely.`);
       } catch (error) {
         broken = this.disk.whole && this.size > begun ? 1 : broken + 1;
-        const isFinal = error instanceof Failure || error instanceof RoleFailure;
+        const isFinal = error instanceof UsageError || error instanceof RoleFailure;
         if (isFinal || broken >= patience) throw error;
       }
       await pause();

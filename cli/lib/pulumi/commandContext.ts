@@ -1,7 +1,7 @@
-import { Failure, errorText } from "../util/errors";
+import { errorText, UsageError } from "../util/errors";
 import type { Place, Pulumi } from "./cli/runner";
-import type { Options } from "./stackOptions";
 import type { RehearsedStack } from "./desiredState";
+import type { Options } from "./stackOptions";
 
 /** Output of a command, and its exit code. */
 export interface Answer {
@@ -23,5 +23,5 @@ export type Command = (args: readonly string[], tools: Tools) => Promise<Answer>
 
 /** The answer of a command that fails: exit code 2 for wrong input, else 1. */
 export function failureAnswer(error: unknown): Answer {
-  return { text: `${errorText(error)}\n`, code: error instanceof Failure ? 2 : 1 };
+  return { text: `${errorText(error)}\n`, code: error instanceof UsageError ? 2 : 1 };
 }

@@ -1,6 +1,15 @@
-/** An error for the user: its message is shown without a stack trace. */
-export class Failure extends Error {
-  override readonly name = "Failure";
+import { CodedError } from "../../../components/util";
+
+/** An invalid command line, configuration or precondition. The CLI prints the message and exits with 2. */
+export class UsageError extends CodedError {
+  override readonly name = "UsageError";
+}
+
+/** A `UsageError` that has no code yet. */
+export class Failure extends UsageError {
+  constructor(message: string, options?: ErrorOptions) {
+    super("Unknown", message, options);
+  }
 }
 
 /** The message of an error, or of the event with which a WebSocket fails. */

@@ -1,0 +1,21 @@
+/** Identifies the cause of an error in PascalCase, like a Kubernetes `reason`. Match this, never the message. */
+export type ErrorCode = Capitalize<string>;
+
+/** An expected error, with a message for the user and a code for callers and tests. */
+export class CodedError extends Error {
+  constructor(
+    readonly code: ErrorCode,
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+/** Rejects an operation that would lose data or break a running front-end. */
+export class GuardError extends CodedError {}
+
+/** Returns true if `error` is a `CodedError` with the given code. */
+export function hasErrorCode(error: unknown, code: ErrorCode): error is CodedError {
+  return error instanceof CodedError && error.code === code;
+}
