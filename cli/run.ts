@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageName, packageRoot } from "../components/util";
-import { asksForHelp, commandName } from "./lib/args/parse";
-import { Failure } from "./lib/util/errors";
-import { endWithOutput, print, warn } from "./lib/terminal/output";
-import { nearest } from "./lib/util/text";
-import { type Answer, failureAnswer, type Tools } from "./lib/pulumi/commandContext";
-import { pulumi } from "./lib/pulumi/cli/runner";
 import { meantBy, formerNames, type Verb, verbs } from "./commands/registry";
+import { asksForHelp, commandName } from "./lib/args/parse";
+import { pulumi } from "./lib/pulumi/cli/runner";
+import { type Answer, failureAnswer, type Tools } from "./lib/pulumi/commandContext";
+import { endWithOutput, print, warn } from "./lib/terminal/output";
+import { Failure } from "./lib/util/errors";
+import { nearest } from "./lib/util/text";
 
 /** Runs a command line, prints the answer, and ends the process. */
 export function run(args: readonly string[]): void {
@@ -15,7 +15,8 @@ export function run(args: readonly string[]): void {
     place: { folder: process.cwd(), env: process.env },
     pulumi,
     // Most of a start is loading the SDK, which few commands need.
-    rehearse: async (options) => (await import("./lib/pulumi/desiredState.js")).rehearsedStack(options),
+    rehearse: async (options) =>
+      (await import("./lib/pulumi/desiredState.js")).rehearsedStack(options),
     say: (text) => {
       warn(`${text}\n`);
     },

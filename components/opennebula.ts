@@ -10,8 +10,8 @@ import {
   type LastBackup,
   withPodAccount,
 } from "./backup";
-import { createConfiguration } from "./configuration";
 import { createCopyResult } from "./backupReplication";
+import { createConfiguration } from "./configuration";
 import { createCredentials } from "./credentials";
 import type { Endpoints } from "./daemons";
 import { createDatabase, createDatabaseCheck, reportMigration } from "./database";
@@ -25,8 +25,8 @@ import { createLogin } from "./login";
 import { createMetrics } from "./metrics";
 import { createNetwork } from "./network";
 import { outputsOf, type ProviderConfig } from "./outputs";
-import { componentType, keepStacksReadable } from "./util";
 import { createStartJob, createStatefulSet, timeZonePart } from "./pod";
+import { createTestPod } from "./preflight";
 import { showProgress } from "./progress";
 import { createRemotes } from "./remotes";
 import { createReplicas } from "./replicas";
@@ -35,9 +35,9 @@ import { secretArgs } from "./secretArgs";
 import { costChanges, createShowback } from "./showback";
 import { createVolumes, startedMarkerPart } from "./storage";
 import { createSunstone } from "./sunstone";
-import { createTestPod } from "./preflight";
 import { createTls } from "./tls";
 import { Guards } from "./updateGuards";
+import { componentType, keepStacksReadable } from "./util";
 import { createVmBackup, createVmBackupVolume } from "./vmBackup";
 import { warningsFor } from "./warnings";
 

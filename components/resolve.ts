@@ -1,7 +1,7 @@
 import type { OpenNebulaArgs } from "./args";
 import { checkPodAccount, resolveBackup, resolveRestore } from "./backup";
-import { checkLogLevels, declaredDrivers, resolveSettingList } from "./configuration";
 import { checkCopies } from "./backupReplication";
+import { checkLogLevels, declaredDrivers, resolveSettingList } from "./configuration";
 import { resolveCredentials, resolveKeyRotation } from "./credentials";
 import { checkVersions, resolveDaemons, daemonSettings } from "./daemons";
 import { resolveDatabase } from "./database";

@@ -1,5 +1,5 @@
-import { unknownSettings } from "./configuration";
 import { exposedBackups } from "./backupReplication";
+import { unknownSettings } from "./configuration";
 import { daemonSettings, enabledDaemons } from "./daemons";
 import { recoveryWarnings } from "./hypervisors";
 import { nameAndTag, warnAboutUntestedVersion } from "./image";

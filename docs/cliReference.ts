@@ -1,6 +1,6 @@
-import type { Tools } from "../cli/lib/pulumi/commandContext";
-import { pulumi } from "../cli/lib/pulumi/cli/runner";
 import { verbs } from "../cli/commands/registry";
+import { pulumi } from "../cli/lib/pulumi/cli/runner";
+import type { Tools } from "../cli/lib/pulumi/commandContext";
 import { packageRoot } from "../components/util";
 import { code, escapeTags, generatedPage, table } from "./markdown";
 

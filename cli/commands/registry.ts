@@ -1,5 +1,5 @@
-import { objectCommand } from "./one/args";
 import type { Command } from "../lib/pulumi/commandContext";
+import { objectCommand } from "./one/args";
 
 /** A verb of the command. Its code is loaded only when it is used. */
 export interface Verb {

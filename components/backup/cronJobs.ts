@@ -21,11 +21,11 @@ import {
 import type { Network } from "../network";
 import { type FrontEnd, sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
 import { createAccess, type OpenedRepository, snapshotHost } from "./access";
-import { type BackupSettings, datastores } from "./settings";
 import { type LastBackup, lastBackupOf } from "./lastBackup";
 import { keptPasswordsMount, keptPasswordsVolume } from "./passwords";
 import { createRepositoryClaim, repositoryFolder } from "./repository";
 import { retentionOptions } from "./retention";
+import { type BackupSettings, datastores } from "./settings";
 import { createWatchdog } from "./watchdog";
 
 /** Component in the labels of the Jobs' objects, by which the Services leave them out. */

@@ -1,7 +1,12 @@
 // Backups of a front-end in a repository: schedule, place and retention.
 export { createRestore, restoreContainerName } from "./restore";
 export { type Restore, resolveRestore, type RestoreSettings } from "./restoreSettings";
-export { type Backup, type BackupSettings, type BackupVerification, resolveBackup } from "./settings";
+export {
+  type Backup,
+  type BackupSettings,
+  type BackupVerification,
+  resolveBackup,
+} from "./settings";
 export { type Backups, createBackupResult, createBackups } from "./cronJobs";
 export { type LastBackup, lastBackupOf, type LastDatastores } from "./lastBackup";
 export {

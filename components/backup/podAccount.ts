@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Problems } from "../validation";
-import { type BackupSettings, datastores } from "./settings";
 import type { RepositorySettings } from "./repository";
+import { type BackupSettings, datastores } from "./settings";
 
 /** The settings by which the front-end's own pod reaches a repository. */
 interface PodRepositories {

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
-import { type Backup, hostRule } from "./settings";
 import {
   passwordRule,
   type Repository,
@@ -9,6 +8,7 @@ import {
   resolveRepository,
   resticRepository,
 } from "./repository";
+import { type Backup, hostRule } from "./settings";
 
 /**
  * Start of the front-end from a backup: database, one_key, credentials, keys. Leave it in the program: after the

@@ -1,7 +1,7 @@
 import { isAtLeast } from "../validation";
-import { type DaemonSettings, enabledDaemons } from "./settings";
 import type { Audience, DaemonPort, Protocol } from "./daemon";
 import { type DaemonName, daemons } from "./registry";
+import { type DaemonSettings, enabledDaemons } from "./settings";
 
 /** One port of the front-end. */
 export interface Port extends DaemonPort {

@@ -1,8 +1,8 @@
 import { isAtLeast, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
 import type { Daemon } from "./daemon";
 import { FailurePolicy, type OptionalLoggingRole, type Services } from "./interfaces";
-import { checkResources } from "./resources";
 import { type DaemonName, daemons } from "./registry";
+import { checkResources } from "./resources";
 
 /** Settings of a daemon, with defaults filled in. */
 type DaemonChoices = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;

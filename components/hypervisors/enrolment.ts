@@ -12,6 +12,7 @@ import {
   enrolmentComponent,
   enrolmentPlan,
 } from "./enrolmentJob";
+import { type RecoverySettings, recoveryWarnings } from "./fencing/settings";
 import { createFormerKeysVolume, createLoginVolume, createPatchCronJob } from "./hostLogin";
 import { enrolCommand } from "./hostScript";
 import type { HypervisorSettings } from "./hypervisors";
@@ -22,7 +23,6 @@ import {
   type Result,
   statesOf,
 } from "./hypervisorStates";
-import { type RecoverySettings, recoveryWarnings } from "./fencing/settings";
 
 /** The settings that decide whether hypervisors have anything to receive. */
 interface ReceivedSettings extends EnrolledSettings {

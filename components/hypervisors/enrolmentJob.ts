@@ -15,10 +15,10 @@ import {
 import { type FrontEnd, sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
 import { getIfKnown, mapInput } from "../validation";
 import type { EnrolmentSettings } from "./enrolmentSettings";
+import type { RecoverySettings } from "./fencing/settings";
 import { keysMount } from "./hostLogin";
 import { hostScript } from "./hostScript";
 import { type HypervisorSettings, usualSshPort } from "./hypervisors";
-import type { RecoverySettings } from "./fencing/settings";
 
 /** Component in the labels of the Job's objects, by which the Services leave them out. */
 export const enrolmentComponent = "enrolment";

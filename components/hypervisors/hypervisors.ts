@@ -13,8 +13,8 @@ import {
   type Rule,
   type WithDefaults,
 } from "../validation";
-import { type PowerControl, resolvePowerControl } from "./fencing/deviceSettings";
 import { canonicalAddress, isSameServer } from "./fencing/deviceIdentity";
+import { type PowerControl, resolvePowerControl } from "./fencing/deviceSettings";
 
 /** A KVM host outside the cluster, managed by this OpenNebula. */
 export interface Hypervisor {

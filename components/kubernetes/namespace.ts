@@ -8,8 +8,8 @@ import {
   errorMessage,
   valueAt,
 } from "../validation";
-import { checkBarePods } from "./barePods";
 import { explainExistingObject } from "./alreadyExistsHint";
+import { checkBarePods } from "./barePods";
 import { transferFieldsAfterCreate } from "./fieldOwnership";
 import {
   enforcedLevel,

@@ -10,8 +10,8 @@ import {
   hostnameForm,
   proxyAddressRule,
 } from "../validation";
-import { balancerAddress } from "./service/loadBalancer";
 import { isExternal, ServiceType } from "./service/expose";
+import { balancerAddress } from "./service/loadBalancer";
 import type { NetworkSettings } from "./settings";
 import { onegateServicePort, proxiedOnegate, proxiedPorts } from "./tproxy";
 

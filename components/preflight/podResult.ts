@@ -1,7 +1,7 @@
 import { errorMessage, valueAt } from "../validation";
+import type { Terminated, TestPodState } from "./containerState";
 import { interfaceOf, unknownArguments } from "./imageApiVersion";
 import { missingCode } from "./requiredObjects";
-import type { Terminated, TestPodState } from "./containerState";
 
 // Problems that may be over when the kubelet tries again. Older kubelets don't repeat the cause.
 const passing = [

@@ -4,9 +4,9 @@ import { outsideMeshes, type Runtime } from "../image";
 import { annotationsOf, autonamedMetadata, commonLabels, type Scope } from "../kubernetes";
 import { onFailure } from "../validation";
 import { formerInterfaces, interfaceFile, unknownArguments } from "./imageApiVersion";
-import { missingCode, searchFor } from "./requiredObjects";
 import { ageSentence, unharmed } from "./podResult";
 import { type TestPodSettings, trialSpec } from "./podSpec";
+import { missingCode, searchFor } from "./requiredObjects";
 
 // The engine doesn't learn what a Job's pod has said, unless it fails.
 const ageScript = `

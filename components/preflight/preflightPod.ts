@@ -12,12 +12,12 @@ import {
   withHooks,
 } from "../kubernetes";
 import { beforeChange, onFailure } from "../validation";
+import type { TestPodState } from "./containerState";
 import { migratorsViolation } from "./migrators";
-import { searchFor } from "./requiredObjects";
 import { ageViolation, imagesIn, violationFor, waitForOutcome } from "./podResult";
 import { type TestPodSettings, trialSpec } from "./podSpec";
-import type { TestPodState } from "./containerState";
 import { createTestJob } from "./preflightJob";
+import { searchFor } from "./requiredObjects";
 
 /**
  * Tries in a separate pod what new pods need, before an old one is stopped: the images, and the user's own objects.

@@ -8,8 +8,8 @@ import {
   type Step,
   withHooks,
 } from "../kubernetes";
-import { packageName } from "../util";
 import { retainVolumes } from "../storage";
+import { packageName } from "../util";
 import { beforeCreate, beforeUpdate, isEngineAttached, mergeHooks } from "../validation";
 import { rejectRecreation, rejectSecondOwner } from "./existingFrontEnd";
 import { rejectLeftDatabase, rejectOutdatedState } from "./liveStatefulSet";

@@ -1,6 +1,6 @@
 import { claimName, findLive, type LiveFrontEnd } from "../kubernetes";
-import { shell } from "../util";
 import { describeReattachment, findReleasedVolume } from "../storage";
+import { shell } from "../util";
 import { type Inputs, stringAt, valueAt } from "../validation";
 
 /** A PVC as the cluster has it or, if the cluster can't be read, as the Pulumi state has it. */

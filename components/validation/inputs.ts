@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withoutFinalDot } from "./rules/addresses";
 import { checkWhenKnown, isDeferred } from "./deferred";
 import {
   errorMessage,
@@ -8,6 +7,7 @@ import {
   type Rule,
   secretErrorMessage,
 } from "./problems";
+import { withoutFinalDot } from "./rules/addresses";
 import { typeAt } from "./schema";
 
 /**

@@ -1,11 +1,11 @@
 import { checkWhenKnown, isDeferred } from "./deferred";
-import { isNamedByKeys, lastName, plainPath } from "./hints/suggestInput";
 import { missingText } from "./hints/missing";
-import type { Problems } from "./problems";
 import { shapeRemedy, wordRemedy } from "./hints/remedies";
-import { argsSpec, type ObjectSpec, referredType, type TypeSpec } from "./schema";
+import { isNamedByKeys, lastName, plainPath } from "./hints/suggestInput";
 import { splitNumber, unknownAdvice } from "./hints/unknown";
 import { yamlMembers } from "./hints/yamlLine";
+import type { Problems } from "./problems";
+import { argsSpec, type ObjectSpec, referredType, type TypeSpec } from "./schema";
 
 /** Texts that may be empty: the value of a setting, and what is in groups of Kubernetes' own. */
 const mayBeEmpty =

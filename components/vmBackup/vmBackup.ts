@@ -1,5 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type BackupCopy, type CopySettings, resolveCopy, resolvePlace } from "../backupReplication";
+import {
+  type BackupCopy,
+  type CopySettings,
+  resolveCopy,
+  resolvePlace,
+} from "../backupReplication";
 import { scheduleRule } from "../kubernetes";
 import type { S3Bucket } from "../network";
 import { AccessMode, resolveOwnVolume, type VolumeSettings } from "../storage";

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { backup } from "../../cli/commands/backup/command";
 import { isFrontEnd } from "../../cli/lib/kubernetes/frontEndLabels";
-import { objectAt } from "../../cli/lib/util/json";
 import type { Answer } from "../../cli/lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import { objectAt } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack } from "../support/declaredStack";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { answerTo } from "../../cli/run";
 import { verbs } from "../../cli/commands/registry";
+import { answerTo } from "../../cli/run";
 import { runCommand } from "../support/command";
 import { projectFolder } from "../support/projectFiles";
 import { PulumiStub } from "../support/pulumiStub";

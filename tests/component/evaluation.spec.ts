@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
 import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
+import type { Side } from "../../cli/lib/plan/compare/snapshot";
 import { sideInProcess } from "../support/inProcess";
 import { stepNames } from "../support/plans";
 import { fixture } from "../support/projectFiles";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../cli/lib/util/json";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
 import { up } from "../../cli/commands/up/command";
+import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import type { JsonObject } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { rehearseFrontEnd } from "../support/declaredStack";
 

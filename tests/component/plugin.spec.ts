@@ -1,12 +1,12 @@
 import { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import type { JsonObject } from "../../cli/lib/util/json";
-import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import { Plugin } from "../../cli/lib/evaluate/monitor/componentPlugin";
-import type { Deployed } from "../../cli/lib/evaluate/resources/resource";
-import { serve } from "../../cli/lib/evaluate/monitor/server";
+import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import { toStruct } from "../../cli/lib/evaluate/monitor/protoStruct";
+import { serve } from "../../cli/lib/evaluate/monitor/server";
+import type { Deployed } from "../../cli/lib/evaluate/resources/resource";
+import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 import { requestOf, siteOf } from "../support/resources";
 import { minimal } from "../support/scenarios";

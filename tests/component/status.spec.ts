@@ -1,9 +1,9 @@
 import { expect } from "chai";
+import { status } from "../../cli/commands/status/command";
+import type { StackStatus } from "../../cli/commands/status/frontEnd";
 import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
 import type { Answer } from "../../cli/lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
-import { status } from "../../cli/commands/status/command";
-import type { StackStatus } from "../../cli/commands/status/frontEnd";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, objectOf } from "../support/declaredStack";
 

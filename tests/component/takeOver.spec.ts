@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../cli/lib/util/json";
+import { up } from "../../cli/commands/up/command";
+import { idOf } from "../../cli/lib/adopt/objectState";
 import { kindOf, nameOf } from "../../cli/lib/kubernetes/objectMeta";
 import type { Answer } from "../../cli/lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
-import { idOf } from "../../cli/lib/adopt/objectState";
-import { up } from "../../cli/commands/up/command";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, rehearseFrontEnd, withPlainTemplates } from "../support/declaredStack";
 import { deployedObjects, kept, uid } from "../support/deployedObjects";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { asksForController } from "../../components/kubernetes";
+import type { Terminated } from "../../components/preflight/containerState";
 import { unknownArguments } from "../../components/preflight/imageApiVersion";
 import { ageViolation, imagesIn, violationFor } from "../../components/preflight/podResult";
-import type { Terminated } from "../../components/preflight/containerState";
 import { itDeploys } from "../support/deploys";
 import { minimal } from "../support/scenarios";
 

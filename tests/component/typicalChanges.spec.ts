@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { planBetween } from "../../cli/lib/plan/plan";
 import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import { planBetween } from "../../cli/lib/plan/plan";
 import { expectTexts, texts } from "../support/plans";
 import {
   expectAllSaid,

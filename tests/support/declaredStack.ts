@@ -1,9 +1,13 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../cli/lib/util/json";
-import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
-import { type DeclaredResource, type RehearsedStack, rehearsedStack } from "../../cli/lib/pulumi/desiredState";
 import type { ImageBuild } from "../../cli/lib/evaluate/resources/imageBuilds";
+import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
+import {
+  type DeclaredResource,
+  type RehearsedStack,
+  rehearsedStack,
+} from "../../cli/lib/pulumi/desiredState";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../cli/lib/util/json";
 import type { OpenNebulaArgs } from "../../index";
 import { kinds } from "./apiStub";
 import { Operation } from "./operation";

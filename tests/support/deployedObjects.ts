@@ -1,6 +1,6 @@
-import { type JsonObject, mapObject, objectAt } from "../../cli/lib/util/json";
 import { kindOf } from "../../cli/lib/kubernetes/objectMeta";
 import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import { type JsonObject, mapObject, objectAt } from "../../cli/lib/util/json";
 import { sampleKeys } from "./sampleKeys";
 
 /** The uid of each object. */

@@ -3,15 +3,15 @@ import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
-import { type Side, sideOf } from "../../cli/lib/plan/compare/snapshot";
-import { runInProcess } from "../../cli/lib/evaluate/runtime/inProcess";
-import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import {
   type Evaluate,
   type Rehearsal,
   type RehearsalOptions,
   rehearse,
 } from "../../cli/lib/evaluate/evaluate";
+import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
+import { runInProcess } from "../../cli/lib/evaluate/runtime/inProcess";
+import { type Side, sideOf } from "../../cli/lib/plan/compare/snapshot";
 import * as ownPackage from "../../index";
 import { projectFolder } from "./projectFiles";
 import { temporaryFolder } from "./scratch";

@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt } from "../../cli/lib/util/json";
 import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, objectAt } from "../../cli/lib/util/json";
 import { readReplicas, type Replica } from "../../components/replicas";
 import type { ObjectReader } from "../../components/replicas/objects";
 import { objectOf } from "./declaredStack";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../cli/lib/util/json";
-import { about, type Finding, findingLines } from "../../cli/lib/preflight/result";
 import type { Subject } from "../../cli/lib/preflight/context";
+import { about, type Finding, findingLines } from "../../cli/lib/preflight/result";
+import type { JsonObject } from "../../cli/lib/util/json";
 import { type ApiStub, clusterForEach, type Refused } from "./apiStub";
 import { stackOf } from "./declaredStack";
 

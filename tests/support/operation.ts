@@ -1,5 +1,10 @@
 import { join } from "node:path";
-import { type Answer, type Command, failureAnswer, type Tools } from "../../cli/lib/pulumi/commandContext";
+import {
+  type Answer,
+  type Command,
+  failureAnswer,
+  type Tools,
+} from "../../cli/lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
 import { answerTo } from "../../cli/run";
 import { PulumiStub } from "./pulumiStub";

@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump, load } from "js-yaml";
-import { isObject } from "../../cli/lib/util/json";
 import { evaluate } from "../../cli/commands/diff/compare";
 import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import { isObject } from "../../cli/lib/util/json";
 import { packageName } from "../../components/util";
 import type { Storage } from "../../index";
 import { kubectl, makeClasses } from "./kubectl";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { type EngineView, type Plan, planBetween } from "../../cli/lib/plan/plan";
+import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
 import type { Declared } from "../../cli/lib/plan/compare/snapshot";
 import type { Step } from "../../cli/lib/plan/compare/step";
-import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
+import { type EngineView, type Plan, planBetween } from "../../cli/lib/plan/plan";
 import { frontEnd, objectIn, sideOf } from "./sides";
 
 /** A step in which a field of a Role changes. */

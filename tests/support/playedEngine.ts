@@ -1,7 +1,7 @@
 import { isDeletedFirst } from "../../cli/lib/plan/compare/cascade";
+import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
 import type { Declared, Side } from "../../cli/lib/plan/compare/snapshot";
 import type { Step } from "../../cli/lib/plan/compare/step";
-import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
 import { at, isObject } from "./wire";
 
 /** A resource in the state. Another one of the same name has another identity. */

@@ -1,7 +1,7 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { type JsonObject, objectsAt } from "../../cli/lib/util/json";
 import type { Observed, Place, Pulumi, Result, Watch } from "../../cli/lib/pulumi/cli/runner";
 import { hasPassphrase } from "../../cli/lib/pulumi/state/localBackend";
+import { type JsonObject, objectsAt } from "../../cli/lib/util/json";
 import { begins } from "./engineEvents";
 
 /** A stack as a backend has it. */

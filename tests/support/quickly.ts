@@ -5,7 +5,10 @@ import { pathToFileURL } from "node:url";
 import "../../stack/quickly";
 import { projectFolder } from "./projectFiles";
 
-const compiled = new URL("bin/cli/lib/kubernetes/clientNode.mjs", pathToFileURL(`${projectFolder}/`)).href;
+const compiled = new URL(
+  "bin/cli/lib/kubernetes/clientNode.mjs",
+  pathToFileURL(`${projectFolder}/`),
+).href;
 const hooks = `export const resolve = (name, context, next) =>
   name.endsWith("/clientNode.mjs")
     ? { url: ${JSON.stringify(compiled)}, shortCircuit: true }

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { load } from "js-yaml";
-import { readProject } from "../../cli/lib/yaml/projectFile";
 import { stackNames } from "../../cli/lib/evaluate/config/stackConfig";
+import { readProject } from "../../cli/lib/yaml/projectFile";
 import { rehearseHere } from "./inProcess";
 import { projectFolder } from "./projectFiles";
 

@@ -1,5 +1,5 @@
-import type { Site } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
+import type { Site } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import type { Registration, Request } from "../../cli/lib/evaluate/resources/resource";
 
 /** A stack that is rehearsed, in the usual form but for what is named. */

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../cli/lib/util/json";
 import type { Declared, Side } from "../../cli/lib/plan/compare/snapshot";
+import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 
 /** A resource; its key is "type::name", with the types of its parents in front, joined by "$". */

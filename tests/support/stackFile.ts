@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { readProject } from "../../cli/lib/yaml/projectFile";
 import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
+import { readProject } from "../../cli/lib/yaml/projectFile";
 import { resolveSettings } from "../../components/resolve";
 import { readStackConfig as readArguments } from "../../stack/config";
 import { projectFolder } from "./projectFiles";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readProject } from "../../cli/lib/yaml/projectFile";
 import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
+import { readProject } from "../../cli/lib/yaml/projectFile";
 import { projectFolder } from "./projectFiles";
 
 /** What a stack's file says, by key; null where it is refused. */

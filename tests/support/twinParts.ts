@@ -1,7 +1,7 @@
-import { Api } from "../../cli/lib/kubernetes/client";
-import { findLogin } from "../../cli/lib/kubernetes/auth/kubeconfig";
-import { type Json, type JsonObject, objectAt } from "../../cli/lib/util/json";
 import type { Release, Subject } from "../../cli/commands/twin/context";
+import { findLogin } from "../../cli/lib/kubernetes/auth/kubeconfig";
+import { Api } from "../../cli/lib/kubernetes/client";
+import { type Json, type JsonObject, objectAt } from "../../cli/lib/util/json";
 import type { FrontEnd } from "./frontEnd";
 import { find, runJob } from "./kubectl";
 

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
+import type { Side } from "../../cli/lib/plan/compare/snapshot";
 import { changesBelow } from "../../cli/lib/plan/frontEndChange";
 import { planBetween } from "../../cli/lib/plan/plan";
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
 import { sideInProcess } from "./inProcess";
 import { texts } from "./plans";

@@ -1,6 +1,6 @@
-import { asObject, isObject, type Json, type JsonObject, replaceIn } from "../../cli/lib/util/json";
 import * as secrets from "../../cli/lib/evaluate/resources/secrets";
 import { unknownValue } from "../../cli/lib/evaluate/resources/signatures";
+import { asObject, isObject, type Json, type JsonObject, replaceIn } from "../../cli/lib/util/json";
 
 export { isObject, type Json, type JsonObject };
 

@@ -1,12 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
-import { commandName } from "../../lib/args/parse";
-import { inOneLine } from "../../lib/terminal/output";
 import { usageOf } from "../../lib/args/help";
-import { sizeText } from "../../lib/util/text";
+import { commandName } from "../../lib/args/parse";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { inOneLine } from "../../lib/terminal/output";
+import { sizeText } from "../../lib/util/text";
 import { backUp, type BackupMade } from "./runBackup";
 
 const declaration = {

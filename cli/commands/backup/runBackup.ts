@@ -1,18 +1,18 @@
 import type { LastBackup } from "../../../components/backup";
-import { shell } from "../../../components/util";
 import { describeOutage } from "../../../components/replicas";
-import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
-import { instanceOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
-import { findReplicas } from "../../lib/frontend/replicas";
-import { Failure } from "../../lib/util/errors";
-import { type JsonObject, valueAt } from "../../lib/util/json";
-import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
-import { inOneLine } from "../../lib/terminal/output";
-import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { shell } from "../../../components/util";
 import { backupStatus, jobStatus } from "../../lib/frontend/jobResults";
 import { awaitJob, jobOf } from "../../lib/frontend/jobs";
 import { SchedulingCheck } from "../../lib/frontend/jobScheduling";
+import { findReplicas } from "../../lib/frontend/replicas";
+import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
+import { instanceOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
+import { inOneLine } from "../../lib/terminal/output";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, valueAt } from "../../lib/util/json";
 
 /** The result of a backup. */
 export interface BackupMade {

@@ -11,12 +11,12 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { option } from "../../lib/args/commandSpec";
-import { Failure } from "../../lib/util/errors";
 import { usageOf } from "../../lib/args/help";
-import { sizeText } from "../../lib/util/text";
+import { Shell } from "../../lib/pulumi/cli/subprocess";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { jsonOption, type Options, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { Shell } from "../../lib/pulumi/cli/subprocess";
+import { Failure } from "../../lib/util/errors";
+import { sizeText } from "../../lib/util/text";
 import type { Contents } from "./contents";
 import { writeBundle } from "./write";
 

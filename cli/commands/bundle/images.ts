@@ -1,7 +1,7 @@
 import { nameAndTag } from "../../../components/image";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
 
 /** An image that pods of a stack use. */
 export interface UsedImage {

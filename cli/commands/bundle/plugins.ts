@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { findPlugin } from "../../lib/util/pulumiBinaries";
-import { isObject, type Json, type JsonObject, objectAt, textAt } from "../../lib/util/json";
 import { failureOf, type Place, type Pulumi } from "../../lib/pulumi/cli/runner";
+import { isObject, type Json, type JsonObject, objectAt, textAt } from "../../lib/util/json";
+import { findPlugin } from "../../lib/util/pulumiBinaries";
 
 /** A provider's plugin. */
 export interface Plugin {

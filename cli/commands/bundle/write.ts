@@ -3,12 +3,12 @@ import { copyFileSync, createReadStream, existsSync, readdirSync, writeFileSync 
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { packageRoot } from "../../../components/util";
-import { findExecutable } from "../../lib/util/pulumiBinaries";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import { failureOf, MissingPulumi } from "../../lib/pulumi/cli/runner";
 import { buildImage } from "../../lib/images/build";
+import { failureOf, MissingPulumi } from "../../lib/pulumi/cli/runner";
 import type { Shell } from "../../lib/pulumi/cli/subprocess";
+import type { Tools } from "../../lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { findExecutable } from "../../lib/util/pulumiBinaries";
 import {
   type BundledImage,
   type Contents,

@@ -1,19 +1,19 @@
-import { checkReplicas } from "../../lib/frontend/replicas";
 import { flag, option } from "../../lib/args/commandSpec";
-import { Failure } from "../../lib/util/errors";
-import { findingsIn } from "../../lib/frontend/checkFindings";
-import type { JsonObject } from "../../lib/util/json";
-import { print, warn } from "../../lib/terminal/output";
-import { isConfirmed } from "../../lib/terminal/prompt";
 import { usageOf } from "../../lib/args/help";
+import { findingsIn } from "../../lib/frontend/checkFindings";
+import { type Ask, askIn } from "../../lib/frontend/execRole";
+import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { checkReplicas } from "../../lib/frontend/replicas";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import { type Given, jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
-import { type Ask, askIn } from "../../lib/frontend/execRole";
-import { prove } from "./smokeTest";
+import { print, warn } from "../../lib/terminal/output";
+import { isConfirmed } from "../../lib/terminal/prompt";
+import { Failure } from "../../lib/util/errors";
+import type { JsonObject } from "../../lib/util/json";
 import { repair } from "./repair";
 import { exitCode, forStack, headText, report } from "./report";
+import { prove } from "./smokeTest";
 
 const declaration = {
   verb: "check",

@@ -1,6 +1,6 @@
 import type { Finding, Findings } from "../../lib/frontend/checkFindings";
-import { inOneLine, visible } from "../../lib/terminal/output";
 import { escaped } from "../../lib/plan/render/markdown";
+import { inOneLine, visible } from "../../lib/terminal/output";
 import { type Proof, states, type Step, type Test, testsOf } from "./smokeTestResult";
 
 const signs = { proven: "✅", failed: "❌", impossible: "➖" } as const;

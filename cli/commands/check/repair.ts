@@ -1,7 +1,7 @@
 import type { Finding, Findings } from "../../lib/frontend/checkFindings";
-import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
-import { inOneLine } from "../../lib/terminal/output";
 import type { Ask } from "../../lib/frontend/execRole";
+import { inOneLine } from "../../lib/terminal/output";
+import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
 import { findingText, stepsText } from "./report";
 
 /** What has become of the findings that were to be repaired, by their IDs. */

@@ -1,6 +1,11 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { type Finding, type Findings, severities, type Severity } from "../../lib/frontend/checkFindings";
+import {
+  type Finding,
+  type Findings,
+  severities,
+  type Severity,
+} from "../../lib/frontend/checkFindings";
 import { inOneLine } from "../../lib/terminal/output";
 
 /** Findings of a severity that are shown. A long list hides the others; `--json` has all. */

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Findings } from "../../lib/frontend/checkFindings";
-import type { JsonObject } from "../../lib/util/json";
 import type { Ask } from "../../lib/frontend/execRole";
+import type { JsonObject } from "../../lib/util/json";
 import { page, verdict } from "./renderMarkdown";
 import { proofIn, testsOf } from "./smokeTestResult";
 

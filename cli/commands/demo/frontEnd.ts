@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../components/util";
+import { commandName } from "../../lib/args/parse";
+import { passwordOf } from "../../lib/frontend/adminPassword";
+import { foreignIn } from "../../lib/frontend/foreignWorkloads";
 import type { Address, Api } from "../../lib/kubernetes/client";
 import { releaseOf } from "../../lib/kubernetes/frontEndLabels";
-import { passwordOf } from "../../lib/frontend/adminPassword";
 import { problemOf } from "../../lib/kubernetes/podStatus";
-import { foreignIn } from "../../lib/frontend/foreignWorkloads";
-import { commandName } from "../../lib/args/parse";
+import type { ImageArgs } from "../../lib/simulation/frontEndImage";
+import { newKeys, simulatedFrontEnd } from "../../lib/simulation/manifests";
 import { Failure } from "../../lib/util/errors";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
 import { enumeratedBriefly } from "../../lib/util/text";
-import type { ImageArgs } from "../../lib/simulation/frontEndImage";
-import { newKeys, simulatedFrontEnd } from "../../lib/simulation/manifests";
 
 /** Namespace of all that the demo makes. */
 export const namespace = "opennebula-demo";

@@ -11,9 +11,9 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import type { Maker } from "../../lib/images/loadIntoCluster";
 import { Failure } from "../../lib/util/errors";
 import { findExecutable } from "../../lib/util/pulumiBinaries";
-import type { Maker } from "../../lib/images/loadIntoCluster";
 import { allMakers, makers } from "./clusterTools";
 
 /** A cluster that this command has made. */

@@ -1,16 +1,16 @@
 import { appendFileSync } from "node:fs";
 import * as path from "node:path";
-import { commandName, readArguments } from "../../lib/args/parse";
 import { flag, folderOption, option, programOption } from "../../lib/args/commandSpec";
-import { errorText, Failure } from "../../lib/util/errors";
 import { usageOf } from "../../lib/args/help";
+import { commandName, readArguments } from "../../lib/args/parse";
+import { type Plan, type Verdict, verdictOf } from "../../lib/plan/plan";
+import { markdownText } from "../../lib/plan/render/markdown";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { errorText, Failure } from "../../lib/util/errors";
+import { compare, type Comparison } from "./compare";
 import { isDirty, placeOf } from "./git/checkout";
 import { githubDiscussion, gitlabDiscussion, postComment } from "./pullRequestComment";
-import { compare, type Comparison } from "./compare";
 import { jsonText } from "./renderJson";
-import { markdownText } from "../../lib/plan/render/markdown";
-import { type Plan, type Verdict, verdictOf } from "../../lib/plan/plan";
 import { terminalText } from "./renderText";
 
 const declaration = {

@@ -3,16 +3,16 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { packageName } from "../../../components/util";
-import { Failure, errorText } from "../../lib/util/errors";
-import { jsonIn, textAt } from "../../lib/util/json";
-import { limits } from "../../lib/util/inputLimits";
-import { readProject } from "../../lib/yaml/projectFile";
-import { rehearse } from "../../lib/evaluate/evaluate";
 import { stackNames, writtenConfig } from "../../lib/evaluate/config/stackConfig";
+import { rehearse } from "../../lib/evaluate/evaluate";
+import { type Side, sideOf } from "../../lib/plan/compare/snapshot";
+import { type Plan, planBetween } from "../../lib/plan/plan";
+import { Failure, errorText } from "../../lib/util/errors";
+import { limits } from "../../lib/util/inputLimits";
+import { jsonIn, textAt } from "../../lib/util/json";
+import { readProject } from "../../lib/yaml/projectFile";
 import { checkOut, type Checkout } from "./git/checkout";
 import { askingIn, dangersBefore, outlookAfter, trialOf } from "./liveChecks";
-import { type Plan, planBetween } from "../../lib/plan/plan";
-import { type Side, sideOf } from "../../lib/plan/compare/snapshot";
 
 /** The two sides of a comparison, and its options. */
 export interface Comparison {

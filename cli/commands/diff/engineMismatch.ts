@@ -1,7 +1,7 @@
-import { enumeratedBriefly } from "../../lib/util/text";
-import { objectName } from "../../lib/plan/frontEndChange";
 import { isBelow } from "../../lib/plan/compare/replacement";
 import type { Operation, Step } from "../../lib/plan/compare/step";
+import { objectName } from "../../lib/plan/frontEndChange";
+import { enumeratedBriefly } from "../../lib/util/text";
 
 const verbs: Readonly<Record<Operation, string>> = {
   create: "creates",

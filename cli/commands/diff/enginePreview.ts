@@ -1,12 +1,12 @@
 import { LocalWorkspace, PulumiCommand, type StepEventMetadata } from "@pulumi/pulumi/automation";
+import { replacingPaths } from "../../lib/plan/compare/replacement";
+import type { Step } from "../../lib/plan/compare/step";
+import { engineSteps } from "../../lib/plan/engine/steps";
+import { chaptersOf, type EngineView, type Plan } from "../../lib/plan/plan";
 import { errorText } from "../../lib/util/errors";
 import { installedFirst } from "../../lib/util/pulumiBinaries";
 import { readProject } from "../../lib/yaml/projectFile";
-import { chaptersOf, type EngineView, type Plan } from "../../lib/plan/plan";
-import { replacingPaths } from "../../lib/plan/compare/replacement";
-import type { Step } from "../../lib/plan/compare/step";
 import { disagreements } from "./engineMismatch";
-import { engineSteps } from "../../lib/plan/engine/steps";
 
 /** Asks Pulumi's engine what it would do with the project in a folder. Changes neither state nor cluster. */
 export async function engineView(folder: string, plan: Plan): Promise<EngineView> {

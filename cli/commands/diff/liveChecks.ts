@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { extname, join } from "node:path";
 import { componentType } from "../../../components/util";
 import { findingsIn } from "../../lib/frontend/checkFindings";
-import { jsonIn, objectAt, objectsAt, textAt } from "../../lib/util/json";
-import type { Plan } from "../../lib/plan/plan";
 import type { Step } from "../../lib/plan/compare/step";
+import type { Plan } from "../../lib/plan/plan";
+import { jsonIn, objectAt, objectsAt, textAt } from "../../lib/util/json";
 
 /** Runs another verb for a stack; answers with its output, and with the last line of its messages. */
 export type Ask = (

@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { Failure, requestErrorText } from "../../lib/util/errors";
-import { type Json, textAt, valueAt } from "../../lib/util/json";
-import { jsonOf, limits } from "../../lib/util/inputLimits";
 import type { Room } from "../../lib/plan/render/markdown";
+import { Failure, requestErrorText } from "../../lib/util/errors";
+import { jsonOf, limits } from "../../lib/util/inputLimits";
+import { type Json, textAt, valueAt } from "../../lib/util/json";
 
 /** Comments of one pull request or merge request. */
 export interface Discussion {

@@ -1,6 +1,12 @@
-import { inOneLine } from "../../lib/terminal/output";
 import type { Plan } from "../../lib/plan/plan";
-import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "../../lib/plan/render/text";
+import {
+  chapterTitle,
+  dangersLead,
+  enginePart,
+  outlookLead,
+  resourceLines,
+} from "../../lib/plan/render/text";
+import { inOneLine } from "../../lib/terminal/output";
 
 /** The plans for a reader at a terminal. */
 export function terminalText(plans: readonly Plan[]): string {

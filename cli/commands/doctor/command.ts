@@ -1,9 +1,9 @@
 import { flag } from "../../lib/args/commandSpec";
 import { usageOf } from "../../lib/args/help";
+import { exitCodeOf, findingLines } from "../../lib/preflight/result";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
 import { diagnosis } from "./runChecks";
-import { exitCodeOf, findingLines } from "../../lib/preflight/result";
 
 const declaration = {
   verb: "doctor",

@@ -1,31 +1,38 @@
 import { isAtLeast } from "../../../components/util";
-import { errorText } from "../../lib/util/errors";
-import { objectsAt, textAt } from "../../lib/util/json";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import type { Backend } from "../../lib/pulumi/state/backend";
-import type { Place } from "../../lib/pulumi/cli/runner";
-import { backendOf, openCluster } from "../../lib/pulumi/openStack";
-import type { Options as StackOptions } from "../../lib/pulumi/stackOptions";
-import { objectsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
-import { accessFindings } from "../../lib/preflight/cluster/rbac";
-import { balancerFindings } from "../../lib/preflight/network/loadBalancer";
-import { certificateFindings } from "../../lib/preflight/network/certificates";
-import { closedFindings } from "../../lib/preflight/network/networkPolicies";
-import { deliveryFindings } from "../../lib/preflight/images";
-import { askDocker } from "../../lib/preflight/dockerEngine";
-import { edgeFindings } from "../../lib/preflight/network/ingress";
-import { engineFinding, stateFinding } from "../../lib/preflight/pulumi";
-import { about, fails, type Finding, ok, type TitledFinding, warning } from "../../lib/preflight/result";
-import { issuerFindings } from "../../lib/preflight/network/issuers";
-import { ldapFindings } from "../../lib/preflight/network/ldap";
-import { limitFindings } from "../../lib/preflight/cluster/quotas";
-import { namespaceFindings } from "../../lib/preflight/cluster/namespace";
-import { sshFindings, sysctlFindings } from "../../lib/preflight/network/sshPort";
-import { imageFinding, pushFindings } from "../../lib/preflight/registry";
-import { checkAvailability } from "../../lib/preflight/cluster/replicas";
 import { roomFindings } from "../../lib/preflight/cluster/capacity";
+import { namespaceFindings } from "../../lib/preflight/cluster/namespace";
+import { limitFindings } from "../../lib/preflight/cluster/quotas";
+import { accessFindings } from "../../lib/preflight/cluster/rbac";
+import { checkAvailability } from "../../lib/preflight/cluster/replicas";
 import { storageFindings } from "../../lib/preflight/cluster/storage";
 import type { Subject } from "../../lib/preflight/context";
+import { askDocker } from "../../lib/preflight/dockerEngine";
+import { deliveryFindings } from "../../lib/preflight/images";
+import { certificateFindings } from "../../lib/preflight/network/certificates";
+import { edgeFindings } from "../../lib/preflight/network/ingress";
+import { issuerFindings } from "../../lib/preflight/network/issuers";
+import { ldapFindings } from "../../lib/preflight/network/ldap";
+import { balancerFindings } from "../../lib/preflight/network/loadBalancer";
+import { closedFindings } from "../../lib/preflight/network/networkPolicies";
+import { sshFindings, sysctlFindings } from "../../lib/preflight/network/sshPort";
+import { engineFinding, stateFinding } from "../../lib/preflight/pulumi";
+import { imageFinding, pushFindings } from "../../lib/preflight/registry";
+import {
+  about,
+  fails,
+  type Finding,
+  ok,
+  type TitledFinding,
+  warning,
+} from "../../lib/preflight/result";
+import type { Place } from "../../lib/pulumi/cli/runner";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { objectsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
+import { backendOf, openCluster } from "../../lib/pulumi/openStack";
+import type { Options as StackOptions } from "../../lib/pulumi/stackOptions";
+import type { Backend } from "../../lib/pulumi/state/backend";
+import { errorText } from "../../lib/util/errors";
+import { objectsAt, textAt } from "../../lib/util/json";
 
 type ClusterCheck = (subject: Subject) => Finding[] | Promise<Finding[]>;
 

@@ -1,5 +1,5 @@
-import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
 import { flag, option } from "../../lib/args/commandSpec";
+import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
 import { jsonOption, stackOption } from "../../lib/pulumi/stackOptions";
 
 const actions = {

@@ -1,19 +1,19 @@
 import { setTimeout } from "node:timers/promises";
-import type { Api } from "../../lib/kubernetes/client";
-import { checkReplicas } from "../../lib/frontend/replicas";
-import { Text } from "../../lib/kubernetes/execStreams";
 import { actionUsage } from "../../lib/args/subcommands";
-import { Failure } from "../../lib/util/errors";
-import { print } from "../../lib/terminal/output";
-import { enumerated } from "../../lib/util/text";
+import { hostsOf, showHosts } from "../../lib/frontend/hostStatus";
+import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { checkReplicas } from "../../lib/frontend/replicas";
+import type { Api } from "../../lib/kubernetes/client";
+import { Text } from "../../lib/kubernetes/execStreams";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import { readLine, withStack } from "../../lib/pulumi/stackOptions";
-import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
-import { hostsOf, showHosts } from "../../lib/frontend/hostStatus";
+import { print } from "../../lib/terminal/output";
+import { Failure } from "../../lib/util/errors";
+import { enumerated } from "../../lib/util/text";
 import { declaration } from "./actions";
-import { patch } from "./patch";
 import { type Maintenance, maintenanceIn } from "./options";
+import { patch } from "./patch";
 
 /** A front-end that answers, with the names of OpenNebula's hosts. */
 interface FrontEnd extends FrontEndPod {

@@ -1,6 +1,6 @@
 import { checkOwn, chosenAction } from "../../lib/args/subcommands";
-import { Failure } from "../../lib/util/errors";
 import type { readLine } from "../../lib/pulumi/stackOptions";
+import { Failure } from "../../lib/util/errors";
 import { declaration } from "./actions";
 
 /** A maintenance of hosts. */

@@ -1,10 +1,10 @@
 import { shell } from "../../../components/util";
+import { jobStatus } from "../../lib/frontend/jobResults";
 import { awaitJob, jobOf } from "../../lib/frontend/jobs";
+import type { FrontEndPod } from "../../lib/frontend/pods";
 import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
 import { Failure } from "../../lib/util/errors";
 import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
-import type { FrontEndPod } from "../../lib/frontend/pods";
-import { jobStatus } from "../../lib/frontend/jobResults";
 
 /** Patches hosts by a Job, since only Jobs have the login for that, and passes its log on. Answers whether all is done. */
 export async function patch(

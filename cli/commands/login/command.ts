@@ -1,10 +1,10 @@
-import { loginText } from "../../lib/frontend/sunstonePortForward";
 import { usageOf } from "../../lib/args/help";
+import { loginText } from "../../lib/frontend/sunstonePortForward";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { runningLogins } from "./fromCluster";
 import { recordedLogins } from "./fromState";
 import { refusals } from "./verifyPassword";
-import { runningLogins } from "./fromCluster";
 
 const declaration = {
   verb: "login",

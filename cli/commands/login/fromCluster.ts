@@ -1,15 +1,15 @@
+import { commandName } from "../../lib/args/parse";
+import { withBalancer } from "../../lib/evaluate/resources/placeholders";
+import { passwordOf } from "../../lib/frontend/adminPassword";
 import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
 import { addressesOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
-import { passwordOf } from "../../lib/frontend/adminPassword";
-import { commandName } from "../../lib/args/parse";
-import type { JsonObject } from "../../lib/util/json";
 import { nameOf } from "../../lib/kubernetes/objectMeta";
-import { enumeratedBriefly } from "../../lib/util/text";
 import type { Tools } from "../../lib/pulumi/commandContext";
+import { frontEndsOf } from "../../lib/pulumi/desiredState";
 import { type Cluster, openStack } from "../../lib/pulumi/openStack";
 import type { Options } from "../../lib/pulumi/stackOptions";
-import { frontEndsOf } from "../../lib/pulumi/desiredState";
-import { withBalancer } from "../../lib/evaluate/resources/placeholders";
+import type { JsonObject } from "../../lib/util/json";
+import { enumeratedBriefly } from "../../lib/util/text";
 import { isOff, type Login, type Logins } from "./fromState";
 
 /** Logins to a stack's front-ends as the cluster has them, whatever Pulumi's state says. */

@@ -1,10 +1,10 @@
 import { componentType } from "../../../components/util";
 import type { Address, Api } from "../../lib/kubernetes/client";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
 import type { Tools } from "../../lib/pulumi/commandContext";
 import { backendOf, openCluster } from "../../lib/pulumi/openStack";
 import type { Options } from "../../lib/pulumi/stackOptions";
 import { plain } from "../../lib/pulumi/state/checkpoint";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
 
 /** Login to a front-end. */
 export interface Login {

@@ -1,10 +1,10 @@
 import { describeOutage } from "../../../components/replicas";
+import { findReplicas } from "../../lib/frontend/replicas";
 import { type Address, ApiError } from "../../lib/kubernetes/client";
 import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
 import { isReady } from "../../lib/kubernetes/podStatus";
-import { findReplicas } from "../../lib/frontend/replicas";
-import { inTime } from "../../lib/util/async";
 import { inOneLine } from "../../lib/terminal/output";
+import { inTime } from "../../lib/util/async";
 import type { Asked, Logins } from "./fromState";
 
 /** Reports each replica on a failed node, and each front-end that rejects oneadmin's password. Gives up after five seconds. */

@@ -1,15 +1,15 @@
 import * as path from "node:path";
-import { readArguments } from "../../lib/args/parse";
 import { flag, folderOption, option, programOption } from "../../lib/args/commandSpec";
-import { errorText } from "../../lib/util/errors";
-import { stackMeantBy } from "../../lib/args/suggestions";
-import { hasEngine } from "../../lib/util/pulumiBinaries";
 import { usageOf } from "../../lib/args/help";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { selectedStack, usualStack } from "../../lib/pulumi/selectedStack";
+import { readArguments } from "../../lib/args/parse";
+import { stackMeantBy } from "../../lib/args/suggestions";
+import { rehearse } from "../../lib/evaluate/evaluate";
 import { withFormerClaims } from "../../lib/evaluate/manifests/claimTemplates";
 import { appliedByHand, writeFiles } from "../../lib/evaluate/manifests/files";
-import { rehearse } from "../../lib/evaluate/evaluate";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { selectedStack, usualStack } from "../../lib/pulumi/selectedStack";
+import { errorText } from "../../lib/util/errors";
+import { hasEngine } from "../../lib/util/pulumiBinaries";
 import { overview } from "./overview";
 import { document, summary } from "./summary";
 

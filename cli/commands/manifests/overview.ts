@@ -1,11 +1,18 @@
 import { componentType, shell } from "../../../components/util";
-import { isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
 import { commandName } from "../../lib/args/parse";
-import { isObject, type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
-import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
-import { enumerated, enumeratedBriefly } from "../../lib/util/text";
 import type { Rehearsal } from "../../lib/evaluate/evaluate";
 import type { Registration } from "../../lib/evaluate/resources/resource";
+import { isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import {
+  isObject,
+  type Json,
+  type JsonObject,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../lib/util/json";
+import { enumerated, enumeratedBriefly } from "../../lib/util/text";
 import { shownFolder } from "./summary";
 
 /** Summary of a rehearsal: what you get, what is missing, and what to type next. */

@@ -1,10 +1,10 @@
 import * as path from "node:path";
-import type { Json } from "../../lib/util/json";
-import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
-import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import type { Rehearsal } from "../../lib/evaluate/evaluate";
+import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import { className, type Registration } from "../../lib/evaluate/resources/resource";
 import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
+import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import type { Json } from "../../lib/util/json";
 
 /** A rehearsal as text for a terminal. `out` is the folder of the manifests. */
 export function summary(rehearsal: Rehearsal, out: string): string {

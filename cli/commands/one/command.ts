@@ -1,19 +1,19 @@
 import { randomUUID } from "node:crypto";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
-import { checkReplicas } from "../../lib/frontend/replicas";
-import { Text } from "../../lib/kubernetes/execStreams";
-import { Failure } from "../../lib/util/errors";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
 import { usageOf } from "../../lib/args/help";
-import { enumerated } from "../../lib/util/text";
+import { checkReplicas } from "../../lib/frontend/replicas";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { Text } from "../../lib/kubernetes/execStreams";
+import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
 import { openStack } from "../../lib/pulumi/openStack";
 import { frontEndOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
+import { Failure } from "../../lib/util/errors";
+import { enumerated } from "../../lib/util/text";
+import { parted } from "./args";
 import { endingCall } from "./stdin";
 import { Screen } from "./tty";
-import { parted } from "./args";
 
 const declaration = {
   verb: "one",

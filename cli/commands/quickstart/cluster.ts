@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Api } from "../../lib/kubernetes/client";
 import { findLogin, type Login, loginName, NoCluster } from "../../lib/kubernetes/auth/kubeconfig";
+import { Api } from "../../lib/kubernetes/client";
 import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { nodeAddress } from "../../lib/kubernetes/localNode";
-import { errorText, Failure } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
 import { conditionOf } from "../../lib/kubernetes/objectMeta";
 import type { Place } from "../../lib/pulumi/cli/runner";
+import { errorText, Failure } from "../../lib/util/errors";
+import type { JsonObject } from "../../lib/util/json";
 import { k3sLogin } from "./host/k3s";
 
 /** The cluster with this machine as a node. */

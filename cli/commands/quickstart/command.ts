@@ -1,16 +1,16 @@
 import { resolve } from "node:path";
-import { readArguments } from "../../lib/args/parse";
 import { flag, imageOption, option } from "../../lib/args/commandSpec";
-import { Failure } from "../../lib/util/errors";
-import { isConfirmed } from "../../lib/terminal/prompt";
 import { usageOf } from "../../lib/args/help";
+import { readArguments } from "../../lib/args/parse";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { endingOf } from "./summary";
+import { isConfirmed } from "../../lib/terminal/prompt";
+import { Failure } from "../../lib/util/errors";
+import { Work } from "./context";
 import { createHost } from "./host/host";
 import { planFor } from "./plan";
-import { removeAll } from "./teardown/teardown";
 import { runSteps } from "./steps";
-import { Work } from "./context";
+import { endingOf } from "./summary";
+import { removeAll } from "./teardown/teardown";
 
 const declaration = {
   verb: "quickstart",

@@ -2,11 +2,11 @@ import { podName } from "../../../components/kubernetes";
 import type { Address, Api } from "../../lib/kubernetes/client";
 import type { Tools } from "../../lib/pulumi/commandContext";
 import type { OwnCluster } from "./cluster";
-import type { FirstVm } from "./vm/firstVm";
 import type { Host } from "./host/host";
+import type { Wishes } from "./options";
 import type { Plan } from "./plan";
 import { StackSettings } from "./settings";
-import type { Wishes } from "./options";
+import type { FirstVm } from "./vm/firstVm";
 
 /** What the steps have found or made so far. */
 export class Work {

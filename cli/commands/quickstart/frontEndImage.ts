@@ -1,7 +1,7 @@
-import { type JsonObject, textAt } from "../../lib/util/json";
-import { imageFor, type Recipient } from "../../lib/simulation/frontEndImage";
-import type { Tools } from "../../lib/pulumi/commandContext";
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/loadIntoCluster";
+import type { Tools } from "../../lib/pulumi/commandContext";
+import { imageFor, type Recipient } from "../../lib/simulation/frontEndImage";
+import { type JsonObject, textAt } from "../../lib/util/json";
 import type { OwnCluster } from "./cluster";
 import type { Host } from "./host/host";
 

@@ -1,15 +1,22 @@
 import { hostname } from "node:os";
 import sshpk from "sshpk";
+import { fileOfStack } from "../../lib/evaluate/config/stackConfig";
 import type { Api } from "../../lib/kubernetes/client";
 import { numberOf } from "../../lib/kubernetes/clusterId";
-import { Failure } from "../../lib/util/errors";
-import { type JsonObject, objectAt, objectsAt, replaceIn, textAt, valueAt } from "../../lib/util/json";
-import { readProject, readYaml } from "../../lib/yaml/projectFile";
+import { failureOf } from "../../lib/pulumi/cli/runner";
 import type { Tools } from "../../lib/pulumi/commandContext";
 import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
-import { failureOf } from "../../lib/pulumi/cli/runner";
 import { makeLocalState } from "../../lib/pulumi/state/localBackend";
-import { fileOfStack } from "../../lib/evaluate/config/stackConfig";
+import { Failure } from "../../lib/util/errors";
+import {
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  replaceIn,
+  textAt,
+  valueAt,
+} from "../../lib/util/json";
+import { readProject, readYaml } from "../../lib/yaml/projectFile";
 import type { OwnCluster } from "./cluster";
 import type { ChosenNetwork } from "./host/libvirtNetwork";
 import { enrollmentKeyComment } from "./host/userKeys";

@@ -1,20 +1,18 @@
 import { createReadStream, statSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
-import { nodeAddress } from "../../lib/kubernetes/localNode";
+import { commandName } from "../../lib/args/parse";
+import { readProxy } from "../../lib/images/buildProxy";
 import { proxyFor } from "../../lib/kubernetes/auth/proxy";
 import { Text } from "../../lib/kubernetes/execStreams";
-import { commandName } from "../../lib/args/parse";
-import { errorText } from "../../lib/util/errors";
-import { textAt } from "../../lib/util/json";
-import { telling } from "../../lib/util/heartbeat";
-import { readProxy } from "../../lib/images/buildProxy";
+import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
+import { nodeAddress } from "../../lib/kubernetes/localNode";
 import { locksAt } from "../../lib/pulumi/state/lock";
-import { admit, isAdmitted } from "./host/authorizedKeys";
+import { errorText } from "../../lib/util/errors";
+import { telling } from "../../lib/util/heartbeat";
+import { textAt } from "../../lib/util/json";
 import { startedCluster } from "./cluster";
-import { ensureFirstVm } from "./vm/firstVm";
-import { allowForwarding } from "./host/ipForwarding";
+import type { Work } from "./context";
 import {
   isLocalBuild,
   needsImage,
@@ -22,18 +20,20 @@ import {
   provideFrontEndImage,
   selectRecipient,
 } from "./frontEndImage";
-import { planHypervisorUpdate, refreshNodeAddress } from "./host/nodeAddress";
-import { installK3s } from "./host/k3s";
-import { waitForLock } from "./waitForStackLock";
-import { startNetwork } from "./host/libvirtNetwork";
-import { OneClient } from "./vm/oneClient";
-import { runVerb } from "./runSubcommand";
-import { configureAptProxy, installPackages } from "./host/packages";
+import { admit, isAdmitted } from "./host/authorizedKeys";
 import { tryPorts } from "./host/firewallCheck";
-import { chooseHypervisorName } from "./settings";
+import { allowForwarding } from "./host/ipForwarding";
+import { installK3s } from "./host/k3s";
+import { startNetwork } from "./host/libvirtNetwork";
+import { planHypervisorUpdate, refreshNodeAddress } from "./host/nodeAddress";
+import { configureAptProxy, installPackages } from "./host/packages";
 import { ensureUserKeys } from "./host/userKeys";
-import type { Work } from "./context";
+import { runVerb } from "./runSubcommand";
+import { chooseHypervisorName } from "./settings";
+import { ensureFirstVm } from "./vm/firstVm";
+import { OneClient } from "./vm/oneClient";
 import type { XmlElement } from "./vm/xml";
+import { waitForLock } from "./waitForStackLock";
 
 /** A part of the cloud. After an interruption, only the missing parts are created. */
 interface Step {

@@ -1,13 +1,13 @@
 import { BlockList, isIPv4 } from "node:net";
 import { shell } from "../../../components/util";
-import { nodeAddress } from "../../lib/kubernetes/localNode";
+import { commandName } from "../../lib/args/parse";
 import { passwordOf } from "../../lib/frontend/adminPassword";
 import { loginText } from "../../lib/frontend/sunstonePortForward";
-import { commandName } from "../../lib/args/parse";
+import { nodeAddress } from "../../lib/kubernetes/localNode";
 import { textAt } from "../../lib/util/json";
-import { type FirstVm, vmName } from "./vm/firstVm";
-import { readUserKeys } from "./host/userKeys";
 import type { Work } from "./context";
+import { readUserKeys } from "./host/userKeys";
+import { type FirstVm, vmName } from "./vm/firstVm";
 
 const sunstonePort = 2616;
 const sunstonePath = "/fireedge/sunstone";

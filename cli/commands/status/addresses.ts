@@ -1,6 +1,6 @@
 import { addressesOf } from "../../lib/kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../lib/util/json";
 import { nameOf } from "../../lib/kubernetes/objectMeta";
+import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../lib/util/json";
 
 /** Addresses and ports of a Service. */
 export interface ServiceStatus {

@@ -5,12 +5,12 @@ import {
   pausedAnnotation,
   type Replica,
 } from "../../../components/replicas";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { describeBundledDatabase } from "../../lib/frontend/replicas";
 import { commandName } from "../../lib/args/parse";
+import { describeBundledDatabase } from "../../lib/frontend/replicas";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
 import { inTime } from "../../lib/util/async";
 import { type JsonObject, jsonIn, textAt, valueAt } from "../../lib/util/json";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
 
 /** Whether a front-end can write, and which failures it would survive. */
 export interface Availability {

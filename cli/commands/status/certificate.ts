@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
-import type { Api } from "../../lib/kubernetes/client";
 import { commandName } from "../../lib/args/parse";
-import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
+import type { Api } from "../../lib/kubernetes/client";
 import { namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
 
 /** The end of the certificate on a front-end's ports, ISO 8601 in UTC; undefined without one, or if nobody may read it. */
 export async function certificateEnd(

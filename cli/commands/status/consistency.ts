@@ -1,9 +1,9 @@
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { agoText } from "../../lib/util/time";
 import { commandName } from "../../lib/args/parse";
 import { countsOf, type Findings, findingsIn } from "../../lib/frontend/checkFindings";
+import type { Address, Api } from "../../lib/kubernetes/client";
 import { isObject, textAt } from "../../lib/util/json";
 import { enumeratedBriefly } from "../../lib/util/text";
+import { agoText } from "../../lib/util/time";
 
 /** The last comparison of OpenNebula with its hypervisors, which the front-end makes by itself. */
 export interface Agreement extends Findings {

@@ -1,5 +1,5 @@
-import { agoText } from "../../lib/util/time";
 import { asObject, type JsonObject, textAt } from "../../lib/util/json";
+import { agoText } from "../../lib/util/time";
 
 /** The second copy of backups. */
 export interface CopyStatus {

@@ -1,5 +1,13 @@
 import { amountOf } from "../../../components/validation";
+import { findPulumiManager, listApplyManagers } from "../../lib/adopt/fieldManagers";
+import { isMade } from "../../lib/evaluate/resources/placeholders";
+import { repositoryOf } from "../../lib/images/registryClient";
 import { type Api, ApiError } from "../../lib/kubernetes/client";
+import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import { type FieldChange, fieldChanges } from "../../lib/plan/compare/fields";
+import { withIgnored } from "../../lib/plan/compare/ignoreChanges";
+import { fieldLine } from "../../lib/plan/render/text";
+import type { LiveStack, Pair } from "../../lib/pulumi/liveObjects";
 import {
   asObject,
   isObject,
@@ -8,14 +16,6 @@ import {
   mapObject,
   objectAt,
 } from "../../lib/util/json";
-import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
-import { type FieldChange, fieldChanges } from "../../lib/plan/compare/fields";
-import { withIgnored } from "../../lib/plan/compare/ignoreChanges";
-import { fieldLine } from "../../lib/plan/render/text";
-import { repositoryOf } from "../../lib/images/registryClient";
-import type { LiveStack, Pair } from "../../lib/pulumi/liveObjects";
-import { isMade } from "../../lib/evaluate/resources/placeholders";
-import { findPulumiManager, listApplyManagers } from "../../lib/adopt/fieldManagers";
 
 /** Difference between an object in the cluster and the stack's file. */
 export interface Difference {

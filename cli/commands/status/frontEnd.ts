@@ -1,23 +1,28 @@
 import type { LastBackup } from "../../../components/backup";
 import { podName } from "../../../components/kubernetes";
 import type { Replica } from "../../../components/replicas";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { commandingPod, instanceOf, isFrontEnd, releaseOf } from "../../lib/kubernetes/frontEndLabels";
+import { type HypervisorStatus, hypervisorStatus } from "../../lib/frontend/hostStatus";
+import { backupStatus, type JobStatus, jobStatus } from "../../lib/frontend/jobResults";
 import { readReplicasOf } from "../../lib/frontend/replicas";
-import { type JsonObject, valueAt } from "../../lib/util/json";
+import type { Address, Api } from "../../lib/kubernetes/client";
+import {
+  commandingPod,
+  instanceOf,
+  isFrontEnd,
+  releaseOf,
+} from "../../lib/kubernetes/frontEndLabels";
 import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
-import { type LiveStack, liveStack, type Pair } from "../../lib/pulumi/liveObjects";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { type LiveStack, liveStack, type Pair } from "../../lib/pulumi/liveObjects";
+import { type JsonObject, valueAt } from "../../lib/util/json";
 import { type ServiceStatus, serviceStatus } from "./addresses";
-import { type Agreement, lastAgreement } from "./consistency";
 import { type Availability, readAvailability } from "./availability";
 import { certificateEnd } from "./certificate";
-import { leavingClaims, type LeavingClaims } from "./terminatingPvcs";
+import { type Agreement, lastAgreement } from "./consistency";
 import { type CopyStatus, copyStatuses } from "./copies";
 import { type Difference, differencesOf } from "./drift";
-import { type HypervisorStatus, hypervisorStatus } from "../../lib/frontend/hostStatus";
 import { type PodStatus, podStatusAt } from "./pod";
-import { backupStatus, type JobStatus, jobStatus } from "../../lib/frontend/jobResults";
+import { leavingClaims, type LeavingClaims } from "./terminatingPvcs";
 import { type VmBackupStatus, vmBackupStatus } from "./vmBackups";
 
 /** Status of a front-end. Parts that don't exist are undefined. */

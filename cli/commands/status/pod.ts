@@ -1,10 +1,10 @@
 import type { Replica } from "../../../components/replicas";
 import type { Address, Api } from "../../lib/kubernetes/client";
 import { leads } from "../../lib/kubernetes/frontEndLabels";
+import { nameOf } from "../../lib/kubernetes/objectMeta";
 import { containersOf, problemOf } from "../../lib/kubernetes/podStatus";
 import { inTime } from "../../lib/util/async";
 import { type JsonObject, textAt, valueAt } from "../../lib/util/json";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
 
 /** The status of a front-end's pod. */
 export interface PodStatus {

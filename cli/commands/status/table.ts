@@ -1,18 +1,18 @@
 import type { LastBackup, LastDatastores } from "../../../components/backup";
-import { agoText } from "../../lib/util/time";
 import { commandName } from "../../lib/args/parse";
+import type { HostStatus } from "../../lib/frontend/hostStatus";
+import type { JobStatus } from "../../lib/frontend/jobResults";
 import { inOneLine } from "../../lib/terminal/output";
 import { sizeText } from "../../lib/util/text";
-import { agreementLines } from "./consistency";
+import { agoText } from "../../lib/util/time";
 import { formatAvailability } from "./availability";
 import { certificateLine } from "./certificate";
-import { leavingLine } from "./terminatingPvcs";
+import { agreementLines } from "./consistency";
 import { copyLines } from "./copies";
 import { absent } from "./drift";
 import type { FrontEndStatus, StackStatus } from "./frontEnd";
-import type { HostStatus } from "../../lib/frontend/hostStatus";
 import type { PodStatus } from "./pod";
-import type { JobStatus } from "../../lib/frontend/jobResults";
+import { leavingLine } from "./terminatingPvcs";
 import { vmBackupLines } from "./vmBackups";
 
 type Row = readonly [title: string, ...lines: (string | undefined)[]];

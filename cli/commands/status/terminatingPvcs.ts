@@ -1,6 +1,6 @@
-import { leavingText } from "../../lib/kubernetes/terminatingPvc";
 import { commandName } from "../../lib/args/parse";
 import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import { leavingText } from "../../lib/kubernetes/terminatingPvc";
 import type { Pair } from "../../lib/pulumi/liveObjects";
 
 /** Claims of a front-end that somebody has deleted. They go as soon as their pods stop. */

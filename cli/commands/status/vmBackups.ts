@@ -1,7 +1,7 @@
 import type { Address, Api } from "../../lib/kubernetes/client";
-import { agoText } from "../../lib/util/time";
 import { errorText } from "../../lib/util/errors";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../lib/util/json";
+import { agoText } from "../../lib/util/time";
 
 /** State of a virtual machine's backups. */
 export interface SavedMachine {

@@ -1,6 +1,6 @@
 import type { Address, Api } from "../../lib/kubernetes/client";
-import { type JsonObject, textAt } from "../../lib/util/json";
 import { nameOf } from "../../lib/kubernetes/objectMeta";
+import { type JsonObject, textAt } from "../../lib/util/json";
 
 const policy = "persistentVolumeReclaimPolicy";
 

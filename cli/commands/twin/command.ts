@@ -1,21 +1,21 @@
 import { shell } from "../../../components/util";
-import { loginText, openSunstone } from "../../lib/frontend/sunstonePortForward";
-import { commandName } from "../../lib/args/parse";
 import { flag } from "../../lib/args/commandSpec";
 import { usageOf } from "../../lib/args/help";
+import { commandName } from "../../lib/args/parse";
+import { loginText, openSunstone } from "../../lib/frontend/sunstonePortForward";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import type { Backend } from "../../lib/pulumi/state/backend";
 import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, type Options, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import type { Backend } from "../../lib/pulumi/state/backend";
 import { writeForecasts } from "../../lib/pulumi/state/stackTags";
-import { findCopies, removeCopies } from "./findClones";
-import { provideImages } from "./clone/images";
 import { readerFor } from "./backup/readerPod";
-import { type Forecast, forecastText } from "./report/report";
-import { subjectsOf } from "./context";
 import type { Twin } from "./clone/clone";
-import { attemptFor, type Means } from "./upgrade";
+import { provideImages } from "./clone/images";
+import { subjectsOf } from "./context";
+import { findCopies, removeCopies } from "./findClones";
 import { attended, interrupted, type User } from "./interrupt";
+import { type Forecast, forecastText } from "./report/report";
+import { attemptFor, type Means } from "./upgrade";
 
 const declaration = {
   verb: "twin",

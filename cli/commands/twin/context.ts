@@ -1,11 +1,11 @@
+import { commandName } from "../../lib/args/parse";
 import type { Api } from "../../lib/kubernetes/client";
 import { instanceOf, isFrontEnd, releaseOf } from "../../lib/kubernetes/frontEndLabels";
-import { commandName } from "../../lib/args/parse";
+import { nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
 import { Failure } from "../../lib/util/errors";
 import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
-import { nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
-import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 
 /** OpenNebula, and the image that has it. */
 export interface Release {

@@ -1,9 +1,9 @@
 import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
-import { type JsonObject, objectAt, textAt } from "../../lib/util/json";
 import { namespaceOf } from "../../lib/kubernetes/objectMeta";
 import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
-import { readerLabel, twinLabel } from "./clone/manifests";
+import { type JsonObject, objectAt, textAt } from "../../lib/util/json";
 import { removeNamespace } from "./cleanup";
+import { readerLabel, twinLabel } from "./clone/manifests";
 
 /** Namespaces of copies of a stack's front-ends, and the pods that read backups for copies. */
 export async function findCopies(api: Api, stack: RehearsedStack): Promise<Address[]> {

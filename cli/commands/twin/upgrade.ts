@@ -1,17 +1,17 @@
 import { randomBytes } from "node:crypto";
 import type { Api } from "../../lib/kubernetes/client";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
 import { newKeys, simulatedObjects } from "../../lib/simulation/manifests";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
+import type { Reader } from "./backup/readerPod";
+import { type Backup, type BackupSource, openSource } from "./backup/source";
 import { formerArgs, type Home, nextArgs } from "./clone/args";
-import { databaseUpgrade, failedMigrator, migratorSentences } from "./report/databaseLog";
+import { StartFailure, Twin } from "./clone/clone";
 import { digestCommand, driverSentences, ownDrivers, packagedIn } from "./clone/drivers";
 import { type Stage, twinObjects, withDatabasePassword } from "./clone/manifests";
-import type { Reader } from "./backup/readerPod";
-import type { Compared, Forecast, Start, Success } from "./report/report";
-import { type Backup, type BackupSource, openSource } from "./backup/source";
 import type { Subject } from "./context";
-import { StartFailure, Twin } from "./clone/clone";
 import type { User } from "./interrupt";
+import { databaseUpgrade, failedMigrator, migratorSentences } from "./report/databaseLog";
+import type { Compared, Forecast, Start, Success } from "./report/report";
 
 const comparison = "/usr/local/lib/opennebula-kubernetes/twin/comparison.rb";
 const rows = "/var/lib/one/twin/rows";

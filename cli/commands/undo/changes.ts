@@ -1,5 +1,5 @@
-import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
 import { inOneLine, shortened } from "../../lib/terminal/output";
+import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
 
 /** An object that differs from what it was. */
 export interface Change {

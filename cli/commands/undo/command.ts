@@ -1,12 +1,10 @@
 import { shell } from "../../../components/util";
-import { checkReplicas } from "../../lib/frontend/replicas";
-import { commandName } from "../../lib/args/parse";
 import { flag, option } from "../../lib/args/commandSpec";
-import { Failure } from "../../lib/util/errors";
-import { type JsonObject, textAt, textsAt } from "../../lib/util/json";
-import { inOneLine, print } from "../../lib/terminal/output";
-import { isConfirmed } from "../../lib/terminal/prompt";
 import { usageOf } from "../../lib/args/help";
+import { commandName } from "../../lib/args/parse";
+import { type Ask, askIn } from "../../lib/frontend/execRole";
+import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { checkReplicas } from "../../lib/frontend/replicas";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import {
@@ -17,8 +15,10 @@ import {
   stackOption,
   withStack,
 } from "../../lib/pulumi/stackOptions";
-import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
-import { type Ask, askIn } from "../../lib/frontend/execRole";
+import { inOneLine, print } from "../../lib/terminal/output";
+import { isConfirmed } from "../../lib/terminal/prompt";
+import { Failure } from "../../lib/util/errors";
+import { type JsonObject, textAt, textsAt } from "../../lib/util/json";
 import { type Change, changesIn, listText, timeText, titleOf } from "./changes";
 import { everything, type Request, requestIn } from "./options";
 

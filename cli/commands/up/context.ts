@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../lib/util/json";
-import type { Backend } from "../../lib/pulumi/state/backend";
-import type { Cluster } from "../../lib/pulumi/openStack";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import type { Cluster } from "../../lib/pulumi/openStack";
+import type { Backend } from "../../lib/pulumi/state/backend";
+import type { JsonObject } from "../../lib/util/json";
 import type { Request } from "./options";
 
 /** A stack that `up` or `preview` works on. */

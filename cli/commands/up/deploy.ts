@@ -1,17 +1,17 @@
 import { componentType } from "../../../components/util";
-import { Failure } from "../../lib/util/errors";
 import { resourceLines } from "../../lib/plan/render/text";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import { forgetInterruptedJobs } from "../../lib/pulumi/state/checkpoint";
+import { Failure } from "../../lib/util/errors";
+import type { Subject } from "./context";
+import { deployedSince } from "./guards/concurrentUpdate";
 import { lossIn } from "./guards/frontEndDeletion";
-import { hasEventLog } from "./pulumiFlags";
+import { canAsk, isWanted } from "./plan/confirm";
 import { type Plan, planText } from "./plan/plan";
 import { previewed } from "./plan/preview";
-import { canAsk, isWanted } from "./plan/confirm";
 import { provideImages, sayDangers } from "./prepare";
-import { deployedSince } from "./guards/concurrentUpdate";
-import type { Subject } from "./context";
+import { hasEventLog } from "./pulumiFlags";
 import { removeUnused } from "./unboundPvcs";
 import { update } from "./update";
 

@@ -1,7 +1,7 @@
-import { errorText } from "../../lib/util/errors";
-import { inTime } from "../../lib/util/async";
 import type { Tools } from "../../lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { inTime } from "../../lib/util/async";
+import { errorText } from "../../lib/util/errors";
 
 /** What a stack's program declares. It is rehearsed once, and only if somebody asks. */
 export class Declared {

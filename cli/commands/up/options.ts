@@ -1,8 +1,8 @@
 import { shell } from "../../../components/util";
-import { checkHyphens, commandName } from "../../lib/args/parse";
-import { Failure } from "../../lib/util/errors";
-import { stackMeantBy } from "../../lib/args/suggestions";
+import type { Wishes } from "../../lib/adopt/adopt";
 import { withNpmOptions } from "../../lib/args/npmConfig";
+import { checkHyphens, commandName } from "../../lib/args/parse";
+import { stackMeantBy } from "../../lib/args/suggestions";
 import {
   type CommandLine,
   findValue,
@@ -11,7 +11,7 @@ import {
   parseCommandLine,
   readFlagVariables,
 } from "../../lib/pulumi/cli/flags";
-import type { Wishes } from "../../lib/adopt/adopt";
+import { Failure } from "../../lib/util/errors";
 import { type Display, displayFor } from "./pulumiFlags";
 
 const commands = ["up", "preview", "refresh", "destroy"] as const;

@@ -1,4 +1,10 @@
-import { type Flag, findValue, formatFlags, isEnabled, parseCommandLine } from "../../lib/pulumi/cli/flags";
+import {
+  type Flag,
+  findValue,
+  formatFlags,
+  isEnabled,
+  parseCommandLine,
+} from "../../lib/pulumi/cli/flags";
 
 /** Who shows a preview and an update: this command in words, Pulumi in rows beside them, or Pulumi alone. */
 export type Display = "words" | "rows" | "pulumi";

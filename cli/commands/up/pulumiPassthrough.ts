@@ -1,10 +1,14 @@
 import { commandName } from "../../lib/args/parse";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { findBackend } from "../../lib/pulumi/state/backend";
-import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
-import { loginAdvice, makeLocalState, missingPassphrase } from "../../lib/pulumi/state/localBackend";
-import { selectedStack } from "../../lib/pulumi/selectedStack";
 import { checkNewStack } from "../../lib/evaluate/config/stackConfig";
+import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { selectedStack } from "../../lib/pulumi/selectedStack";
+import { findBackend } from "../../lib/pulumi/state/backend";
+import {
+  loginAdvice,
+  makeLocalState,
+  missingPassphrase,
+} from "../../lib/pulumi/state/localBackend";
 
 const usage = `Runs Pulumi's own command line on this project's state, with its passphrase.
 

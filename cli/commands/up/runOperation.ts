@@ -1,31 +1,35 @@
-import { shell } from "../../../components/util";
 import { volumeRecordName } from "../../../components/updateGuards";
+import { shell } from "../../../components/util";
+import { meetCluster } from "../../lib/adopt/adopt";
+import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/stackConfig";
 import { absoluteKubeconfig } from "../../lib/kubernetes/auth/kubeconfig";
-import { Failure } from "../../lib/util/errors";
-import { inTime } from "../../lib/util/async";
-import type { JsonObject } from "../../lib/util/json";
-import { readProject } from "../../lib/yaml/projectFile";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
 import type { Place } from "../../lib/pulumi/cli/runner";
-import { loginAdvice, makeLocalState, missingPassphrase } from "../../lib/pulumi/state/localBackend";
-import { locksAt, lockText } from "../../lib/pulumi/state/lock";
+import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import type { Cluster } from "../../lib/pulumi/openStack";
 import { selectedStack } from "../../lib/pulumi/selectedStack";
+import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
 import { readState } from "../../lib/pulumi/state/checkpoint";
-import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/stackConfig";
-import { meetCluster } from "../../lib/adopt/adopt";
-import { affectedBy } from "./destroy/targets";
-import { Declared } from "./desiredState";
+import {
+  loginAdvice,
+  makeLocalState,
+  missingPassphrase,
+} from "../../lib/pulumi/state/localBackend";
+import { locksAt, lockText } from "../../lib/pulumi/state/lock";
+import { inTime } from "../../lib/util/async";
+import { Failure } from "../../lib/util/errors";
+import type { JsonObject } from "../../lib/util/json";
+import { readProject } from "../../lib/yaml/projectFile";
 import { deploy, foresee } from "./deploy";
+import { Declared } from "./desiredState";
+import { unwantedLoss } from "./destroy/retentionGuard";
 import { leaveHypervisors, stayOnHypervisors } from "./destroy/stopMonitoring";
-import { renewPassphrase } from "./stack/resetPassphrase";
-import { passingStack } from "./stack/temporaryStack";
-import { renewLogin } from "./stack/updateKubeconfig";
+import { affectedBy } from "./destroy/targets";
 import { creates, type Request } from "./options";
 import { standstills } from "./plan/unreadyFrontEnds";
+import { renewPassphrase } from "./stack/resetPassphrase";
 import { targetOf } from "./stack/resolveTarget";
-import { unwantedLoss } from "./destroy/retentionGuard";
+import { passingStack } from "./stack/temporaryStack";
+import { renewLogin } from "./stack/updateKubeconfig";
 
 /** Runs one of Pulumi's commands on a stack, after naming the cluster that it connects to. */
 export async function operate(request: Request, tools: Tools): Promise<Answer> {

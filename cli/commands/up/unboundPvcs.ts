@@ -1,7 +1,7 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
-import { asObject, textAt } from "../../lib/util/json";
 import type { Step } from "../../lib/plan/compare/step";
+import { asObject, textAt } from "../../lib/util/json";
 
 const claimKind = "PersistentVolumeClaim";
 

@@ -1,18 +1,18 @@
 import { type Absence, watchFrontEnds } from "../../lib/frontend/downtimeMonitor";
-import { inTime } from "../../lib/util/async";
-import { readProject } from "../../lib/yaml/projectFile";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { addToRecord, noteRestarts, takeForecasts } from "../../lib/pulumi/state/stackTags";
+import { inTime } from "../../lib/util/async";
 import { durationText } from "../../lib/util/duration";
-import { Told } from "./progress/engineEvents";
-import { absenceLines, frontEndLines, plainRestarts } from "./report/summary";
-import { observed } from "./progress/runWithProgress";
-import { openText } from "./report/remainingWork";
-import { optionsForUpdate } from "./pulumiFlags";
-import type { Plan } from "./plan/plan";
-import { remembered } from "./stack/pendingChanges";
-import { scoreLines, scoreOf } from "./report/planAccuracy";
+import { readProject } from "../../lib/yaml/projectFile";
 import type { Subject } from "./context";
+import type { Plan } from "./plan/plan";
+import { Told } from "./progress/engineEvents";
+import { observed } from "./progress/runWithProgress";
+import { optionsForUpdate } from "./pulumiFlags";
+import { scoreLines, scoreOf } from "./report/planAccuracy";
+import { openText } from "./report/remainingWork";
+import { absenceLines, frontEndLines, plainRestarts } from "./report/summary";
+import { remembered } from "./stack/pendingChanges";
 
 /** Seconds for which nobody waits for a cluster that doesn't answer. */
 const patience = 5;

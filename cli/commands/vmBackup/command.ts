@@ -1,18 +1,18 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
-import { checkReplicas } from "../../lib/frontend/replicas";
 import { actionUsage } from "../../lib/args/subcommands";
-import { Failure } from "../../lib/util/errors";
-import { outputOf, visible } from "../../lib/terminal/output";
+import { frontEndPods } from "../../lib/frontend/pods";
+import { checkReplicas } from "../../lib/frontend/replicas";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import { readLine, withStack } from "../../lib/pulumi/stackOptions";
-import { frontEndPods } from "../../lib/frontend/pods";
+import { outputOf, visible } from "../../lib/terminal/output";
+import { Failure } from "../../lib/util/errors";
 import { declaration } from "./actions";
+import { type Outputs, Role } from "./execRole";
 import { exportMachine } from "./export";
 import { fetchFile } from "./file";
 import { requestIn, type VmBackupRequest } from "./options";
-import { type Outputs, Role } from "./execRole";
 
 /** Has the role write its answer to the output. Answers with the role's exit code. */
 function pass(

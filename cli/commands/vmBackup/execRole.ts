@@ -1,10 +1,10 @@
 import { PassThrough, type Writable } from "node:stream";
 import { keptPasswordsName } from "../../../components/backup";
+import type { FrontEndPod } from "../../lib/frontend/pods";
 import type { Api } from "../../lib/kubernetes/client";
 import { Text } from "../../lib/kubernetes/execStreams";
 import { Failure } from "../../lib/util/errors";
 import { asObject, jsonIn, type JsonObject, objectAt, textAt } from "../../lib/util/json";
-import type { FrontEndPod } from "../../lib/frontend/pods";
 
 const entrypoint = "/usr/local/bin/entrypoint";
 

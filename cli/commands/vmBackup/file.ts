@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { Text } from "../../lib/kubernetes/execStreams";
 import { Failure } from "../../lib/util/errors";
-import { fill, hasArrived } from "./verifyDownload";
 import type { Outputs, Role } from "./execRole";
+import { fill, hasArrived } from "./verifyDownload";
 
 /** Number of times that a file may arrive without its end. */
 const patience = 5;

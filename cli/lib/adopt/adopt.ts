@@ -1,26 +1,26 @@
 import { componentType, shell } from "../../../components/util";
+import { commandName } from "../args/parse";
+import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
 import { addressOf, type Api } from "../kubernetes/client";
 import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
-import { commandName } from "../args/parse";
+import { nameOf } from "../kubernetes/objectMeta";
+import type { Tools } from "../pulumi/commandContext";
+import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
+import type { Backend } from "../pulumi/state/backend";
+import { isConfirmed } from "../terminal/prompt";
 import { Failure } from "../util/errors";
 import { asObject, type JsonObject, objectAt } from "../util/json";
-import { nameOf } from "../kubernetes/objectMeta";
-import { isConfirmed } from "../terminal/prompt";
 import { enumerated } from "../util/text";
-import type { Tools } from "../pulumi/commandContext";
-import type { Backend } from "../pulumi/state/backend";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
+import { foundState, type FoundState } from "./buildState";
 import { importFound } from "./importState";
-import { consequencesOf, descriptionOf } from "./summary";
 import { refuseEmptyCloud } from "./missingDatabaseGuard";
-import { refuseForeignNamespace } from "./namespaceGuard";
 import { forgottenObjects } from "./missingFromState";
+import { refuseForeignNamespace } from "./namespaceGuard";
 import { idOf } from "./objectState";
-import { isOutdated } from "./staleState";
 import { refusalFor } from "./ownership";
 import { importPendingCreates } from "./pendingCreates";
-import { foundState, type FoundState } from "./buildState";
+import { isOutdated } from "./staleState";
+import { consequencesOf, descriptionOf } from "./summary";
 
 /** What the user has said to a command. */
 export interface Wishes {

@@ -1,16 +1,16 @@
 import { componentType } from "../../../components/util";
-import { addressOf, type Api } from "../kubernetes/client";
-import { isFrontEnd, releaseOf } from "../kubernetes/frontEndLabels";
-import { asObject, type JsonObject } from "../util/json";
-import { nameOf } from "../kubernetes/objectMeta";
-import { liveStack } from "../pulumi/liveObjects";
-import type { RehearsedStack } from "../pulumi/desiredState";
 import { isMade } from "../evaluate/resources/placeholders";
 import type { Registration } from "../evaluate/resources/resource";
 import { revealed } from "../evaluate/resources/secrets";
+import { addressOf, type Api } from "../kubernetes/client";
+import { isFrontEnd, releaseOf } from "../kubernetes/frontEndLabels";
+import { nameOf } from "../kubernetes/objectMeta";
+import type { RehearsedStack } from "../pulumi/desiredState";
+import { liveStack } from "../pulumi/liveObjects";
+import { asObject, type JsonObject } from "../util/json";
 import { generatedState, generatedValues } from "./generatedSecrets";
-import { leftOverStates } from "./orphans";
 import { objectState, referenceOf } from "./objectState";
+import { leftOverStates } from "./orphans";
 import { withSealed } from "./secretValues";
 
 /** What a stack's state would be if it had never been lost. */

@@ -1,14 +1,7 @@
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
-import {
-  asObject,
-  isObject,
-  type Json,
-  type JsonObject,
-  mapObject,
-  objectAt,
-} from "../util/json";
 import type { Registration } from "../evaluate/resources/resource";
 import { placeholder, placeholderPrefix, revealed } from "../evaluate/resources/secrets";
+import { asObject, isObject, type Json, type JsonObject, mapObject, objectAt } from "../util/json";
 import { sealed } from "./secretValues";
 
 /** A value that was generated, as a Secret has it, by the placeholder that stands for it in a rehearsal. */

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { kubernetesProvider } from "../kubernetes/providerCluster";
 import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
-import { type JsonObject, objectsAt, textAt } from "../util/json";
+import { kubernetesProvider } from "../kubernetes/providerCluster";
 import type { Backend } from "../pulumi/state/backend";
-import { sealed } from "./secretValues";
+import { type JsonObject, objectsAt, textAt } from "../util/json";
 import type { FoundState } from "./buildState";
+import { sealed } from "./secretValues";
 
 /** Writes the found resources into a stack's state, in one step. Those that it has beside them stay. */
 export async function importFound(

@@ -1,12 +1,12 @@
 import { claimName } from "../../../components/kubernetes";
 import { componentType, shell } from "../../../components/util";
+import { commandName } from "../args/parse";
 import { addressOf, type Api } from "../kubernetes/client";
 import { instanceOf, isFrontEnd } from "../kubernetes/frontEndLabels";
+import { kindOf, nameOf, namespaceOf, newestFirst } from "../kubernetes/objectMeta";
 import { leavingText } from "../kubernetes/terminatingPvc";
-import { commandName } from "../args/parse";
 import { Failure } from "../util/errors";
 import { type JsonObject, objectAt, textAt, valueAt } from "../util/json";
-import { kindOf, nameOf, namespaceOf, newestFirst } from "../kubernetes/objectMeta";
 
 type Cluster = Pick<Api, "find" | "list">;
 

@@ -1,8 +1,8 @@
 import { componentType } from "../../../components/util";
 import { instanceOf, isFrontEnd } from "../kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, textAt } from "../util/json";
 import { nameOf } from "../kubernetes/objectMeta";
 import type { RehearsedStack } from "../pulumi/desiredState";
+import { type JsonObject, objectAt, textAt } from "../util/json";
 
 /**
  * What a program declares of front-ends that have run, and whose objects the state has no longer: a `refresh` takes out what somebody has

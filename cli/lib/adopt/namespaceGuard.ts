@@ -1,9 +1,9 @@
 import { packageName } from "../../../components/util";
 import { addressOf, type Api } from "../kubernetes/client";
 import { instanceOf } from "../kubernetes/frontEndLabels";
+import type { RehearsedStack } from "../pulumi/desiredState";
 import { Failure } from "../util/errors";
 import { type JsonObject, textAt } from "../util/json";
-import type { RehearsedStack } from "../pulumi/desiredState";
 
 /**
  * Refuses a namespace of others that `destroy` would delete with everything in it. Pulumi's provider for Kubernetes refuses

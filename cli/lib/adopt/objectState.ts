@@ -1,3 +1,5 @@
+import { isSecret, marked, revealed } from "../evaluate/resources/secrets";
+import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import {
   asObject,
   isObject,
@@ -7,8 +9,6 @@ import {
   objectAt,
   textAt,
 } from "../util/json";
-import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { isSecret, marked, revealed } from "../evaluate/resources/secrets";
 import { findPulumiManager } from "./fieldManagers";
 import { sealed } from "./secretValues";
 

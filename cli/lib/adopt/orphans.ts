@@ -1,10 +1,10 @@
 import { keptPasswordsName } from "../../../components/backup";
 import { componentType } from "../../../components/util";
+import { type Registration, urnOf } from "../evaluate/resources/resource";
 import { addressOf } from "../kubernetes/client";
 import { instanceOf } from "../kubernetes/frontEndLabels";
-import type { JsonObject } from "../util/json";
 import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { type Registration, urnOf } from "../evaluate/resources/resource";
+import type { JsonObject } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
 import { objectState, referenceOf } from "./objectState";
 

@@ -1,10 +1,10 @@
 import { packageName, shell } from "../../../components/util";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
 import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { Backend } from "../pulumi/state/backend";
 import { jsonOf } from "../pulumi/cli/runner";
 import { isFormer } from "../pulumi/state/archivedStack";
+import { Backend } from "../pulumi/state/backend";
 import { statePlaces } from "../pulumi/state/localBackend";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
 
 /** Why a front-end in the cluster can't belong to a stack that doesn't know it; undefined if it can. */

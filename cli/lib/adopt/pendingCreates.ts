@@ -1,11 +1,11 @@
 import { packageName } from "../../../components/util";
 import { addressOf, type Api } from "../kubernetes/client";
 import { instanceOf } from "../kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
 import { kindOf, nameOf } from "../kubernetes/objectMeta";
-import { enumerated } from "../util/text";
 import type { Tools } from "../pulumi/commandContext";
 import type { Backend } from "../pulumi/state/backend";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
+import { enumerated } from "../util/text";
 import { findPulumiEntry, findPulumiManager } from "./fieldManagers";
 import { idOf } from "./objectState";
 import { ownerOf } from "./ownership";

@@ -1,6 +1,6 @@
-import { type Json, type JsonObject, replaceIn } from "../util/json";
 import { isSecret, revealed } from "../evaluate/resources/secrets";
 import { signatureKey, signatures } from "../evaluate/resources/signatures";
+import { type Json, type JsonObject, replaceIn } from "../util/json";
 
 /** A secret as Pulumi imports it, which then encrypts it. */
 export function sealed(value: Json): JsonObject {

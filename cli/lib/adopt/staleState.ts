@@ -1,7 +1,7 @@
 import { addressOf, type Api } from "../kubernetes/client";
 import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, textAt } from "../util/json";
 import { nameOf } from "../kubernetes/objectMeta";
+import { type JsonObject, objectAt, textAt } from "../util/json";
 
 /**
  * True if a state is older than its front-end, as after it was restored from a backup: the pods use passwords and keys that it doesn't

@@ -1,13 +1,13 @@
+import { className, type Registration } from "../evaluate/resources/resource";
 import type { Api } from "../kubernetes/client";
 import { commandingPod, releaseOf } from "../kubernetes/frontEndLabels";
-import { agoText } from "../util/time";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import { inTime } from "../util/async";
 import { type JsonObject, textAt } from "../util/json";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import { enumerated, enumeratedBriefly } from "../util/text";
-import { className, type Registration } from "../evaluate/resources/resource";
-import { findPulumiEntry } from "./fieldManagers";
+import { agoText } from "../util/time";
 import type { FoundState } from "./buildState";
+import { findPulumiEntry } from "./fieldManagers";
 
 /** Says whose front-end runs in the cluster: its name, version and age, and what it has. */
 export async function descriptionOf(api: Api, live: JsonObject, now = Date.now()): Promise<string> {

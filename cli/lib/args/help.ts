@@ -1,5 +1,5 @@
-import { commandName } from "./parse";
 import type { Declaration, OptionTable } from "./commandSpec";
+import { commandName } from "./parse";
 
 /** The answer to `--help`. */
 export function usageOf({ verb, does, form, example, forms, options, notes }: Declaration): string {

@@ -1,9 +1,9 @@
 import { parseArgs } from "node:util";
 import { shell } from "../../../components/util";
-import type { Declaration, OptionTable, Values } from "./commandSpec";
 import { Failure } from "../util/errors";
-import { optionAdvice, optionMeantBy, stackMeantBy, wordHabit } from "./suggestions";
+import type { Declaration, OptionTable, Values } from "./commandSpec";
 import { withNpmOptions } from "./npmConfig";
+import { optionAdvice, optionMeantBy, stackMeantBy, wordHabit } from "./suggestions";
 
 /** The command as people type it, in a clone as in a program of their own. */
 export const commandName = "npx opennebula-kubernetes";

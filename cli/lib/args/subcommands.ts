@@ -1,8 +1,8 @@
 import { shell } from "../../../components/util";
-import { type Declaration, type OptionTable } from "./commandSpec";
 import { Failure } from "../util/errors";
-import { usageOf } from "./help";
 import { nearest } from "../util/text";
+import { type Declaration, type OptionTable } from "./commandSpec";
+import { usageOf } from "./help";
 
 /** What a verb can be told to do by the word after it. */
 export interface Action {

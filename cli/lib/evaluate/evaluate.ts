@@ -1,21 +1,21 @@
 import { existsSync, openSync } from "node:fs";
 import { devNull } from "node:os";
 import * as path from "node:path";
+import { warn } from "../terminal/output";
 import { errorText, Failure } from "../util/errors";
 import { allTexts, type Json, mapObject, type JsonObject } from "../util/json";
-import { warn } from "../terminal/output";
 import { readProject, type Project } from "../yaml/projectFile";
 import type { ConfigType } from "./config/projectConfig";
-import { listen } from "./monitor/listener";
-import { imageBuilds, type ImageBuild } from "./resources/imageBuilds";
-import { commandFor, type Launch, placeOf } from "./runtime/languages";
+import { neededSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
 import { manifestFiles, type ManifestFile } from "./manifests/files";
+import { listen } from "./monitor/listener";
 import { Findings, Monitor } from "./monitor/mockMonitor";
+import { imageBuilds, type ImageBuild } from "./resources/imageBuilds";
 import { type Placeholder, placeholdersIn } from "./resources/placeholders";
-import { type Ending, reasonIn, run } from "./runtime/runProgram";
 import type { Registration } from "./resources/resource";
 import { covered, marked, redacted, secretSettings } from "./resources/secrets";
-import { neededSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
+import { commandFor, type Launch, placeOf } from "./runtime/languages";
+import { type Ending, reasonIn, run } from "./runtime/runProgram";
 
 export interface RehearsalOptions {
   /** Stack whose configuration counts. Default: "dev". */

@@ -1,9 +1,9 @@
 import { credentialsMount } from "../../../components/configuration";
 import { commandName } from "../args/parse";
+import { type Api, ApiError } from "../kubernetes/client";
+import { namespaceOf } from "../kubernetes/objectMeta";
 import { errorText } from "../util/errors";
 import { type JsonObject, objectsAt, textAt } from "../util/json";
-import { namespaceOf } from "../kubernetes/objectMeta";
-import { type Api, ApiError } from "../kubernetes/client";
 
 /** oneadmin's password, from the Secret that a front-end's pods use. */
 export async function passwordOf(api: Api, statefulSet: JsonObject): Promise<string> {

@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
-import { type JsonObject, objectAt, textAt } from "../util/json";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import type { Api } from "../kubernetes/client";
 import { instanceOf, isFrontEnd, leads } from "../kubernetes/frontEndLabels";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import { isReady } from "../kubernetes/podStatus";
+import { type JsonObject, objectAt, textAt } from "../util/json";
 
 /** What an update did to the pods of a front-end. */
 export interface Absence {

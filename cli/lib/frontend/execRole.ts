@@ -1,6 +1,6 @@
+import { commandName } from "../args/parse";
 import type { Api } from "../kubernetes/client";
 import { Text } from "../kubernetes/execStreams";
-import { commandName } from "../args/parse";
 import { Failure } from "../util/errors";
 import { isObject, type JsonObject } from "../util/json";
 import type { FrontEndPod } from "./pods";

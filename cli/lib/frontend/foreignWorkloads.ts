@@ -1,8 +1,8 @@
 import { claimName } from "../../../components/kubernetes";
-import { type JsonObject, textAt } from "../util/json";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import type { Api } from "../kubernetes/client";
 import { instanceOf } from "../kubernetes/frontEndLabels";
+import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { type JsonObject, textAt } from "../util/json";
 
 // Namespaces of what runs in each new cluster.
 const ofCluster = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;

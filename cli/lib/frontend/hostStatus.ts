@@ -1,8 +1,8 @@
 import { type HypervisorState, statesOf } from "../../../components/hypervisors";
 import type { Address, Api } from "../kubernetes/client";
-import { program } from "./inlineScript";
 import { errorText } from "../util/errors";
 import { type JsonObject, textAt } from "../util/json";
+import { program } from "./inlineScript";
 
 /** A hypervisor, with what it reports of its packages. */
 export interface HostStatus extends HypervisorState {

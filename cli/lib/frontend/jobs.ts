@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type Address, type Api, ApiError } from "../kubernetes/client";
-import { asObject, type JsonObject, objectAt, textAt } from "../util/json";
 import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { asObject, type JsonObject, objectAt, textAt } from "../util/json";
 
 const day = 24 * 3600;
 

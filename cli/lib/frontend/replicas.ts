@@ -1,8 +1,8 @@
 import { describeOutage, readReplicas, type Replica } from "../../../components/replicas";
-import { type JsonObject, valueAt } from "../util/json";
+import { type Address, type Api, ApiError } from "../kubernetes/client";
 import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import { inOneLine } from "../terminal/output";
-import { type Address, type Api, ApiError } from "../kubernetes/client";
+import { type JsonObject, valueAt } from "../util/json";
 
 type Reader = Pick<Api, "find" | "list">;
 

@@ -1,6 +1,10 @@
-import { telling } from "../util/heartbeat";
-import { type ImageBuild, maskedArgument, secretArguments } from "../evaluate/resources/imageBuilds";
+import {
+  type ImageBuild,
+  maskedArgument,
+  secretArguments,
+} from "../evaluate/resources/imageBuilds";
 import type { Shell } from "../pulumi/cli/subprocess";
+import { telling } from "../util/heartbeat";
 
 /** Builds an image of a stack as `up` does, in the project's folder. */
 export async function buildImage(

@@ -1,7 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
-import { errorText } from "../util/errors";
 import type { Shell } from "../pulumi/cli/subprocess";
+import { errorText } from "../util/errors";
 
 /** Returns the error code of accessing a file, such as "EACCES", or undefined if the access is allowed. */
 type Access = (path: string, mode: number) => unknown;

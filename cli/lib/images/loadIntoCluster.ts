@@ -1,16 +1,16 @@
 import { shell } from "../../../components/util";
-import type { Api } from "../kubernetes/client";
-import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
-import { findLocalNode } from "../kubernetes/hostIdentity";
-import { errorText } from "../util/errors";
-import { findExecutable } from "../util/pulumiBinaries";
-import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
-import { telling } from "../util/heartbeat";
-import { nameOf } from "../kubernetes/objectMeta";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import type { Tools } from "../pulumi/commandContext";
-import { buildImage } from "./build";
+import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
+import type { Api } from "../kubernetes/client";
+import { findLocalNode } from "../kubernetes/hostIdentity";
+import { nameOf } from "../kubernetes/objectMeta";
 import type { Shell } from "../pulumi/cli/subprocess";
+import type { Tools } from "../pulumi/commandContext";
+import { errorText } from "../util/errors";
+import { telling } from "../util/heartbeat";
+import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
+import { findExecutable } from "../util/pulumiBinaries";
+import { buildImage } from "./build";
 
 type Target = Pick<Login, "kubeconfig" | "context">;
 

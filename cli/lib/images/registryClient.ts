@@ -1,7 +1,7 @@
 import { nameAndTag } from "../../../components/image";
 import { requestErrorText } from "../util/errors";
-import { type JsonObject, textAt } from "../util/json";
 import { jsonOf } from "../util/inputLimits";
+import { type JsonObject, textAt } from "../util/json";
 import type { Credentials } from "./dockerCredentials";
 
 /** An image in a registry. */

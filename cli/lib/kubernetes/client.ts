@@ -1,5 +1,10 @@
-import { type JsonObject, textAt, valueAt } from "../util/json";
 import { limits } from "../util/inputLimits";
+import { type JsonObject, textAt, valueAt } from "../util/json";
+import { actingAs, logIn } from "./auth/connection";
+import type { UserLogin } from "./auth/execCredential";
+import type { Login } from "./auth/kubeconfig";
+import type * as kubernetes from "./clientNode.mjs" with { "resolution-mode": "import" };
+import { inStep, type Socket, type Streams, Text } from "./execStreams";
 import { nameOf, namespaceOf } from "./objectMeta";
 import {
   allPages,
@@ -13,11 +18,6 @@ import {
   plain,
   reasonOf,
 } from "./responses";
-import type * as kubernetes from "./clientNode.mjs" with { "resolution-mode": "import" };
-import { actingAs, logIn } from "./auth/connection";
-import type { Login } from "./auth/kubeconfig";
-import { inStep, type Socket, type Streams, Text } from "./execStreams";
-import type { UserLogin } from "./auth/execCredential";
 
 export { ApiError } from "./responses";
 

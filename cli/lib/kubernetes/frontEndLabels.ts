@@ -1,8 +1,8 @@
 import { leaderLabel, podName } from "../../../components/kubernetes";
 import { pickCommandPod } from "../../../components/replicas";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
-import { isLabelled, kindOf, nameOf, namespaceOf } from "./objectMeta";
 import type { Address, Api } from "./client";
+import { isLabelled, kindOf, nameOf, namespaceOf } from "./objectMeta";
 
 /** The name of the front-end in an object's labels. */
 export function instanceOf(object: JsonObject): string | undefined {

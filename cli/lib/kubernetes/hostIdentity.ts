@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
 import { type JsonObject, textAt } from "../util/json";
-import { nameOf } from "./objectMeta";
 import { ownNode } from "./localNode";
+import { nameOf } from "./objectMeta";
 
 /** What identifies a Linux host when its IP address changes. */
 interface HostIdentity {

@@ -2,8 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import type * as client from "@kubernetes/client-node" with { "resolution-mode": "import" };
 import { commandName } from "../args/parse";
 import { errorText } from "../util/errors";
-import { type JsonObject, textAt } from "../util/json";
 import { limits } from "../util/inputLimits";
+import { type JsonObject, textAt } from "../util/json";
 
 /** An error of the API server, with its HTTP status; 0 if it can't be reached. */
 export class ApiError extends Error {

@@ -1,8 +1,8 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { type JsonObject, textAt } from "../util/json";
-import { nameOf, namespaceOf } from "./objectMeta";
 import { instanceOf } from "./frontEndLabels";
+import { nameOf, namespaceOf } from "./objectMeta";
 
 /**
  * What to do about a claim that somebody has deleted; undefined if nobody has. Kubernetes waits with it until no pod uses the claim,

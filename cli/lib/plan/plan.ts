@@ -1,24 +1,29 @@
 import { componentType } from "../../../components/util";
 import { enumerated } from "../util/text";
-import { byFrontEnd, type FrontEndChange } from "./frontEndChange";
-import { addressRule } from "./rules/addresses";
-import { dataRule } from "./rules/storage";
-import { edgeRule } from "./rules/tls";
-import { featuresRule } from "./rules/features";
-import { hypervisorsRule } from "./rules/hypervisors";
-import { keysRule } from "./rules/credentials";
-import { lifeRule, namespaceSentence, protectionSentence, refusalSentences } from "./rules/lifecycle";
-import { networkRule } from "./rules/network";
-import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/auxiliaryResources";
-import { recoveryRule } from "./rules/recovery";
-import { renameSentence, retentionSentence } from "./rules/renames";
-import { idleSentence, restSentences } from "./rules/fallback";
-import { restartRule, versionRule } from "./rules/restart";
-import { rolesRule } from "./rules/daemons";
-import { joined, type Rule, type Sentence, sentence, type Sentences, weights } from "./planItem";
+import { stepsBetween } from "./compare/computeSteps";
 import type { Side } from "./compare/snapshot";
 import type { Step } from "./compare/step";
-import { stepsBetween } from "./compare/computeSteps";
+import { byFrontEnd, type FrontEndChange } from "./frontEndChange";
+import { joined, type Rule, type Sentence, sentence, type Sentences, weights } from "./planItem";
+import { addressRule } from "./rules/addresses";
+import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/auxiliaryResources";
+import { keysRule } from "./rules/credentials";
+import { rolesRule } from "./rules/daemons";
+import { idleSentence, restSentences } from "./rules/fallback";
+import { featuresRule } from "./rules/features";
+import { hypervisorsRule } from "./rules/hypervisors";
+import {
+  lifeRule,
+  namespaceSentence,
+  protectionSentence,
+  refusalSentences,
+} from "./rules/lifecycle";
+import { networkRule } from "./rules/network";
+import { recoveryRule } from "./rules/recovery";
+import { renameSentence, retentionSentence } from "./rules/renames";
+import { restartRule, versionRule } from "./rules/restart";
+import { dataRule } from "./rules/storage";
+import { edgeRule } from "./rules/tls";
 
 /** The plan for one front-end, or for what else a program declares. */
 export interface Chapter {

@@ -1,6 +1,6 @@
 import { enumerated } from "../util/text";
-import type { FrontEndChange } from "./frontEndChange";
 import type { Step } from "./compare/step";
+import type { FrontEndChange } from "./frontEndChange";
 
 /** The order of a plan's sentences. */
 export const weights = {

@@ -1,7 +1,7 @@
 import type { Api } from "../kubernetes/client";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../util/json";
 import { nameOf } from "../kubernetes/objectMeta";
 import type { RehearsedStack } from "../pulumi/desiredState";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../util/json";
 
 /** A stack, and the cluster that it is deployed to. */
 export interface Subject {

@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { homedir } from "node:os";
 import { promisify } from "node:util";
 import { shell } from "../../../components/util";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { errorText } from "../util/errors";
 import { type JsonObject, isObject, objectAt, textAt, valueAt } from "../util/json";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { ok, fails, type Finding } from "./result";
 
 /** State of the Docker engine. */

@@ -1,7 +1,7 @@
-import type { Api } from "../kubernetes/client";
-import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
-import { handover } from "../images/loadIntoCluster";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { handover } from "../images/loadIntoCluster";
+import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
+import type { Api } from "../kubernetes/client";
 import { ok, warning, type Finding } from "./result";
 
 /** Says how images that are pushed nowhere get to the cluster. */

@@ -1,7 +1,7 @@
-import { errorText } from "../util/errors";
-import type { Backend } from "../pulumi/state/backend";
 import { engineVersion, MissingPulumi, type Place, type Pulumi } from "../pulumi/cli/runner";
+import type { Backend } from "../pulumi/state/backend";
 import { loginAdvice } from "../pulumi/state/localBackend";
+import { errorText } from "../util/errors";
 import { ok, fails, warning, type Finding } from "./result";
 
 /** Checks whether Pulumi is installed, in a version that the project accepts. */

@@ -1,8 +1,8 @@
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { credentialsFor } from "../images/dockerCredentials";
-import { ok, fails, warning, type Finding } from "./result";
 import { type Answer, Registry, type Repository, repositoryOf } from "../images/registryClient";
+import { ok, fails, warning, type Finding } from "./result";
 
 /** Checks whether the registry of each image that is built accepts a push. `insecure` are those without TLS. */
 export function pushFindings(

@@ -1,8 +1,8 @@
 import { shell } from "../../../components/util";
-import { addressOf, type Api } from "../kubernetes/client";
-import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import { numberOf } from "../kubernetes/clusterId";
 import { commandName } from "../args/parse";
+import { addressOf, type Api } from "../kubernetes/client";
+import { numberOf } from "../kubernetes/clusterId";
+import { isFrontEnd } from "../kubernetes/frontEndLabels";
 import { Failure } from "../util/errors";
 import { objectAt, objectsAt, textAt } from "../util/json";
 import type { Backend } from "./state/backend";

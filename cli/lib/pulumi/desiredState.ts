@@ -1,13 +1,13 @@
 import { componentType } from "../../../components/util";
-import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import { type ProviderSettings, settingsBy } from "../kubernetes/auth/kubeconfig";
-import { asObject, type JsonObject, mapObject, textAt } from "../util/json";
-import { kindOf, nameOf } from "../kubernetes/objectMeta";
+import { type Rehearsal, rehearse } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { isMade } from "../evaluate/resources/placeholders";
-import { type Rehearsal, rehearse } from "../evaluate/evaluate";
 import type { Registration } from "../evaluate/resources/resource";
 import { covered, revealed } from "../evaluate/resources/secrets";
+import { type ProviderSettings, settingsBy } from "../kubernetes/auth/kubeconfig";
+import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { kindOf, nameOf } from "../kubernetes/objectMeta";
+import { asObject, type JsonObject, mapObject, textAt } from "../util/json";
 import type { Options } from "./stackOptions";
 
 /** A resource of the Kubernetes provider that the stack's program declares. */

@@ -1,7 +1,7 @@
 import { type Address, addressOf, type Api } from "../kubernetes/client";
 import { instanceOf } from "../kubernetes/frontEndLabels";
-import { type JsonObject, textAt, valueAt } from "../util/json";
 import { nameOf, newestFirst } from "../kubernetes/objectMeta";
+import { type JsonObject, textAt, valueAt } from "../util/json";
 import { type DeclaredResource, isGenerated } from "./desiredState";
 
 /** A declared object, and its counterpart in the cluster. */

@@ -1,14 +1,19 @@
+import { placeOf } from "../evaluate/runtime/languages";
+import {
+  findLogin,
+  type Login,
+  loginName,
+  type ProviderSettings,
+} from "../kubernetes/auth/kubeconfig";
 import { Api } from "../kubernetes/client";
-import { findLogin, type Login, loginName, type ProviderSettings } from "../kubernetes/auth/kubeconfig";
 import { errorText } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
-import { placeOf } from "../evaluate/runtime/languages";
-import type { Tools } from "./commandContext";
-import { type Backend, configuredProvider, findBackend } from "./state/backend";
 import { MissingPulumi, type Place } from "./cli/runner";
-import type { Options } from "./stackOptions";
 import { lastCluster, refuseForeignCluster } from "./clusterGuard";
+import type { Tools } from "./commandContext";
 import type { RehearsedStack } from "./desiredState";
+import type { Options } from "./stackOptions";
+import { type Backend, configuredProvider, findBackend } from "./state/backend";
 
 /** A cluster that answers. */
 export interface Cluster {

@@ -1,5 +1,5 @@
-import { readProject } from "../yaml/projectFile";
 import { stackNames } from "../evaluate/config/stackConfig";
+import { readProject } from "../yaml/projectFile";
 import type { Place, Pulumi } from "./cli/runner";
 import { statePlaces } from "./state/localBackend";
 

@@ -1,15 +1,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { type Declaration, flag, option, type OptionTable, type Values } from "../args/commandSpec";
 import { type helpOption, readArguments, type Readable } from "../args/parse";
-import {
-  type Declaration,
-  flag,
-  option,
-  type OptionTable,
-  type Values,
-} from "../args/commandSpec";
-import { Failure } from "../util/errors";
 import { stackMeantBy } from "../args/suggestions";
+import { Failure } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
 import type { Place, Pulumi } from "./cli/runner";
 import { selectedStack } from "./selectedStack";

@@ -1,17 +1,17 @@
 import { publishedImage } from "../../../components/image";
 import type { OpenNebulaArgs } from "../../../index";
+import type { Evaluate } from "../evaluate/evaluate";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { normalizeProxyVariables, readProxy } from "../images/buildProxy";
+import { findDockerProblem } from "../images/dockerAccess";
+import { type Delivery, planDelivery, provideImage } from "../images/loadIntoCluster";
 import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
+import { processorsOf } from "../preflight/cluster/nodes";
+import { Shell } from "../pulumi/cli/subprocess";
+import type { Tools } from "../pulumi/commandContext";
 import { Failure } from "../util/errors";
 import type { JsonObject } from "../util/json";
-import { processorsOf } from "../preflight/cluster/nodes";
-import type { Tools } from "../pulumi/commandContext";
-import { type Delivery, planDelivery, provideImage } from "../images/loadIntoCluster";
-import { Shell } from "../pulumi/cli/subprocess";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import type { Evaluate } from "../evaluate/evaluate";
 import { imageOfFrontEnd } from "./manifests";
-import { findDockerProblem } from "../images/dockerAccess";
-import { normalizeProxyVariables, readProxy } from "../images/buildProxy";
 
 /** The image of a front-end, and the nodes that can run it. */
 export type ImageArgs = Pick<OpenNebulaArgs, "image" | "scheduling">;

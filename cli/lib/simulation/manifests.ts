@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import sshpk from "sshpk";
 import type { OpenNebulaArgs } from "../../../index";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
-import { kindOf } from "../kubernetes/objectMeta";
-import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { type Evaluate, rehearse, type Rehearsal } from "../evaluate/evaluate";
+import type { ImageBuild } from "../evaluate/resources/imageBuilds";
+import { kindOf } from "../kubernetes/objectMeta";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
 
 const project = "opennebula-simulation";
 

@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Failure } from "../util/errors";
-import { isObject, objectAt, textAt, type JsonObject } from "../util/json";
 import { checkReferences, readSettingsFile } from "../util/inputLimits";
-import { decoded, loadSettings } from "./load";
+import { isObject, objectAt, textAt, type JsonObject } from "../util/json";
 import { checkText, yamlAdvice, yamlProblem } from "./errorHints";
 import { checkNodes } from "./goCompatibility";
+import { decoded, loadSettings } from "./load";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 

@@ -1,5 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checkFields, getIfKnown, mapInput, type Problems, wholeNumberRule } from "../../validation";
+import {
+  checkFields,
+  getIfKnown,
+  mapInput,
+  type Problems,
+  wholeNumberRule,
+} from "../../validation";
 import type { KnownHypervisor } from "../hypervisors";
 import { lineRule } from "./deviceSettings";
 

@@ -12,8 +12,8 @@ import {
   rangeList,
   type WithDefaults,
 } from "../../validation";
-import type { Destination } from "./destinations";
 import { type ExposeSettings, hasOwnAddress, ServiceType, TrafficPolicy } from "../service/expose";
+import type { Destination } from "./destinations";
 import { type AccessPeer, checkPeers, peerRules, requireEntries } from "./peers";
 
 /** Limits for connections to the front-end and from it. */

@@ -3,12 +3,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { objectMetadata, type Scope, selectorLabels } from "../../kubernetes";
 import { getIfKnown } from "../../validation";
-import type { Access, AccessSettings } from "./access";
-import type { Server } from "./destinations";
 import { type ExternalPort, externalPorts } from "../service/externalPorts";
-import { type AccessPeer, machinesIn, podsOf, policyPeers } from "./peers";
 import type { NetworkSettings } from "../settings";
 import { hasOwnProxy, trustedLogin } from "../trustedProxy";
+import type { Access, AccessSettings } from "./access";
+import type { Server } from "./destinations";
+import { type AccessPeer, machinesIn, podsOf, policyPeers } from "./peers";
 
 type EgressRule = k8s.types.input.networking.v1.NetworkPolicyEgressRule;
 type IngressRule = k8s.types.input.networking.v1.NetworkPolicyIngressRule;

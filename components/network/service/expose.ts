@@ -10,8 +10,8 @@ import {
   type Rule,
   type WithDefaults,
 } from "../../validation";
-import { checkNodePorts, nodePortViolation } from "./nodePorts";
 import { requireEntries } from "../policy/peers";
+import { checkNodePorts, nodePortViolation } from "./nodePorts";
 
 /** Kind of the external Service, in Kubernetes' words. */
 export const ServiceType = {

@@ -12,8 +12,8 @@ import {
   podDnsName,
   type Scope,
 } from "../../kubernetes";
-import { ServiceType } from "./expose";
 import type { NetworkSettings } from "../settings";
+import { ServiceType } from "./expose";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 

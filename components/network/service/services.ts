@@ -11,11 +11,11 @@ import {
   selectorLabels,
 } from "../../kubernetes";
 import { beforeChange } from "../../validation";
+import type { NetworkSettings } from "../settings";
+import { hasOwnProxy, trustedLogin } from "../trustedProxy";
 import { type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
 import { externalPorts } from "./externalPorts";
 import { lostUdp, nodeSshWarnings, takesPortsAnew } from "./warnings";
-import type { NetworkSettings } from "../settings";
-import { hasOwnProxy, trustedLogin } from "../trustedProxy";
 
 type ServiceSpec = k8s.types.input.core.v1.ServiceSpec;
 type ServicePort = k8s.types.input.core.v1.ServicePort;

@@ -1,8 +1,8 @@
 import { comparable } from "../../util";
-import { isMap, membersAt, placeOf, type Unknown } from "./suggestInput";
 import { movedText } from "./moves";
 import { shapeRemedy } from "./remedies";
 import { switchMeant } from "./scalars";
+import { isMap, membersAt, placeOf, type Unknown } from "./suggestInput";
 
 /** What people call a group who write all settings side by side, as variables of Terraform are. */
 const groups: Readonly<Record<string, string>> = {

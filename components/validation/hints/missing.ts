@@ -1,5 +1,5 @@
-import { joined, plainPath } from "./suggestInput";
 import { membersOf, typeAt } from "../schema";
+import { joined, plainPath } from "./suggestInput";
 import { yamlMembers } from "./yamlLine";
 
 /** What stands for a value that only the user knows. */

@@ -1,9 +1,9 @@
+import { membersOf, type ObjectSpec, typeAt } from "../schema";
 import { controller, type Group, scalarText, textIn } from "./foreignValues";
-import { isMap, lastName, meantAt, plainPath } from "./suggestInput";
 import { exampleAt } from "./missing";
 import { settingsIn } from "./onedSettings";
 import { switchMeant } from "./scalars";
-import { membersOf, type ObjectSpec, typeAt } from "../schema";
+import { isMap, lastName, meantAt, plainPath } from "./suggestInput";
 import { yamlMembers } from "./yamlLine";
 
 /** What to write where one value belongs, and not a list with one. */

@@ -1,10 +1,10 @@
 import { comparable, nearestName } from "../../util";
+import { type ObjectSpec, membersOf, referredType, typeAt, type TypeSpec } from "../schema";
 import { chartWords } from "./chartWords";
 import { type Group, type Place, scalarText } from "./foreignValues";
 import { groupIn } from "./groupTexts";
 import { hostsIn, withoutGroup } from "./hostList";
 import { meantScalar, meantWord, switchMeant } from "./scalars";
-import { type ObjectSpec, membersOf, referredType, typeAt, type TypeSpec } from "../schema";
 
 /** A name that a group doesn't have. */
 export interface Unknown {

@@ -1,12 +1,20 @@
 import { comparable, nearestName } from "../../util";
 import { isDeferred } from "../deferred";
+import { argsSpec, membersOf, type TypeSpec, typeAt } from "../schema";
 import { flatAdvice } from "./flatNames";
 import type { Group } from "./foreignValues";
-import { isMap, joined, meantAt, membersAt, placeOf, plainPath, type Unknown } from "./suggestInput";
 import { movedText } from "./moves";
 import { isOfOned, settingsIn } from "./onedSettings";
 import { switchMeant } from "./scalars";
-import { argsSpec, membersOf, type TypeSpec, typeAt } from "../schema";
+import {
+  isMap,
+  joined,
+  meantAt,
+  membersAt,
+  placeOf,
+  plainPath,
+  type Unknown,
+} from "./suggestInput";
 import { yamlLine, yamlMembers } from "./yamlLine";
 
 /** What to do about a name that a group doesn't have, as the end of a sentence. */

@@ -1,7 +1,7 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import type { InputRule, Rule, Violation } from "../problems";
-import { wholeNumberRule } from "./quantity";
 import { kindName, networkOf, plainAddress, type SpecialKind, specialKind } from "./cidrRanges";
+import { wholeNumberRule } from "./quantity";
 
 /** Value by which a user leaves the choice to OpenNebula. */
 export const auto = "auto";

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { distance } from "fastest-levenshtein";
 import { comparable } from "../../util";
-import { bareAddress, isDnsName } from "./addresses";
 import { hostsIn } from "../hints/hostList";
-import type { Rule } from "../problems";
-import { kindName, specialKind } from "./cidrRanges";
 import { yamlLine } from "../hints/yamlLine";
+import type { Rule } from "../problems";
+import { bareAddress, isDnsName } from "./addresses";
+import { kindName, specialKind } from "./cidrRanges";
 
 const dnsLabel = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 const qualifiedName = /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$/;

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { Api } from "../../../cli/lib/kubernetes/client";
-import { findLogin } from "../../../cli/lib/kubernetes/auth/kubeconfig";
-import { watchFrontEnds } from "../../../cli/lib/frontend/downtimeMonitor";
-import type { JsonObject } from "../../../cli/lib/util/json";
 import { readerOfBackups } from "../../../cli/commands/twin/backup/readerPod";
 import type { Release } from "../../../cli/commands/twin/context";
 import { attemptFor } from "../../../cli/commands/twin/upgrade";
+import { watchFrontEnds } from "../../../cli/lib/frontend/downtimeMonitor";
+import { findLogin } from "../../../cli/lib/kubernetes/auth/kubeconfig";
+import { Api } from "../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../cli/lib/util/json";
 import { answerOf, type RpcValue } from "../../image/xmlRpc";
 import { chances } from "../../support/chances";
 import { FrontEnd } from "../../support/frontEnd";

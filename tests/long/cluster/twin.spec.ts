@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
-import { newKeys, simulatedObjects } from "../../../cli/lib/simulation/manifests";
-import { formerArgs } from "../../../cli/commands/twin/clone/args";
-import { cutOff, twinObjects } from "../../../cli/commands/twin/clone/manifests";
 import { readerOfBackups } from "../../../cli/commands/twin/backup/readerPod";
 import { type BackupSource, openSource } from "../../../cli/commands/twin/backup/source";
+import { formerArgs } from "../../../cli/commands/twin/clone/args";
 import { Twin } from "../../../cli/commands/twin/clone/clone";
+import { cutOff, twinObjects } from "../../../cli/commands/twin/clone/manifests";
 import { attemptFor } from "../../../cli/commands/twin/upgrade";
+import { newKeys, simulatedObjects } from "../../../cli/lib/simulation/manifests";
 import { FrontEnd } from "../../support/frontEnd";
 import { evaluating } from "../../support/inProcess";
 import { kubectl, read, removeNamespace, runIn, startPod } from "../../support/kubectl";

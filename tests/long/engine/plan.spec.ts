@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { planBetween } from "../../../cli/lib/plan/plan";
-import type { Side } from "../../../cli/lib/plan/compare/snapshot";
 import { className } from "../../../cli/lib/evaluate/resources/resource";
+import type { Side } from "../../../cli/lib/plan/compare/snapshot";
+import { planBetween } from "../../../cli/lib/plan/plan";
 import { changesOf } from "../../support/changes";
 import { deployableChanges, PlannedStack } from "../../support/plannedStack";
 import { builtImage } from "../../support/project";

@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { programEnvironment } from "../../../lib/evaluate/runtime/environment";
+import { warn } from "../../../lib/terminal/output";
 import { Failure } from "../../../lib/util/errors";
 import { withoutGit } from "../../../lib/util/git";
-import { warn } from "../../../lib/terminal/output";
-import { programEnvironment } from "../../../lib/evaluate/runtime/environment";
 import { dependencies, finds, linkModules, type OwnPackage, ownPackages } from "./workspaces";
 
 /** Another commit of a repository beside the working tree. */

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, type StatsFs, statfsSync } from "node:fs";
 import { connect } from "node:net";
-import { ownAddress } from "../../../lib/kubernetes/localNode";
-import { errorText, Failure } from "../../../lib/util/errors";
-import { findExecutable } from "../../../lib/util/pulumiBinaries";
 import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
+import { ownAddress } from "../../../lib/kubernetes/localNode";
 import type { Place } from "../../../lib/pulumi/cli/runner";
 import { Shell } from "../../../lib/pulumi/cli/subprocess";
+import { errorText, Failure } from "../../../lib/util/errors";
+import { findExecutable } from "../../../lib/util/pulumiBinaries";
 
 /** CPU architectures for which OpenNebula has packages, as `uname -m` names them. */
 export type Architecture = "x86_64" | "aarch64";

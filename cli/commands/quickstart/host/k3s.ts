@@ -1,6 +1,6 @@
+import { isLabelled } from "../../../lib/kubernetes/objectMeta";
 import { errorText } from "../../../lib/util/errors";
 import type { JsonObject } from "../../../lib/util/json";
-import { isLabelled } from "../../../lib/kubernetes/objectMeta";
 import type { Host } from "./host";
 
 /** How to log in to the cluster of k3s. */

@@ -1,13 +1,13 @@
 import { isIP } from "node:net";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
 import { nodeAddress } from "../../../lib/kubernetes/localNode";
-import { textAt } from "../../../lib/util/json";
 import type { Tools } from "../../../lib/pulumi/commandContext";
+import { textAt } from "../../../lib/util/json";
 import { type OwnCluster, startedCluster } from "../cluster";
+import type { StackSettings } from "../settings";
 import type { Host } from "./host";
 import { isOwnK3s } from "./k3s";
 import { describeStaleAddress } from "./preflight";
-import type { StackSettings } from "../settings";
 
 /** Restarts k3s if its node has an address that this host no longer has. Returns the cluster with the current address. */
 export async function refreshNodeAddress(

@@ -1,7 +1,7 @@
 import { packagesScript } from "../../../../components/hypervisors";
 import { officialPackages } from "../../../../components/image";
-import type { Host } from "./host";
 import type { StackSettings } from "../settings";
+import type { Host } from "./host";
 
 const aptProxyFile = "/etc/apt/apt.conf.d/90opennebula-quickstart-proxy";
 

@@ -6,13 +6,13 @@ import { componentNameRule } from "../../../../components/validation";
 import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
 import { nodeAddress } from "../../../lib/kubernetes/localNode";
+import { classOf } from "../../../lib/preflight/context";
 import { errorText } from "../../../lib/util/errors";
 import { jsonIn, type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
-import { classOf } from "../../../lib/preflight/context";
 import type { OwnCluster } from "../cluster";
+import type { Wishes } from "../options";
 import type { Host } from "./host";
 import { k3sInstaller, k3sRanges } from "./k3s";
-import type { Wishes } from "../options";
 
 // Each check returns a list of messages, which is empty if the check passes. None of them changes the host.
 

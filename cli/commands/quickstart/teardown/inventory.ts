@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { hasOwnLabels, podName } from "../../../../components/kubernetes";
 import { packageName, shell } from "../../../../components/util";
-import { type Address, addressOf, type Api } from "../../../lib/kubernetes/client";
-import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
 import { commandName } from "../../../lib/args/parse";
+import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
+import { type Address, addressOf, type Api } from "../../../lib/kubernetes/client";
+import { nameOf } from "../../../lib/kubernetes/objectMeta";
 import { errorText } from "../../../lib/util/errors";
 import { type JsonObject, textAt, valueAt } from "../../../lib/util/json";
-import { nameOf } from "../../../lib/kubernetes/objectMeta";
 import { enumeratedBriefly } from "../../../lib/util/text";
-import { vmName } from "../vm/firstVm";
-import { OneClient, selectOwned } from "../vm/oneClient";
 import type { StackSettings } from "../settings";
 import { imageNames } from "../vm/diskImage";
+import { vmName } from "../vm/firstVm";
+import { OneClient, selectOwned } from "../vm/oneClient";
 import { InvalidXml, type XmlElement } from "../vm/xml";
 
 /** What is known of the stack that this command has made. */

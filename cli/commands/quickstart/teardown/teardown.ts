@@ -1,15 +1,24 @@
 import { shell } from "../../../../components/util";
-import type { Api } from "../../../lib/kubernetes/client";
-import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
-import { nodeAddress } from "../../../lib/kubernetes/localNode";
-import { otherTenants } from "../../../lib/frontend/foreignWorkloads";
 import { commandName } from "../../../lib/args/parse";
-import { errorText, Failure } from "../../../lib/util/errors";
+import { otherTenants } from "../../../lib/frontend/foreignWorkloads";
+import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
+import type { Api } from "../../../lib/kubernetes/client";
+import { nodeAddress } from "../../../lib/kubernetes/localNode";
 import { nameOf } from "../../../lib/kubernetes/objectMeta";
-import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
 import type { Tools } from "../../../lib/pulumi/commandContext";
-import { dismiss } from "../host/authorizedKeys";
+import { errorText, Failure } from "../../../lib/util/errors";
+import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
 import { findCluster, type OwnCluster } from "../cluster";
+import { dismiss } from "../host/authorizedKeys";
+import type { Host } from "../host/host";
+import { removeForwarding } from "../host/ipForwarding";
+import { isOwnK3s, removeK3s } from "../host/k3s";
+import { endNetwork } from "../host/libvirtNetwork";
+import { planHypervisorUpdate, refreshNodeAddress } from "../host/nodeAddress";
+import { removeAptProxy } from "../host/packages";
+import { runVerb } from "../runSubcommand";
+import { StackSettings } from "../settings";
+import { waitForLock } from "../waitForStackLock";
 import {
   emptyCloud,
   isEnrolled,
@@ -21,15 +30,6 @@ import {
   removeVolumes,
   untilGone,
 } from "./inventory";
-import { removeForwarding } from "../host/ipForwarding";
-import type { Host } from "../host/host";
-import { planHypervisorUpdate, refreshNodeAddress } from "../host/nodeAddress";
-import { isOwnK3s, removeK3s } from "../host/k3s";
-import { waitForLock } from "../waitForStackLock";
-import { endNetwork } from "../host/libvirtNetwork";
-import { runVerb } from "../runSubcommand";
-import { removeAptProxy } from "../host/packages";
-import { StackSettings } from "../settings";
 
 /** Deletes what this command has made, and nothing that somebody has added since. */
 export async function removeAll(

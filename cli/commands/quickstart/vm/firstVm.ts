@@ -4,8 +4,8 @@ import { commandName } from "../../../lib/args/parse";
 import { errorText } from "../../../lib/util/errors";
 import type { Architecture } from "../host/host";
 import type { LibvirtNetwork } from "../host/libvirtNetwork";
-import { type Attributes, oneadminId, type OneClient, readVector } from "./oneClient";
 import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./diskImage";
+import { type Attributes, oneadminId, type OneClient, readVector } from "./oneClient";
 import type { XmlElement } from "./xml";
 
 /** Name of the VM that `quickstart` creates. */

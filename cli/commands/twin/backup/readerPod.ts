@@ -1,11 +1,18 @@
 import { randomBytes } from "node:crypto";
+import { rehearse } from "../../../lib/evaluate/evaluate";
 import { instanceOf } from "../../../lib/kubernetes/frontEndLabels";
-import { type JsonObject, mapObject, objectAt, objectsAt, replaceIn, textAt } from "../../../lib/util/json";
 import { kindOf, nameOf } from "../../../lib/kubernetes/objectMeta";
-import type { Backend } from "../../../lib/pulumi/state/backend";
 import { jsonOf } from "../../../lib/pulumi/cli/runner";
 import type { Options } from "../../../lib/pulumi/stackOptions";
-import { rehearse } from "../../../lib/evaluate/evaluate";
+import type { Backend } from "../../../lib/pulumi/state/backend";
+import {
+  type JsonObject,
+  mapObject,
+  objectAt,
+  objectsAt,
+  replaceIn,
+  textAt,
+} from "../../../lib/util/json";
 import { readerLabel } from "../clone/manifests";
 import type { Subject } from "../context";
 

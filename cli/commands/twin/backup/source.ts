@@ -1,11 +1,18 @@
 import type { Writable } from "node:stream";
 import { addressOf, type Api } from "../../../lib/kubernetes/client";
-import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
 import { Text } from "../../../lib/kubernetes/execStreams";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../lib/util/json";
+import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../lib/util/json";
 import { awaitedPod } from "../clone/waitForPod";
-import type { Reader } from "./readerPod";
 import type { User } from "../interrupt";
+import type { Reader } from "./readerPod";
 
 /** A backup that a twin begins with. */
 export interface Backup {

@@ -1,20 +1,26 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
-import { type Address, type Api, ApiError } from "../../../lib/kubernetes/client";
-import { isReady, obstacleOf, type PodProblem, problemOf, runs } from "../../../lib/kubernetes/podStatus";
-import { Text } from "../../../lib/kubernetes/execStreams";
 import { type Absence, watchFrontEnds } from "../../../lib/frontend/downtimeMonitor";
+import { type Address, type Api, ApiError } from "../../../lib/kubernetes/client";
+import { Text } from "../../../lib/kubernetes/execStreams";
+import {
+  isReady,
+  obstacleOf,
+  type PodProblem,
+  problemOf,
+  runs,
+} from "../../../lib/kubernetes/podStatus";
 import { Failure } from "../../../lib/util/errors";
 import { type JsonObject, textAt } from "../../../lib/util/json";
-import { closesNetwork } from "./networkPolicyCheck";
-import { closedNetwork, cutOff, stageAnnotation, type Stage, twinNamespace } from "./manifests";
-import { ownSeconds } from "../report/startupOverhead";
-import { awaitedPod } from "./waitForPod";
-import { removeNamespace } from "../cleanup";
-import type { Network } from "../report/report";
 import type { Backup, BackupSource } from "../backup/source";
+import { removeNamespace } from "../cleanup";
 import type { Release, Subject } from "../context";
 import { unlessInterrupted, type User } from "../interrupt";
+import type { Network } from "../report/report";
+import { ownSeconds } from "../report/startupOverhead";
+import { closedNetwork, cutOff, stageAnnotation, type Stage, twinNamespace } from "./manifests";
+import { closesNetwork } from "./networkPolicyCheck";
+import { awaitedPod } from "./waitForPod";
 
 /** A pod of the twin can't start, and another try wouldn't help. */
 export class StartFailure extends Error {}

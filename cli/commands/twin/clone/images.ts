@@ -1,10 +1,10 @@
-import { imageFinding } from "../../../lib/preflight/registry";
-import type { Place } from "../../../lib/pulumi/cli/runner";
 import { buildImage } from "../../../lib/images/build";
 import { deliverImages } from "../../../lib/images/loadIntoCluster";
-import type { Cluster } from "../../../lib/pulumi/openStack";
+import { imageFinding } from "../../../lib/preflight/registry";
+import type { Place } from "../../../lib/pulumi/cli/runner";
 import { Shell } from "../../../lib/pulumi/cli/subprocess";
 import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
+import type { Cluster } from "../../../lib/pulumi/openStack";
 import type { Subject } from "../context";
 import type { User } from "../interrupt";
 

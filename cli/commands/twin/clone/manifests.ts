@@ -1,8 +1,8 @@
 import { startStatements } from "../../../../components/database";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, objectsAt, replaceIn, textAt } from "../../../lib/util/json";
 import { kindOf } from "../../../lib/kubernetes/objectMeta";
 import { withPod } from "../../../lib/simulation/manifests";
+import { type JsonObject, objectAt, objectsAt, replaceIn, textAt } from "../../../lib/util/json";
 
 /** Label of the namespace of each twin: the front-end's namespace. */
 export const twinLabel = "opennebula-kubernetes/twin-of";

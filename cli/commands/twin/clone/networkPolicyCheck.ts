@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { addressOf, type Api } from "../../../lib/kubernetes/client";
-import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
 import { Text } from "../../../lib/kubernetes/execStreams";
+import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
 import { type JsonObject, textAt } from "../../../lib/util/json";
-import { awaitedPod } from "./waitForPod";
 import type { Release } from "../context";
 import type { User } from "../interrupt";
+import { awaitedPod } from "./waitForPod";
 
 /** Access to a cluster for a user. */
 export interface Tools {

@@ -1,6 +1,6 @@
 import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
-import type { DatabaseUpgrade } from "./databaseLog";
 import type { Backup } from "../backup/source";
+import type { DatabaseUpgrade } from "./databaseLog";
 
 /** Objects of a kind after an upgrade. */
 export interface Compared {

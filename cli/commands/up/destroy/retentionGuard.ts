@@ -1,9 +1,9 @@
 import { componentType } from "../../../../components/util";
+import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
 import type { Api } from "../../../lib/kubernetes/client";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
-import { objectAt, textAt, valueAt } from "../../../lib/util/json";
 import { nameOf } from "../../../lib/kubernetes/objectMeta";
+import { objectAt, textAt, valueAt } from "../../../lib/util/json";
 import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Subject } from "../context";
 import { fateOf } from "./volumes";

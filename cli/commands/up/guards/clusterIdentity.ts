@@ -1,11 +1,11 @@
 import { shell } from "../../../../components/util";
-import { numberOf } from "../../../lib/kubernetes/clusterId";
 import { commandName } from "../../../lib/args/parse";
-import { Failure } from "../../../lib/util/errors";
+import { numberOf } from "../../../lib/kubernetes/clusterId";
 import type { Tools } from "../../../lib/pulumi/commandContext";
-import type { Backend } from "../../../lib/pulumi/state/backend";
 import type { Cluster } from "../../../lib/pulumi/openStack";
+import type { Backend } from "../../../lib/pulumi/state/backend";
 import { readCluster } from "../../../lib/pulumi/state/stackTags";
+import { Failure } from "../../../lib/util/errors";
 import type { Request } from "../options";
 
 const choosing = "Choose that one, by KUBECONFIG or kubectl config use-context.";

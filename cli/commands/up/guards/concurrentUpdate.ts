@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../lib/util/json";
 import { readState } from "../../../lib/pulumi/state/checkpoint";
+import type { JsonObject } from "../../../lib/util/json";
 import type { Subject } from "../context";
 
 /** The subject with the state of now, if somebody has deployed the stack since its plan was made; undefined if nobody has. */

@@ -1,13 +1,13 @@
 import { componentType, shell } from "../../../../components/util";
+import { commandName } from "../../../lib/args/parse";
 import { addressOf } from "../../../lib/kubernetes/client";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { commandName } from "../../../lib/args/parse";
-import { objectAt, textAt } from "../../../lib/util/json";
 import { nameOf } from "../../../lib/kubernetes/objectMeta";
-import { enumerated } from "../../../lib/util/text";
 import type { Step } from "../../../lib/plan/compare/step";
-import type { Plan } from "../plan/plan";
+import { objectAt, textAt } from "../../../lib/util/json";
+import { enumerated } from "../../../lib/util/text";
 import type { Subject } from "../context";
+import type { Plan } from "../plan/plan";
 
 /**
  * Why an update is refused that would delete a front-end that runs: only `destroy` does that. Most often, somebody has changed

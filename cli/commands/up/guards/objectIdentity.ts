@@ -1,9 +1,9 @@
 import { shell } from "../../../../components/util";
+import { commandName } from "../../../lib/args/parse";
 import { addressOf, type Api } from "../../../lib/kubernetes/client";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { commandName } from "../../../lib/args/parse";
-import { type JsonObject, objectAt, textAt } from "../../../lib/util/json";
 import { kindOf, nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta";
+import { type JsonObject, objectAt, textAt } from "../../../lib/util/json";
 import type { Request } from "../options";
 
 /** An object as the state has it. */

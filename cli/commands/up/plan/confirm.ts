@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline/promises";
 import type { Readable } from "node:stream";
-import { Failure } from "../../../lib/util/errors";
 import { answerTo } from "../../../lib/terminal/prompt";
+import { Failure } from "../../../lib/util/errors";
 import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Plan } from "./plan";
 

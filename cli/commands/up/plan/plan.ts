@@ -1,14 +1,14 @@
-import { inOneLine } from "../../../lib/terminal/output";
-import { enumerated } from "../../../lib/util/text";
+import type { Side } from "../../../lib/plan/compare/snapshot";
+import type { Step } from "../../../lib/plan/compare/step";
 import { engineSteps } from "../../../lib/plan/engine/steps";
 import { byFrontEnd, objectName } from "../../../lib/plan/frontEndChange";
 import { type Chapter, chaptersOf } from "../../../lib/plan/plan";
-import { changedArguments } from "../../../lib/plan/rules/restartReasons";
-import { isKept } from "../../../lib/plan/rules/auxiliaryResources";
-import type { Side } from "../../../lib/plan/compare/snapshot";
-import type { Step } from "../../../lib/plan/compare/step";
 import { stepTitle } from "../../../lib/plan/render/text";
+import { isKept } from "../../../lib/plan/rules/auxiliaryResources";
+import { changedArguments } from "../../../lib/plan/rules/restartReasons";
 import type { ChangedArguments } from "../../../lib/pulumi/state/stackTags";
+import { inOneLine } from "../../../lib/terminal/output";
+import { enumerated } from "../../../lib/util/text";
 import type { Told } from "../progress/engineEvents";
 
 /** What an update will do, from the engine's preview. */

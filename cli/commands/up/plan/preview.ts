@@ -1,18 +1,18 @@
+import type { Place } from "../../../lib/pulumi/cli/runner";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
+import { readOpen, readRestarts } from "../../../lib/pulumi/state/stackTags";
 import { inTime } from "../../../lib/util/async";
 import { readProject } from "../../../lib/yaml/projectFile";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import type { Place } from "../../../lib/pulumi/cli/runner";
-import { readOpen, readRestarts } from "../../../lib/pulumi/state/stackTags";
-import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
-import { declaredIn } from "./desiredFromPreview";
+import type { Subject } from "../context";
 import { Told } from "../progress/engineEvents";
 import { asksForPassphrase, observed } from "../progress/runWithProgress";
 import { optionsForPreview } from "../pulumiFlags";
-import { type Plan, planOf } from "./plan";
-import { canAsk, hiddenAnswer } from "./confirm";
-import { isThereAlready } from "./noOpSteps";
-import type { Subject } from "../context";
 import { listUnboundClaims } from "../unboundPvcs";
+import { canAsk, hiddenAnswer } from "./confirm";
+import { declaredIn } from "./desiredFromPreview";
+import { isThereAlready } from "./noOpSteps";
+import { type Plan, planOf } from "./plan";
 
 /** What a preview has found. */
 export interface Previewed {

@@ -1,9 +1,9 @@
 import { addressOf, type Api } from "../../../lib/kubernetes/client";
 import { instanceOf, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { isReady, problemOf } from "../../../lib/kubernetes/podStatus";
-import { type JsonObject, objectAt } from "../../../lib/util/json";
 import { nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta";
+import { isReady, problemOf } from "../../../lib/kubernetes/podStatus";
 import { inOneLine } from "../../../lib/terminal/output";
+import { type JsonObject, objectAt } from "../../../lib/util/json";
 
 /** Says which front-ends of a state don't answer before the update, and why: what is said of a restart then means little. */
 export async function standstills(

@@ -1,7 +1,7 @@
 import { isFinal } from "../../../../components/preflight";
 import type { Api } from "../../../lib/kubernetes/client";
-import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
 import { isLabelled } from "../../../lib/kubernetes/objectMeta";
+import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
 import type { AwaitedJob } from "./engineEvents";
 
 /**

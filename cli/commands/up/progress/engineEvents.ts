@@ -4,8 +4,8 @@ import type {
   StepEventMetadata,
   StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
-import { componentType } from "../../../../components/util";
 import { guardTypePrefix } from "../../../../components/updateGuards";
+import { componentType } from "../../../../components/util";
 import { asObject, type Json, textAt, valueAt } from "../../../lib/util/json";
 
 /** What the engine told of a preview or an update. */

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { addressOf, type Api } from "../../../lib/kubernetes/client";
-import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
 import { isLabelled, newestFirst } from "../../../lib/kubernetes/objectMeta";
 import { shortened, visible } from "../../../lib/terminal/output";
-import { type AwaitedJob, AwaitedJobs } from "./engineEvents";
+import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
 import { endIfStuck } from "./abortPreflightJob";
+import { type AwaitedJob, AwaitedJobs } from "./engineEvents";
 
 /** Takes what a Job says. */
 export type Tell = (job: AwaitedJob, text: string) => void;

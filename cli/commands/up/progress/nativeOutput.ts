@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { progressLine, progressVariable } from "../../../../components/progress";
 import type { Place } from "../../../lib/pulumi/cli/runner";
-import type { Tell } from "./jobLogs";
 import type { Terminal } from "../../../lib/terminal/interactive";
+import type { Tell } from "./jobLogs";
 
 /**
  * Pulumi's own rows, with what Jobs say. It goes to the component, which has Pulumi show it in the row of the Job, beside the

@@ -1,13 +1,13 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../../components/util";
-import { inOneLine, shortened, visible } from "../../../lib/terminal/output";
-import { enumerated } from "../../../lib/util/text";
 import type { Tools } from "../../../lib/pulumi/commandContext";
-import { durationText } from "../../../lib/util/duration";
-import { Messages } from "./diagnostics";
-import type { Tell } from "./jobLogs";
-import { readableNote } from "./errorText";
 import type { Terminal } from "../../../lib/terminal/interactive";
+import { inOneLine, shortened, visible } from "../../../lib/terminal/output";
+import { durationText } from "../../../lib/util/duration";
+import { enumerated } from "../../../lib/util/text";
+import { Messages } from "./diagnostics";
+import { readableNote } from "./errorText";
+import type { Tell } from "./jobLogs";
 
 /** What is done to a resource, once it has ended. Other operations only look, or clean up the state. */
 const verbs: Readonly<Partial<Record<StepEventMetadata["op"], string>>> = {

@@ -1,10 +1,10 @@
-import type { Api } from "../../../lib/kubernetes/client";
 import { commandName } from "../../../lib/args/parse";
-import type { Tools } from "../../../lib/pulumi/commandContext";
+import type { Api } from "../../../lib/kubernetes/client";
 import type { Observed, Place } from "../../../lib/pulumi/cli/runner";
+import type { Tools } from "../../../lib/pulumi/commandContext";
 import { locksIn, lockText } from "../../../lib/pulumi/state/lock";
-import type { Told } from "./engineEvents";
 import type { Display } from "../pulumiFlags";
+import type { Told } from "./engineEvents";
 import { Progress } from "./jobLogs";
 import { Rows, rowsFor } from "./nativeOutput";
 import { View } from "./renderer";

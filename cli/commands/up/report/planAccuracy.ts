@@ -1,12 +1,12 @@
 import type { Absence } from "../../../lib/frontend/downtimeMonitor";
-import { enumerated } from "../../../lib/util/text";
+import type { Operation, Step } from "../../../lib/plan/compare/step";
 import { engineSteps } from "../../../lib/plan/engine/steps";
 import { objectName } from "../../../lib/plan/frontEndChange";
 import type { Chapter } from "../../../lib/plan/plan";
 import type { Sentence } from "../../../lib/plan/planItem";
-import type { Operation, Step } from "../../../lib/plan/compare/step";
-import type { Told } from "../progress/engineEvents";
+import { enumerated } from "../../../lib/util/text";
 import type { Plan } from "../plan/plan";
+import type { Told } from "../progress/engineEvents";
 
 /** How many sentences of a plan came true. */
 export interface Score {

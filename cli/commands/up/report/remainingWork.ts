@@ -1,10 +1,10 @@
 import { componentType } from "../../../../components/util";
-import { enumeratedBriefly } from "../../../lib/util/text";
-import { objectName } from "../../../lib/plan/frontEndChange";
 import { keyOf } from "../../../lib/plan/compare/resourceKey";
+import { objectName } from "../../../lib/plan/frontEndChange";
 import { durationText } from "../../../lib/util/duration";
-import type { Told } from "../progress/engineEvents";
+import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Plan } from "../plan/plan";
+import type { Told } from "../progress/engineEvents";
 
 /** How an update has ended that isn't done, and what the next one goes on with. */
 export function openText(

@@ -1,12 +1,12 @@
 import { componentType } from "../../../../components/util";
-import type { Absence } from "../../../lib/frontend/downtimeMonitor";
 import { commandName } from "../../../lib/args/parse";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
-import { inOneLine } from "../../../lib/terminal/output";
-import { enumeratedBriefly } from "../../../lib/util/text";
+import type { Absence } from "../../../lib/frontend/downtimeMonitor";
 import type { Forecasts } from "../../../lib/pulumi/state/stackTags";
-import type { Told } from "../progress/engineEvents";
+import { inOneLine } from "../../../lib/terminal/output";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
+import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Plan } from "../plan/plan";
+import type { Told } from "../progress/engineEvents";
 
 /** What people need to know of each front-end after an update. */
 export function frontEndLines({ ended }: Told): string[] {

@@ -1,5 +1,4 @@
 import { componentType } from "../../../../components/util";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
 import {
   findLogin,
   type Login,
@@ -7,13 +6,14 @@ import {
   type ProviderPlace,
   type ProviderSettings,
 } from "../../../lib/kubernetes/auth/kubeconfig";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import type { RecordedProvider, State } from "../../../lib/pulumi/state/checkpoint";
 import { errorText } from "../../../lib/util/errors";
 import { objectAt } from "../../../lib/util/json";
 import { enumerated } from "../../../lib/util/text";
-import type { RecordedProvider, State } from "../../../lib/pulumi/state/checkpoint";
 import { affectedBy } from "../destroy/targets";
-import { creates, type Request } from "../options";
 import { volumesSentence } from "../destroy/volumes";
+import { creates, type Request } from "../options";
 
 const sentences: Readonly<Record<Request["command"], (clusters: string) => string>> = {
   preview: (clusters) => `compares with ${clusters} and changes nothing.`,

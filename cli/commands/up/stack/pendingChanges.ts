@@ -1,12 +1,12 @@
 import { numberOf } from "../../../lib/kubernetes/clusterId";
-import { errorText } from "../../../lib/util/errors";
-import { inTime } from "../../../lib/util/async";
-import { warn } from "../../../lib/terminal/output";
-import { readProject } from "../../../lib/yaml/projectFile";
 import { forgetOpen, noteCluster, noteOpen, readOpen } from "../../../lib/pulumi/state/stackTags";
-import type { Told } from "../progress/engineEvents";
-import { type Plan, planOf } from "../plan/plan";
+import { warn } from "../../../lib/terminal/output";
+import { inTime } from "../../../lib/util/async";
+import { errorText } from "../../../lib/util/errors";
+import { readProject } from "../../../lib/yaml/projectFile";
 import type { Subject } from "../context";
+import { type Plan, planOf } from "../plan/plan";
+import type { Told } from "../progress/engineEvents";
 
 /** Runs an update, and remembers which arguments it changes until one has ended well. The next one names them. */
 export async function remembered<T extends { readonly code: number }>(

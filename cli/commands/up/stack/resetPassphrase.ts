@@ -1,16 +1,11 @@
 import { readFileSync } from "node:fs";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { Failure } from "../../../lib/util/errors";
-import { isObject, type Json, type JsonObject, objectAt } from "../../../lib/util/json";
-import { readProject, readYaml } from "../../../lib/yaml/projectFile";
-import { isConfirmed } from "../../../lib/terminal/prompt";
-import { writeWhole } from "../../../lib/util/atomicWrite";
-import { enumerated } from "../../../lib/util/text";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import { Backend, findBackend } from "../../../lib/pulumi/state/backend";
+import { fileOfStack, isSecure, withoutSalt } from "../../../lib/evaluate/config/stackConfig";
 import { failureOf, type Place, type Result } from "../../../lib/pulumi/cli/runner";
+import type { Tools } from "../../../lib/pulumi/commandContext";
 import { formerName } from "../../../lib/pulumi/state/archivedStack";
+import { Backend, findBackend } from "../../../lib/pulumi/state/backend";
 import {
   hasPassphrase,
   isOwnState,
@@ -18,9 +13,14 @@ import {
   withKeptPassphrase,
   withPassphrase,
 } from "../../../lib/pulumi/state/localBackend";
-import { fileOfStack, isSecure, withoutSalt } from "../../../lib/evaluate/config/stackConfig";
-import { canAsk, hiddenAnswer, secretAnswers } from "../plan/confirm";
+import { isConfirmed } from "../../../lib/terminal/prompt";
+import { writeWhole } from "../../../lib/util/atomicWrite";
+import { Failure } from "../../../lib/util/errors";
+import { isObject, type Json, type JsonObject, objectAt } from "../../../lib/util/json";
+import { enumerated } from "../../../lib/util/text";
+import { readProject, readYaml } from "../../../lib/yaml/projectFile";
 import type { Request } from "../options";
+import { canAsk, hiddenAnswer, secretAnswers } from "../plan/confirm";
 
 /** What `--new-passphrase` needs to know. */
 interface Renewal {

@@ -1,16 +1,16 @@
-import type { ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
 import { commandName } from "../../../lib/args/parse";
+import { placeOf } from "../../../lib/evaluate/runtime/languages";
+import type { ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
+import type { Tools } from "../../../lib/pulumi/commandContext";
+import { type Cluster, connect } from "../../../lib/pulumi/openStack";
+import { type Backend, configuredProvider } from "../../../lib/pulumi/state/backend";
+import { readState, type State } from "../../../lib/pulumi/state/checkpoint";
 import { Failure } from "../../../lib/util/errors";
 import { readProject } from "../../../lib/yaml/projectFile";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import { type Backend, configuredProvider } from "../../../lib/pulumi/state/backend";
-import { type Cluster, connect } from "../../../lib/pulumi/openStack";
-import { readState, type State } from "../../../lib/pulumi/state/checkpoint";
-import { placeOf } from "../../../lib/evaluate/runtime/languages";
-import { announcement, providerOfFrontEnds } from "./describeTarget";
-import { acquainted, otherCloud } from "../guards/objectIdentity";
 import { refuseOtherCluster } from "../guards/clusterIdentity";
+import { acquainted, otherCloud } from "../guards/objectIdentity";
 import { creates, type Request } from "../options";
+import { announcement, providerOfFrontEnds } from "./describeTarget";
 
 /** What a command works on. */
 export interface Target {

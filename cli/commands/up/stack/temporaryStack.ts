@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { readProject } from "../../../lib/yaml/projectFile";
-import { writeWhole } from "../../../lib/util/atomicWrite";
-import type { Answer, Tools } from "../../../lib/pulumi/commandContext";
-import type { Place } from "../../../lib/pulumi/cli/runner";
 import { fileOfStack, withoutSalt } from "../../../lib/evaluate/config/stackConfig";
+import type { Place } from "../../../lib/pulumi/cli/runner";
+import type { Answer, Tools } from "../../../lib/pulumi/commandContext";
+import { writeWhole } from "../../../lib/util/atomicWrite";
+import { readProject } from "../../../lib/yaml/projectFile";
 
 /**
  * Runs a preview of a stack that doesn't exist. Pulumi needs it for that, so it is made and taken away again, and its file is

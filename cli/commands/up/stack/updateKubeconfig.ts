@@ -1,10 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
-import { clusterIn, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
-import { Failure } from "../../../lib/util/errors";
-import { asObject, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
-import { loadKubeconfig } from "../../../lib/yaml/load";
-import type { Backend } from "../../../lib/pulumi/state/backend";
 import { sealed } from "../../../lib/adopt/secretValues";
+import { clusterIn, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
+import type { Backend } from "../../../lib/pulumi/state/backend";
+import { Failure } from "../../../lib/util/errors";
+import {
+  asObject,
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "../../../lib/util/json";
+import { loadKubeconfig } from "../../../lib/yaml/load";
 import type { Request } from "../options";
 import type { Target } from "./resolveTarget";
 

@@ -5,8 +5,8 @@ import { argsSpec } from "../../../../components/validation";
 import { Failure } from "../../util/errors";
 import { holds, isObject, mapObject, objectAt, type Json, type JsonObject } from "../../util/json";
 import { type Project, readProject, readYaml } from "../../yaml/projectFile";
-import { type ConfigType, declarations, violation, type Declaration } from "./projectConfig";
 import { settingPlaceholder } from "../resources/secrets";
+import { type ConfigType, declarations, violation, type Declaration } from "./projectConfig";
 import { checkStackShape } from "./validateStackFile";
 
 /** A stack's configuration as the SDK reads it. */

@@ -1,7 +1,7 @@
 import { unreadSettings } from "../../../../components/util";
 import { Failure } from "../../util/errors";
-import { isObject, type JsonObject } from "../../util/json";
 import { readSettingsFile } from "../../util/inputLimits";
+import { isObject, type JsonObject } from "../../util/json";
 import { decoded } from "../../yaml/load";
 
 /** Keys of a stack's file beside its settings. */

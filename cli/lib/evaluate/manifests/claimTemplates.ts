@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { kindOf } from "../../kubernetes/objectMeta";
-import { readYaml } from "../../yaml/projectFile";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { toYaml } from "../../yaml/dump";
+import { readYaml } from "../../yaml/projectFile";
 import type { ManifestFile } from "./files";
 
 /**

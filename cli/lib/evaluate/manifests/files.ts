@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { isLabelled, kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { Failure } from "../../util/errors";
 import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
-import { isLabelled, kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { toYaml } from "../../yaml/dump";
 import { finished, type Manifest } from "./render";
 

@@ -1,4 +1,5 @@
 import { createHash, scryptSync } from "node:crypto";
+import { nameOf } from "../../kubernetes/objectMeta";
 import {
   asObject,
   isObject,
@@ -10,7 +11,6 @@ import {
   valueAt,
   type JsonObject,
 } from "../../util/json";
-import { nameOf } from "../../kubernetes/objectMeta";
 import { fixedFields } from "../resources/replacementFields";
 import type { Request } from "../resources/resource";
 import {

@@ -4,12 +4,12 @@ import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { ConstructRequest, type ConstructResponse } from "@pulumi/pulumi/proto/provider_pb";
 import type { RegisterResourceRequest, TransformRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { packageName, packageRoot } from "../../../../components/util";
-import { answerTo } from "./promisify";
-import type { Site } from "./mockMonitor";
-import { optionsOf, transformable } from "./registration";
 import type { Deployed, Request } from "../resources/resource";
 import { type Service, startService } from "../runtime/pluginProcess";
+import type { Site } from "./mockMonitor";
+import { answerTo } from "./promisify";
 import { fromStruct } from "./protoStruct";
+import { optionsOf, transformable } from "./registration";
 
 /** This package as a plugin: it constructs components for programs in other languages, in a separate process. */
 export class Plugin {

@@ -5,10 +5,10 @@ import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
 import { errorText } from "../../util/errors";
 import type { JsonObject } from "../../util/json";
-import type { Monitor } from "./mockMonitor";
 import type { Plugin } from "./componentPlugin";
-import { requestOf } from "./registration";
+import type { Monitor } from "./mockMonitor";
 import { fromStruct, toStruct } from "./protoStruct";
+import { requestOf } from "./registration";
 import type { Transforms } from "./transforms";
 
 /** Handles one gRPC call. */

@@ -1,16 +1,23 @@
-import { errorText } from "../../util/errors";
-import { mapObject, objectAt, replaceIn, textAt, type Json, type JsonObject } from "../../util/json";
-import { loadAll } from "../../yaml/jsYaml";
 import { kindOf } from "../../kubernetes/objectMeta";
+import { errorText } from "../../util/errors";
+import {
+  mapObject,
+  objectAt,
+  replaceIn,
+  textAt,
+  type Json,
+  type JsonObject,
+} from "../../util/json";
+import { loadAll } from "../../yaml/jsYaml";
 import type { Project } from "../../yaml/projectFile";
-import { identityOf } from "../resources/replacementFields";
 import { manifestOf, type Manifest } from "../manifests/render";
 import { answerFor, isAnswered, type Placeholder } from "../resources/placeholders";
-import { publicKeyAnswer } from "./tlsInvoke";
+import { identityOf } from "../resources/replacementFields";
 import { className, providerUrn, urnOf } from "../resources/resource";
 import type { Lookup, Deployed, Registration, Request } from "../resources/resource";
 import { placeholder, secretTexts, wholeSecrets } from "../resources/secrets";
 import { unknownValue, withoutOutputValues } from "../resources/signatures";
+import { publicKeyAnswer } from "./tlsInvoke";
 
 /** The stack that is rehearsed, as its program, the monitor and plugins know it. */
 export interface Site {

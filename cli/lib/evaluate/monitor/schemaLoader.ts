@@ -7,8 +7,8 @@ import * as provider from "@pulumi/pulumi/proto/provider_pb";
 import { packageName, packageRoot } from "../../../../components/util";
 import { Failure } from "../../util/errors";
 import { findPlugin } from "../../util/pulumiBinaries";
-import { answerTo } from "./promisify";
 import { startService } from "../runtime/pluginProcess";
+import { answerTo } from "./promisify";
 
 /** The schema of a package: this one's file, or the answer of another package's plugin. */
 export async function schemaOf(

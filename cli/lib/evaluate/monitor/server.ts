@@ -16,10 +16,10 @@ import {
   SetRootResourceResponse,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
+import { Plugin } from "./componentPlugin";
 import { answersOf, type Handler, unary } from "./handlers";
 import { type Endpoint, listen } from "./listener";
 import type { Monitor } from "./mockMonitor";
-import { Plugin } from "./componentPlugin";
 import { schemaOf } from "./schemaLoader";
 import { Transforms } from "./transforms";
 

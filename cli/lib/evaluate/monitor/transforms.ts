@@ -10,8 +10,8 @@ import {
   type TransformRequest,
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { answerTo } from "./promisify";
 import type { Monitor } from "./mockMonitor";
+import { answerTo } from "./promisify";
 import { optionsOf, transformable } from "./registration";
 
 /** Runs the transforms of a program, which are functions in the program's own process. */

@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import { componentType, packageName } from "../../../../components/util";
-import { asObject, listAt, objectAt, textAt, type Json, type JsonObject } from "../../util/json";
 import { kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { asObject, listAt, objectAt, textAt, type Json, type JsonObject } from "../../util/json";
 import { type Manifest } from "../manifests/render";
 import { className, type Request } from "./resource";
 import {

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { Plugin } from "../monitor/componentPlugin";
 import { answersOf } from "../monitor/handlers";
 import type { Monitor } from "../monitor/mockMonitor";
-import { Plugin } from "../monitor/componentPlugin";
 import { Transforms } from "../monitor/transforms";
 
 /** Runs a program in this process, with the monitor in the place of the engine's. */

@@ -2,10 +2,10 @@ import { credentials } from "@grpc/grpc-js";
 import { LanguageRuntimeClient } from "@pulumi/pulumi/proto/language_grpc_pb";
 import { ProgramInfo, RunRequest, type RunResponse } from "@pulumi/pulumi/proto/language_pb";
 import { answerTo } from "../monitor/promisify";
-import { environmentFor, type Launch } from "./languages";
-import type { Ending } from "./runProgram";
-import { startService } from "./pluginProcess";
 import { toStruct } from "../monitor/protoStruct";
+import { environmentFor, type Launch } from "./languages";
+import { startService } from "./pluginProcess";
+import type { Ending } from "./runProgram";
 
 /** Runs a program with Pulumi's language host, as the engine does. */
 export async function runByHost(host: string, launch: Launch, address: string): Promise<Ending> {

@@ -3,12 +3,12 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { packageRoot } from "../../../../components/util";
 import { Failure } from "../../util/errors";
-import { findExecutable } from "../../util/pulumiBinaries";
-import { textAt, type Json, type JsonObject } from "../../util/json";
 import { limits, limitText } from "../../util/inputLimits";
+import { textAt, type Json, type JsonObject } from "../../util/json";
+import { findExecutable } from "../../util/pulumiBinaries";
 import type { Project } from "../../yaml/projectFile";
-import { programEnvironment } from "./environment";
 import type { Site } from "../monitor/mockMonitor";
+import { programEnvironment } from "./environment";
 
 /** A program to run, and its settings. */
 export interface Launch extends Site {

@@ -5,9 +5,9 @@ import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { serialize } from "node:v8";
 import type * as pulumi from "@pulumi/pulumi";
-import { defer } from "./lazyRequire";
-import { runInProcess } from "./inProcess";
 import { Monitor, type Site } from "../monitor/mockMonitor";
+import { runInProcess } from "./inProcess";
+import { defer } from "./lazyRequire";
 import { findingsStream } from "./runProgram";
 
 // Rehearses a JavaScript program with the monitor in the same process. Pulumi's own runner takes twice the time: it

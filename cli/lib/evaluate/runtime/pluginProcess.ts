@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { Socket } from "node:net";
 import { basename } from "node:path";
-import { Failure } from "../../util/errors";
 import { outputOf } from "../../terminal/output";
+import { Failure } from "../../util/errors";
 
 /** A process that serves one of Pulumi's gRPC protocols. */
 export interface Service {

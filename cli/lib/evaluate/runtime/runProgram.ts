@@ -4,8 +4,8 @@ import { stripVTControlCharacters } from "node:util";
 import { deserialize } from "node:v8";
 import { Failure } from "../../util/errors";
 import { limits } from "../../util/inputLimits";
-import type { Command } from "./languages";
 import type { Findings, Site } from "../monitor/mockMonitor";
+import type { Command } from "./languages";
 
 /** End of a program. */
 export interface Ending {

@@ -1,7 +1,7 @@
 import { asObject, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import type { KubeConfig } from "../clientNode.mjs" with { "resolution-mode": "import" };
-import { proxyFor } from "./proxy";
 import { type Request, type UserLogin, userLogin } from "./execCredential";
+import { proxyFor } from "./proxy";
 
 /** What the client needs of a kubeconfig. */
 interface Connection {

@@ -1,7 +1,7 @@
 import { objectAt, textAt } from "../../util/json";
 import { fieldChanges } from "./fields";
-import { keyOf } from "./resourceKey";
 import { chosenPaths, replacingPaths } from "./replacement";
+import { keyOf } from "./resourceKey";
 import { type Declared, kindOf } from "./snapshot";
 import type { Step } from "./step";
 

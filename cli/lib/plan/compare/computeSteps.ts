@@ -1,6 +1,6 @@
 import { cascadeFrom, isDeletedFirst } from "./cascade";
-import { Meanings } from "./normalizeGenerated";
 import { isRenamed, type Pair, Pairing } from "./matchResources";
+import { Meanings } from "./normalizeGenerated";
 import { difference } from "./resourceDiff";
 import type { Side } from "./snapshot";
 import { type Step, subjectOf } from "./step";

@@ -1,10 +1,10 @@
-import { asObject, type JsonObject, replaceIn, textsAt } from "../../util/json";
 import { identityEnd } from "../../evaluate/resources/placeholders";
 import { placeholderPrefix, placeholderText } from "../../evaluate/resources/secrets";
+import { asObject, type JsonObject, replaceIn, textsAt } from "../../util/json";
 import { type FieldChange, fieldChanges } from "./fields";
 import { withIgnored } from "./ignoreChanges";
-import { keyOf, shownKey } from "./resourceKey";
 import { isRenamed, type Pair } from "./matchResources";
+import { keyOf, shownKey } from "./resourceKey";
 import { type Declared, isFingerprint } from "./snapshot";
 
 /**

@@ -1,6 +1,6 @@
-import { isObject, mapObject, type Json } from "../../util/json";
 import { placeholderPrefix } from "../../evaluate/resources/secrets";
 import { signatureKey, signatures, unknownValue } from "../../evaluate/resources/signatures";
+import { isObject, mapObject, type Json } from "../../util/json";
 
 /** An input in readable form: a resource by its URN, an asset or archive by its source. Secrets stay marked. */
 export function readable(value: Json): Json {

@@ -1,7 +1,7 @@
+import { isMade } from "../../evaluate/resources/placeholders";
+import { fixedFields, isMadeWhole } from "../../evaluate/resources/replacementFields";
 import { kubernetesProvider } from "../../kubernetes/providerCluster";
 import { isObject, type Json, type JsonObject } from "../../util/json";
-import { fixedFields, isMadeWhole } from "../../evaluate/resources/replacementFields";
-import { isMade } from "../../evaluate/resources/placeholders";
 import { type FieldChange, fieldChanges, segments } from "./fields";
 import { type Declared, isFingerprint } from "./snapshot";
 

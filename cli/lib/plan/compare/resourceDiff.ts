@@ -2,8 +2,8 @@ import { kubernetesProvider } from "../../kubernetes/providerCluster";
 import { enumerated } from "../../util/text";
 import { fieldChanges } from "./fields";
 import { foldedInputs, inputChanges, type Meanings } from "./normalizeGenerated";
-import { keyOf, shownKey } from "./resourceKey";
 import { chosenPaths, replacingPaths } from "./replacement";
+import { keyOf, shownKey } from "./resourceKey";
 import type { Declared } from "./snapshot";
 import type { Step } from "./step";
 

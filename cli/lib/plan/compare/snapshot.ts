@@ -1,16 +1,5 @@
 import { createHmac } from "node:crypto";
 import { componentType } from "../../../../components/util";
-import { activeCluster, kubernetesProvider } from "../../kubernetes/providerCluster";
-import {
-  asObject,
-  isObject,
-  type Json,
-  type JsonObject,
-  mapObject,
-  replaceIn,
-  textAt,
-} from "../../util/json";
-import { nameOf } from "../../kubernetes/objectMeta";
 import type { Rehearsal } from "../../evaluate/evaluate";
 import {
   className,
@@ -27,8 +16,19 @@ import {
   replaced,
   revealed,
 } from "../../evaluate/resources/secrets";
-import { keyOf } from "./resourceKey";
+import { nameOf } from "../../kubernetes/objectMeta";
+import { activeCluster, kubernetesProvider } from "../../kubernetes/providerCluster";
+import {
+  asObject,
+  isObject,
+  type Json,
+  type JsonObject,
+  mapObject,
+  replaceIn,
+  textAt,
+} from "../../util/json";
 import { readable } from "./readableValues";
+import { keyOf } from "./resourceKey";
 
 /** A resource as one side of a comparison declares it. */
 export interface Declared {

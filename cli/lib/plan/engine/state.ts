@@ -1,5 +1,6 @@
 import type { StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../../components/util";
+import { signatureKey, signatures } from "../../evaluate/resources/signatures";
 import {
   asObject,
   isObject,
@@ -9,10 +10,9 @@ import {
   type Json,
   type JsonObject,
 } from "../../util/json";
-import { signatureKey, signatures } from "../../evaluate/resources/signatures";
 import { segments } from "../compare/fields";
-import { keyOf } from "../compare/resourceKey";
 import { readable } from "../compare/readableValues";
+import { keyOf } from "../compare/resourceKey";
 import { type Declared, secretMark } from "../compare/snapshot";
 
 /** Side of a step. */

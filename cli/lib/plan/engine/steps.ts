@@ -1,6 +1,6 @@
 import type { OpType, StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
-import { inputChanges, Meanings } from "../compare/normalizeGenerated";
 import { isRenamed } from "../compare/matchResources";
+import { inputChanges, Meanings } from "../compare/normalizeGenerated";
 import { replacingPaths } from "../compare/replacement";
 import type { Declared, Side } from "../compare/snapshot";
 import { type Operation, type Step, subjectOf } from "../compare/step";

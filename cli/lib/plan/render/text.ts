@@ -1,9 +1,9 @@
-import { holds, type Json } from "../../util/json";
 import { inOneLine, shortened } from "../../terminal/output";
+import { holds, type Json } from "../../util/json";
 import type { FieldChange } from "../compare/fields";
-import type { Plan } from "../plan";
 import { isFingerprint } from "../compare/snapshot";
 import type { Step } from "../compare/step";
+import type { Plan } from "../plan";
 
 /** Lead of what the cluster says about the death of a hypervisor, where others are removed. */
 export const outlookLead = "After the removal of hypervisors";

@@ -1,7 +1,7 @@
 import { componentType } from "../../../../components/util";
+import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
 import { type Rule, type Sentence, sentence } from "../planItem";
-import type { Step } from "../compare/step";
 import { because } from "./restartReasons";
 
 /** Images that are built. */

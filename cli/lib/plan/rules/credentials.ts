@@ -1,9 +1,9 @@
+import type { Operation, Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import type { Operation, Step } from "../compare/step";
+import { isDown } from "./podRestart";
 import { because, changedArguments } from "./restartReasons";
 import { isForTls } from "./tls";
-import { isDown } from "./podRestart";
 
 /** Field of oneadmin's password in the Secret with the credentials. */
 export const passwordField = "stringData.oneadmin-password";

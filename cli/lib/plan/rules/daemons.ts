@@ -2,8 +2,8 @@ import { valueAt } from "../../util/json";
 import { enumerated } from "../../util/text";
 import { type FrontEndChange, stepAt } from "../frontEndChange";
 import { type Rule, type Sentence, sentence } from "../planItem";
-import { argumentsOf } from "./restartReasons";
 import { explained } from "./podRestart";
+import { argumentsOf } from "./restartReasons";
 
 /** What people know of the roles that can be switched off, and whether they run without being asked for. */
 const roles: Readonly<Record<string, readonly [name: string, runs: boolean]>> = {

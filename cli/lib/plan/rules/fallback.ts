@@ -1,12 +1,12 @@
-import { enumerated, enumeratedBriefly } from "../../util/text";
 import { isMade } from "../../evaluate/resources/placeholders";
-import { type FrontEndChange, objectName } from "../frontEndChange";
+import { enumerated, enumeratedBriefly } from "../../util/text";
 import { isBelow } from "../compare/replacement";
-import { type Sentence, type Sentences, sentence } from "../planItem";
 import type { Step } from "../compare/step";
-import { because, changing, writtenArguments } from "./restartReasons";
+import { type FrontEndChange, objectName } from "../frontEndChange";
+import { type Sentence, type Sentences, sentence } from "../planItem";
 import { isKept, plainSentence } from "./auxiliaryResources";
 import { explained, isDown } from "./podRestart";
+import { because, changing, writtenArguments } from "./restartReasons";
 
 // Their users are objects with sentences of their own.
 const servants = [

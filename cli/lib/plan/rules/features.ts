@@ -1,8 +1,8 @@
+import type { Step } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
 import { type Rule, type Sentence, sentence } from "../planItem";
-import type { Step } from "../compare/step";
-import { because, changedArguments } from "./restartReasons";
 import { explained } from "./podRestart";
+import { because, changedArguments } from "./restartReasons";
 
 /** What happens, and details of it. */
 type Words = readonly [head: string, ...details: string[]];

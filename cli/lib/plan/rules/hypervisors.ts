@@ -1,13 +1,13 @@
 import { comparedVersions } from "../../../../components/validation";
+import { isMade } from "../../evaluate/resources/placeholders";
 import { jsonIn, objectsAt, textAt, valueAt } from "../../util/json";
 import { enumerated, enumeratedBriefly } from "../../util/text";
-import { isMade } from "../../evaluate/resources/placeholders";
+import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
 import { composed, type Rule, type Sentence, sentence } from "../planItem";
-import type { Step } from "../compare/step";
-import { argumentsOf, because } from "./restartReasons";
 import { calm, explained, isRestarting } from "./podRestart";
 import { prospectClauses, recoverySteps } from "./recovery";
+import { argumentsOf, because } from "./restartReasons";
 
 const plan = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";

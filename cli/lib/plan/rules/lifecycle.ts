@@ -1,11 +1,11 @@
-import { componentType } from "../../../../components/util";
 import { refusalsOf } from "../../../../components/updateGuards";
+import { componentType } from "../../../../components/util";
 import { enumerated } from "../../util/text";
+import type { Step } from "../compare/step";
 import { type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
 import { type Rule, type Sentence, sentence } from "../planItem";
-import type { Step } from "../compare/step";
-import { argumentsOf, because } from "./restartReasons";
 import { explained } from "./podRestart";
+import { argumentsOf, because } from "./restartReasons";
 
 /** A front-end that is created or deleted. */
 export const lifeRule: Rule = ({ name, existed, exists, steps }) => {

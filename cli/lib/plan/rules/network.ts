@@ -1,8 +1,8 @@
 import { type Json, objectsAt, valueAt } from "../../util/json";
 import { enumerated, quoted } from "../../util/text";
+import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName, textsAt } from "../frontEndChange";
 import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import type { Step } from "../compare/step";
 import { explained } from "./podRestart";
 
 /** Changes of the front-end's addresses, and of the clients that can connect to them. */

@@ -1,10 +1,10 @@
 import { isObject, type JsonObject, objectsAt, textAt } from "../../util/json";
 import { enumeratedBriefly } from "../../util/text";
+import type { Step } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
 import { composed, listed, type Rule, sentence } from "../planItem";
-import type { Step } from "../compare/step";
-import { argumentsOf, because } from "./restartReasons";
 import { calm } from "./podRestart";
+import { argumentsOf, because } from "./restartReasons";
 
 /** What becomes of a hypervisor's virtual machines if it dies, as far as the arguments tell. */
 type Prospect = "elsewhere" | "unproven" | "alone" | "waiting";

@@ -1,8 +1,8 @@
 import { enumerated, enumeratedBriefly } from "../../util/text";
-import { type FrontEndChange, objectName } from "../frontEndChange";
 import { isRenamed } from "../compare/matchResources";
-import { type Sentence, sentence } from "../planItem";
 import type { Step } from "../compare/step";
+import { type FrontEndChange, objectName } from "../frontEndChange";
+import { type Sentence, sentence } from "../planItem";
 import { explained } from "./podRestart";
 
 /** One sentence for all resources that have another name, or other parents, by aliases. */

@@ -2,13 +2,13 @@ import { restoreContainerName } from "../../../../components/backup";
 import { comparedVersions } from "../../../../components/validation";
 import { valueAt } from "../../util/json";
 import { enumerated } from "../../util/text";
+import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
 import { type Restart, restartSentence, type Rule, type Sentence, sentence } from "../planItem";
-import type { Step } from "../compare/step";
-import { argumentsOf, because, causeOf } from "./restartReasons";
-import { passwordField } from "./credentials";
 import { placeholderSteps, testSteps } from "./auxiliaryResources";
+import { passwordField } from "./credentials";
 import { isRestarting, podTemplate } from "./podRestart";
+import { argumentsOf, because, causeOf } from "./restartReasons";
 
 // Typical time from the deletion of a pod until its successor is ready. The image is there already, by the test pod.
 const restartSeconds = 20;

@@ -3,9 +3,9 @@ import { isDefault } from "../../../../components/validation";
 import { isObject, type Json, type JsonObject } from "../../util/json";
 import { enumeratedBriefly } from "../../util/text";
 import type { FieldChange } from "../compare/fields";
-import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 import { isFingerprint } from "../compare/snapshot";
 import type { Step } from "../compare/step";
+import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 
 /** Reason why a pod with these changes restarts, as the end of a sentence: "`timeZone` changes". */
 export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]): string {

@@ -2,12 +2,12 @@ import { claimSuffix } from "../../../../components/storage";
 import { amountOf } from "../../../../components/validation";
 import type { Json } from "../../util/json";
 import { quoted } from "../../util/text";
+import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
 import { composed, type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import type { Step } from "../compare/step";
-import { because } from "./restartReasons";
 import { isKept } from "./auxiliaryResources";
 import { calm, explained, restartsDatabase } from "./podRestart";
+import { because } from "./restartReasons";
 
 /** Changes of the volumes and the database. */
 export const dataRule: Rule = (change) => {

@@ -1,8 +1,8 @@
 import { portTable } from "../../../../components/daemons";
 import { enumerated } from "../../util/text";
+import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName } from "../frontEndChange";
 import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import type { Step } from "../compare/step";
 import { explained, isDown } from "./podRestart";
 
 /** Sentences about TLS for clients, and its certificate. */

@@ -1,11 +1,11 @@
 import { type Api, ApiError } from "../../kubernetes/client";
-import { errorText } from "../../util/errors";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
-import { constraintBefore, constraintText } from "./openShiftScc";
-import { ok, fails, warning, type Finding } from "../result";
+import { errorText } from "../../util/errors";
+import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { usesHostNetwork } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
+import { constraintBefore, constraintText } from "./openShiftScc";
 
 type Maker = "Job" | "StatefulSet";
 

@@ -1,9 +1,11 @@
 import type { Api } from "../../kubernetes/client";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../util/json";
 import { kindOf, nameOf } from "../../kubernetes/objectMeta";
-import { enumerated, sizeText } from "../../util/text";
 import { objectsOf } from "../../pulumi/desiredState";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../util/json";
+import { enumerated, sizeText } from "../../util/text";
+import type { Subject } from "../context";
 import { ok, warning, type Finding } from "../result";
+import { owns, podsOf, type WantedPod } from "./desiredPods";
 import {
   acceptsNeighbours,
   type Amounts,
@@ -14,8 +16,6 @@ import {
   requestsOf,
   tolerates,
 } from "./nodes";
-import type { Subject } from "../context";
-import { owns, podsOf, type WantedPod } from "./desiredPods";
 
 /** A node, what is free there, and which pods stay there. */
 interface Room {

@@ -1,6 +1,6 @@
 import { addressOf, type Api } from "../../kubernetes/client";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../util/json";
 import { isLabelled, kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../util/json";
 
 /** A pod that a stack declares. */
 export interface WantedPod {

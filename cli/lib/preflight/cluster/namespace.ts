@@ -1,11 +1,11 @@
 import { enforcedLevel } from "../../../../components/kubernetes";
-import { type JsonObject, objectAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf } from "../../pulumi/desiredState";
+import { type JsonObject, objectAt } from "../../util/json";
+import { type Subject, usesHostNetwork } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
 import { bareFindings, podFinding } from "./admission";
 import { constraintBefore } from "./openShiftScc";
-import { ok, fails, warning, type Finding } from "../result";
-import { type Subject, usesHostNetwork } from "../context";
 
 /** Checks whether each namespace exists, or will be created, and accepts the pod. */
 export async function namespaceFindings(subject: Subject): Promise<Finding[]> {

@@ -1,4 +1,5 @@
 import { amountOf } from "../../../../components/validation";
+import { isLabelled, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import {
   type Json,
   type JsonObject,
@@ -8,7 +9,6 @@ import {
   textsAt,
   valueAt,
 } from "../../util/json";
-import { isLabelled, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 
 /** Amounts of CPU, memory and whatever else a node has, in cores, bytes and pieces. */
 export type Amounts = Readonly<Record<string, number>>;

@@ -1,9 +1,9 @@
 import type { Api } from "../../kubernetes/client";
-import { errorText } from "../../util/errors";
 import { kindOf, nameOf } from "../../kubernetes/objectMeta";
 import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
-import { fails, type Finding } from "../result";
+import { errorText } from "../../util/errors";
 import type { Subject } from "../context";
+import { fails, type Finding } from "../result";
 
 /** Says what a cluster's own limits refuse; nothing if they leave room. */
 export async function limitFindings({ api, stack }: Subject): Promise<Finding[]> {

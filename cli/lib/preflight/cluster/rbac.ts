@@ -1,8 +1,8 @@
 import type { Access, Api } from "../../kubernetes/client";
 import { enumerated } from "../../util/text";
+import type { Subject } from "../context";
 import { ok, fails, warning, type Finding } from "../result";
 import { givenRights, neededRights, type Right } from "./requiredPermissions";
-import type { Subject } from "../context";
 
 const advice = "ask the cluster's administrator for a role that has them";
 

@@ -5,16 +5,16 @@ import {
   type Replica,
   zoneLabel,
 } from "../../../../components/replicas";
-import { ApiError } from "../../kubernetes/client";
-import { isReady } from "../../kubernetes/podStatus";
 import { describeBundledDatabase, findReplicas } from "../../frontend/replicas";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../util/json";
+import { ApiError } from "../../kubernetes/client";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
-import { enumeratedBriefly } from "../../util/text";
+import { isReady } from "../../kubernetes/podStatus";
 import { frontEndsOf, objectsOf } from "../../pulumi/desiredState";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../util/json";
+import { enumeratedBriefly } from "../../util/text";
+import type { Subject } from "../context";
 import { fails, type Finding, ok, warning } from "../result";
 import { isSelected, tolerates } from "./nodes";
-import type { Subject } from "../context";
 
 /** Checks that all replicas are available, and that no single node's failure would stop the API. */
 export async function checkAvailability({ api, stack }: Subject): Promise<Finding[]> {

@@ -1,7 +1,7 @@
 import type { Access } from "../../kubernetes/client";
-import { objectsAt, textAt, textsAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import type { DeclaredResource, RehearsedStack } from "../../pulumi/desiredState";
+import { objectsAt, textAt, textsAt } from "../../util/json";
 
 /** A right that `up` needs. */
 export interface Right {

@@ -1,11 +1,11 @@
 import { claimSuffix } from "../../../../components/storage";
 import { type Address, addressOf, type Api } from "../../kubernetes/client";
-import { leavingText } from "../../kubernetes/terminatingPvc";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { leavingText } from "../../kubernetes/terminatingPvc";
 import { objectsOf } from "../../pulumi/desiredState";
-import { ok, fails, warning, type Finding } from "../result";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { classOf, type Subject } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
 
 const backups = "backup.repository.volume";
 

@@ -1,10 +1,10 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { type Api, ApiError } from "../../kubernetes/client";
-import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf } from "../../pulumi/desiredState";
-import { ok, fails, warning, type Finding } from "../result";
+import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../util/json";
 import type { Subject } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
 
 // The alert fires 14 days before a certificate expires, too.
 const warningDays = 14;

@@ -1,9 +1,9 @@
 import type { Api } from "../../kubernetes/client";
-import { type JsonObject, objectsAt, textAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf } from "../../pulumi/desiredState";
-import { ok, fails, warning, type Finding } from "../result";
+import { type JsonObject, objectsAt, textAt } from "../../util/json";
 import { classOf, conditionOf, type Subject } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
 
 const gateways = "gateway.networking.k8s.io/v1";
 const ingressClass = ["networking.k8s.io/v1", "IngressClass"] as const;

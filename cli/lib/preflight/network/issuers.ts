@@ -1,9 +1,9 @@
 import type { Api } from "../../kubernetes/client";
-import { type JsonObject, objectAt, textAt, textsAt, valueAt } from "../../util/json";
 import { namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf } from "../../pulumi/desiredState";
-import { ok, fails, warning, type Finding } from "../result";
+import { type JsonObject, objectAt, textAt, textsAt, valueAt } from "../../util/json";
 import { conditionOf, type Subject } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
 
 const certManager = "cert-manager.io";
 

@@ -1,9 +1,9 @@
-import { commandingPod } from "../../kubernetes/frontEndLabels";
 import { program } from "../../frontend/inlineScript";
-import { errorText } from "../../util/errors";
+import { commandingPod } from "../../kubernetes/frontEndLabels";
 import { frontEndsOf } from "../../pulumi/desiredState";
-import { ok, fails, warning, type Finding } from "../result";
+import { errorText } from "../../util/errors";
 import type { Subject } from "../context";
+import { ok, fails, warning, type Finding } from "../result";
 
 /** Result of a login to an LDAP server, as doctor/login.rb prints it. */
 export interface Attempt {

@@ -1,9 +1,9 @@
 import { addressesOf } from "../../kubernetes/frontEndLabels";
-import { type JsonObject, objectsAt, textAt } from "../../util/json";
 import { nameOf } from "../../kubernetes/objectMeta";
 import { objectsOf } from "../../pulumi/desiredState";
-import { ok, warning, type Finding } from "../result";
+import { type JsonObject, objectsAt, textAt } from "../../util/json";
 import type { Subject } from "../context";
+import { ok, warning, type Finding } from "../result";
 
 /** Checks whether the cluster has the load balancer that the stack needs. */
 export async function balancerFindings({ api, stack }: Subject): Promise<Finding[]> {

@@ -1,10 +1,10 @@
 import type { Api } from "../../kubernetes/client";
-import { type JsonObject, objectAt, objectsAt, textsAt, valueAt } from "../../util/json";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
-import { fails, type Finding, ok } from "../result";
+import { type JsonObject, objectAt, objectsAt, textsAt, valueAt } from "../../util/json";
 import { isChosen } from "../cluster/nodes";
 import { type Subject, usesHostNetwork } from "../context";
+import { fails, type Finding, ok } from "../result";
 
 type Direction = "Ingress" | "Egress";
 

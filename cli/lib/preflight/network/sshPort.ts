@@ -1,9 +1,9 @@
 import { addressesOf } from "../../kubernetes/frontEndLabels";
-import { objectsAt, textAt, textsAt } from "../../util/json";
 import { nameOf } from "../../kubernetes/objectMeta";
 import { objectsOf } from "../../pulumi/desiredState";
-import { warning, type Finding } from "../result";
+import { objectsAt, textAt, textsAt } from "../../util/json";
 import { type Subject, usesHostNetwork } from "../context";
+import { warning, type Finding } from "../result";
 
 /** Warns of the sysctl that a pod in its node's network can't set for itself. */
 export function sysctlFindings({ stack }: Pick<Subject, "stack">): Finding[] {

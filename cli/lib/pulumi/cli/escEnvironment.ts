@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { importsEnvironment } from "../../evaluate/config/stackConfig";
+import { placeOf } from "../../evaluate/runtime/languages";
 import { absoluteKubeconfig } from "../../kubernetes/auth/kubeconfig";
 import { readProject } from "../../yaml/projectFile";
-import { placeOf } from "../../evaluate/runtime/languages";
-import { importsEnvironment } from "../../evaluate/config/stackConfig";
 import { failureOf, type Place, type Pulumi } from "./runner";
 
 /** Text that Pulumi shows instead of a secret that it can't decrypt. */

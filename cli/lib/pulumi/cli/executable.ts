@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
-import { installedFirst, isExecutable } from "../../util/pulumiBinaries";
 import { jsonIn, textAt } from "../../util/json";
+import { installedFirst, isExecutable } from "../../util/pulumiBinaries";
 
 /** How to start the Pulumi CLI. */
 export interface Executable {

@@ -1,9 +1,16 @@
 import type { ProviderSettings } from "../../kubernetes/auth/kubeconfig";
 import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { readProject } from "../../yaml/projectFile";
-import { withoutAgents } from "../cli/prefetch";
-import { engineVersion, failureOf, jsonOf, type Place, type Pulumi, type Result } from "../cli/runner";
 import { environmentVariables, hiddenValue } from "../cli/escEnvironment";
+import { withoutAgents } from "../cli/prefetch";
+import {
+  engineVersion,
+  failureOf,
+  jsonOf,
+  type Place,
+  type Pulumi,
+  type Result,
+} from "../cli/runner";
 import { stateFolder, statePlaces } from "./localBackend";
 
 /** A stack's configuration, as an update gets it. */

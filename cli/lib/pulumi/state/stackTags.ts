@@ -1,5 +1,5 @@
-import type { Backend } from "./backend";
 import type { Result } from "../cli/runner";
+import type { Backend } from "./backend";
 
 /** Number of sentences in all plans of a stack, and of those that came true. */
 export interface PlanRecord {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { hostRule } from "../../../../components/backup/settings";
 import { resolveRetention, retentionOptions } from "../../../../components/backup/retention";
+import { hostRule } from "../../../../components/backup/settings";
 import { Problems } from "../../../../components/validation/problems";
 import type { Retention } from "../../../../index";
 import { itDecides, itJudges } from "../../../support/ruleTable";

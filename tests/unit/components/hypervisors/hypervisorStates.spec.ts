@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { attemptOf, hostsThat, statesOf } from "../../../../components/hypervisors/hypervisorStates";
+import {
+  attemptOf,
+  hostsThat,
+  statesOf,
+} from "../../../../components/hypervisors/hypervisorStates";
 
 describe("states of hypervisors", () => {
   it("are what the Job has written, without what it didn't know", () => {

@@ -1,7 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { endpointsOf } from "../../../../components/network/endpoints";
-import { externalPorts, loopbackDaemons } from "../../../../components/network/service/externalPorts";
+import {
+  externalPorts,
+  loopbackDaemons,
+} from "../../../../components/network/service/externalPorts";
 import type { OpenNebulaArgs } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { valueOf } from "../../../support/settle";

@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { ingressAnnotations, ingressSpec, routeSpec } from "../../../../components/sunstone/sunstone";
+import {
+  ingressAnnotations,
+  ingressSpec,
+  routeSpec,
+} from "../../../../components/sunstone/sunstone";
 
 const host = "cloud.example.net";
 const issuer = { name: "letsencrypt", kind: "ClusterIssuer", group: "cert-manager.io" };

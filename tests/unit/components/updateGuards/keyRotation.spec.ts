@@ -1,4 +1,7 @@
-import { checkKeyRotation, checkPasswordRotation } from "../../../../components/updateGuards/keyRotation";
+import {
+  checkKeyRotation,
+  checkPasswordRotation,
+} from "../../../../components/updateGuards/keyRotation";
 import { itSays } from "../../../support/updateSteps";
 
 for (const [kind, place] of [

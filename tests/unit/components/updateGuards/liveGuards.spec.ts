@@ -1,6 +1,8 @@
 import { expect } from "chai";
-import { packageName } from "../../../../components/util";
-import { rejectRecreation, rejectSecondOwner } from "../../../../components/updateGuards/existingFrontEnd";
+import {
+  rejectRecreation,
+  rejectSecondOwner,
+} from "../../../../components/updateGuards/existingFrontEnd";
 import {
   rejectLeftDatabase,
   rejectOutdatedState,
@@ -10,6 +12,7 @@ import {
   rejectLostVolume,
   rejectTerminatingClaims,
 } from "../../../../components/updateGuards/volumeLoss";
+import { packageName } from "../../../../components/util";
 import { clusterForEach } from "../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../support/declaredStack";
 import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";

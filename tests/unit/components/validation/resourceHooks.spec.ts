@@ -12,8 +12,8 @@ import {
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
 import { answerTo } from "../../../../cli/lib/evaluate/monitor/promisify";
-import { marked } from "../../../../cli/lib/evaluate/resources/secrets";
 import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
+import { marked } from "../../../../cli/lib/evaluate/resources/secrets";
 import {
   beforeUpdate,
   type Inputs,

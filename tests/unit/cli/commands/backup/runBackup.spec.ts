@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { backUp, type BackupMade } from "../../../../../cli/commands/backup/runBackup";
 import { jobOf } from "../../../../../cli/lib/frontend/jobs";
-import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
 import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../support/declaredStack";
 

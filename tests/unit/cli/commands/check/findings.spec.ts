@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { repair } from "../../../../../cli/commands/check/repair";
 import { exitCode, forStack, report } from "../../../../../cli/commands/check/report";
-import type { Api } from "../../../../../cli/lib/kubernetes/client";
 import { countsOf, findingsIn, type Severity } from "../../../../../cli/lib/frontend/checkFindings";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { askIn } from "../../../../../cli/lib/frontend/execRole";
+import type { Api } from "../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 

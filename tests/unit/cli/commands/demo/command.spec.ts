@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../cli/lib/util/json";
 import { demo } from "../../../../../cli/commands/demo/command";
 import { DemoFrontEnd } from "../../../../../cli/commands/demo/frontEnd";
 import { MadeClusters } from "../../../../../cli/commands/demo/localCluster";
 import { newKeys, simulatedFrontEnd } from "../../../../../cli/lib/simulation/manifests";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../cli/lib/util/json";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { evaluating } from "../../../../support/inProcess";
 import { kubeconfigOf } from "../../../../support/operation";

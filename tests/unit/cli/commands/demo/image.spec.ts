@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { imageFor } from "../../../../../cli/lib/simulation/frontEndImage";
 import { Steps } from "../../../../../cli/lib/images/build";
 import { handover, loadImage, planDelivery } from "../../../../../cli/lib/images/loadIntoCluster";
+import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
 import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { imageFor } from "../../../../../cli/lib/simulation/frontEndImage";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { evaluating } from "../../../../support/inProcess";
 import { recordedCommands } from "../../../../support/recordedCommands";
 

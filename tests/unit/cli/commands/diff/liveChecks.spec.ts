@@ -1,10 +1,15 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { type Ask, dangersBefore, outlookAfter, trialOf } from "../../../../../cli/commands/diff/liveChecks";
+import {
+  type Ask,
+  dangersBefore,
+  outlookAfter,
+  trialOf,
+} from "../../../../../cli/commands/diff/liveChecks";
 import { jsonText } from "../../../../../cli/commands/diff/renderJson";
-import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
-import { type Plan, planBetween } from "../../../../../cli/lib/plan/plan";
 import { terminalText } from "../../../../../cli/commands/diff/renderText";
+import { type Plan, planBetween } from "../../../../../cli/lib/plan/plan";
+import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { frontEnd, sideOf } from "../../../../support/sides";
 
 /** The plan for other arguments of a front-end. */

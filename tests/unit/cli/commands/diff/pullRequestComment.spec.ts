@@ -1,7 +1,11 @@
 import { expect } from "chai";
-import { requestErrorText } from "../../../../../cli/lib/util/errors";
-import { githubDiscussion, gitlabDiscussion, postComment } from "../../../../../cli/commands/diff/pullRequestComment";
+import {
+  githubDiscussion,
+  gitlabDiscussion,
+  postComment,
+} from "../../../../../cli/commands/diff/pullRequestComment";
 import { markerOf } from "../../../../../cli/lib/plan/render/markdown";
+import { requestErrorText } from "../../../../../cli/lib/util/errors";
 import { by, Forum } from "../../../../support/forum";
 import { scratchForEach } from "../../../../support/scratch";
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { ApiError } from "../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { login } from "../../../../../cli/commands/login/command";
 import { refusals } from "../../../../../cli/commands/login/verifyPassword";
+import { ApiError } from "../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";

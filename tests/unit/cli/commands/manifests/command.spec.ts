@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { overview } from "../../../../../cli/commands/manifests/overview";
 import { document, summary } from "../../../../../cli/commands/manifests/summary";
-import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
-import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
 import type { Rehearsal } from "../../../../../cli/lib/evaluate/evaluate";
+import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
+import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
 import { OpenNebula } from "../../../../../index";
 import { rehearseFunction } from "../../../../support/inProcess";
 import { registrationOf, rehearsalOf } from "../../../../support/resources";

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { type Access, formatAccess } from "../../../../../cli/commands/quickstart/summary";
 import { Host } from "../../../../../cli/commands/quickstart/host/host";
 import { ensureUserKeys, readUserKeys } from "../../../../../cli/commands/quickstart/host/userKeys";
+import { type Access, formatAccess } from "../../../../../cli/commands/quickstart/summary";
+import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { scratchForEach } from "../../../../support/scratch";
 import { skipWithout } from "../../../../support/skip";
 

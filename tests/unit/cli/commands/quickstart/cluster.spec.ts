@@ -1,17 +1,17 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect } from "chai";
-import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
-import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
 import { findCluster } from "../../../../../cli/commands/quickstart/cluster";
 import { listens } from "../../../../../cli/commands/quickstart/host/host";
-import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/nodeAddress";
 import { isForeignNode } from "../../../../../cli/commands/quickstart/host/k3s";
+import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/nodeAddress";
 import {
   chooseHypervisorName,
   readVersion,
   StackSettings,
 } from "../../../../../cli/commands/quickstart/settings";
+import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
+import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { projectFolder } from "../../../../support/projectFiles";
 

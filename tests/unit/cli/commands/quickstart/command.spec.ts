@@ -3,12 +3,13 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
-import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { admit, dismiss, isAdmitted } from "../../../../../cli/commands/quickstart/host/authorizedKeys";
-import { untilGone } from "../../../../../cli/commands/quickstart/teardown/inventory";
+import {
+  admit,
+  dismiss,
+  isAdmitted,
+} from "../../../../../cli/commands/quickstart/host/authorizedKeys";
+import { tryPorts } from "../../../../../cli/commands/quickstart/host/firewallCheck";
 import { Host, missingRoom } from "../../../../../cli/commands/quickstart/host/host";
-import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStackLock";
 import {
   type ChosenNetwork,
   endNetwork,
@@ -16,9 +17,12 @@ import {
   readNetwork,
   startNetwork,
 } from "../../../../../cli/commands/quickstart/host/libvirtNetwork";
-import { tryPorts } from "../../../../../cli/commands/quickstart/host/firewallCheck";
-import { forgetProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
 import { StackSettings } from "../../../../../cli/commands/quickstart/settings";
+import { untilGone } from "../../../../../cli/commands/quickstart/teardown/inventory";
+import { forgetProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
+import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStackLock";
+import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { temporaryFolder } from "../../../../support/scratch";
 

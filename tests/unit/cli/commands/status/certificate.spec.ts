@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { certificateEnd, certificateLine } from "../../../../../cli/commands/status/certificate";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { Authority } from "../../../../support/authority";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 import { skipWithout } from "../../../../support/skip";

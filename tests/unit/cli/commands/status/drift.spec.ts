@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { liveStack } from "../../../../../cli/lib/pulumi/liveObjects";
 import { differencesOf } from "../../../../../cli/commands/status/drift";
+import { liveStack } from "../../../../../cli/lib/pulumi/liveObjects";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf, resourceOf } from "../../../../support/declaredStack";
 

@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndLabels";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { serviceStatus } from "../../../../../cli/commands/status/addresses";
+import { podStatus } from "../../../../../cli/commands/status/pod";
 import { leavingClaims } from "../../../../../cli/commands/status/terminatingPvcs";
 import { hypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus";
-import { podStatus } from "../../../../../cli/commands/status/pod";
 import { backupStatus, jobStatus } from "../../../../../cli/lib/frontend/jobResults";
+import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 

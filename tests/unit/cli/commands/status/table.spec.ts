@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { agoText } from "../../../../../cli/lib/util/time";
 import { copyStatuses } from "../../../../../cli/commands/status/copies";
 import type { FrontEndStatus } from "../../../../../cli/commands/status/frontEnd";
 import { statusTable } from "../../../../../cli/commands/status/table";
+import { agoText } from "../../../../../cli/lib/util/time";
 
 const now = Date.parse("2026-01-02T03:04:05Z");
 const minuteAgo = "2026-01-02T03:03:05Z";

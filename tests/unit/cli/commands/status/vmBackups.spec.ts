@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { vmBackupLines, vmBackupsOf } from "../../../../../cli/commands/status/vmBackups";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 
 const now = 1_700_000_000;
 const web = { id: 1, name: "web", state: "active", backup: now - 7200, failed: false };

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { changesIn, listText } from "../../../../../cli/commands/undo/changes";
 import { requestIn } from "../../../../../cli/commands/undo/options";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 
 const now = new Date(2026, 11, 23, 15, 0);
 const secondsAt = (hour: number, day = 23): number =>

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { Api } from "../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import type { Operation, Step } from "../../../../../cli/lib/plan/compare/step";
 import { listUnboundClaims, removeUnused } from "../../../../../cli/commands/up/unboundPvcs";
+import type { Api } from "../../../../../cli/lib/kubernetes/client";
+import type { Operation, Step } from "../../../../../cli/lib/plan/compare/step";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { checkDataRemoval } from "../../../../../components/updateGuards/dataRemoval";
 
 const type = "kubernetes:core/v1:PersistentVolumeClaimPatch";

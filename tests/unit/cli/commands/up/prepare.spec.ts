@@ -1,9 +1,9 @@
 import { expect } from "chai";
+import { readRequest } from "../../../../../cli/commands/up/options";
+import { provideImages, sayDangers } from "../../../../../cli/commands/up/prepare";
 import type { Address } from "../../../../../cli/lib/kubernetes/client";
 import type { Streams } from "../../../../../cli/lib/kubernetes/execStreams";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { provideImages, sayDangers } from "../../../../../cli/commands/up/prepare";
-import { readRequest } from "../../../../../cli/commands/up/options";
 import { clusterForEach } from "../../../../support/apiStub";
 import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 import { Operation } from "../../../../support/operation";

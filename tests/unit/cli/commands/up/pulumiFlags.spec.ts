@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { displayFor, optionsForPreview, optionsForUpdate } from "../../../../../cli/commands/up/pulumiFlags";
+import {
+  displayFor,
+  optionsForPreview,
+  optionsForUpdate,
+} from "../../../../../cli/commands/up/pulumiFlags";
 
 const words = (line: string): string[] => line.split(" ").filter((word) => word !== "");
 

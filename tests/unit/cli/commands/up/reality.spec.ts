@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { type JsonObject, objectsAt, textAt } from "../../../../../cli/lib/util/json";
-import { kindOf } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import type { RehearsedStack } from "../../../../../cli/lib/pulumi/desiredState";
 import { destroy } from "../../../../../cli/commands/up/command";
-import { deployedSince } from "../../../../../cli/commands/up/guards/concurrentUpdate";
 import { unwantedLoss } from "../../../../../cli/commands/up/destroy/retentionGuard";
+import { deployedSince } from "../../../../../cli/commands/up/guards/concurrentUpdate";
+import { kindOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import type { RehearsedStack } from "../../../../../cli/lib/pulumi/desiredState";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import { type JsonObject, objectsAt, textAt } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
+import { Role } from "../../../../../cli/commands/vmBackup/execRole";
 import type { Address } from "../../../../../cli/lib/kubernetes/client";
 import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
 import { failureAnswer } from "../../../../../cli/lib/pulumi/commandContext";
-import { Role } from "../../../../../cli/commands/vmBackup/execRole";
 import { clusterForEach } from "../../../../support/apiStub";
 
 const pod: Address = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };

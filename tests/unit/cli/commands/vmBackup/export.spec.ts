@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { exportMachine } from "../../../../../cli/commands/vmBackup/export";
 import { type Role, RoleFailure } from "../../../../../cli/commands/vmBackup/execRole";
+import { exportMachine } from "../../../../../cli/commands/vmBackup/export";
 import { temporaryFolder } from "../../../../support/scratch";
 
 type Ask = Role["ask"];

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
-import { fetchFile } from "../../../../../cli/commands/vmBackup/file";
 import type { Role } from "../../../../../cli/commands/vmBackup/execRole";
+import { fetchFile } from "../../../../../cli/commands/vmBackup/file";
+import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
 
 const content = "user nginx;\n".repeat(1000);
 const sum = createHash("sha256").update(content).digest("hex");

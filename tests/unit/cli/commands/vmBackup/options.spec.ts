@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
 import { declaration } from "../../../../../cli/commands/vmBackup/actions";
 import { requestIn } from "../../../../../cli/commands/vmBackup/options";
+import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
 
 const read = (line: string) => requestIn(readLine(declaration, line.split(" "), {}));
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { findPulumiEntry } from "../../../../../cli/lib/adopt/fieldManagers";
 import { objectState } from "../../../../../cli/lib/adopt/objectState";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { providerRecords } from "../../../../support/providerRecords";
 
 describe("adoption of an object that Pulumi's real provider wrote", () => {

@@ -1,7 +1,7 @@
 import { createPrivateKey } from "node:crypto";
 import { expect } from "chai";
-import { textAt } from "../../../../../cli/lib/util/json";
 import { generatedState, generatedValues } from "../../../../../cli/lib/adopt/generatedSecrets";
+import { textAt } from "../../../../../cli/lib/util/json";
 import { sampleKeys } from "../../../../support/sampleKeys";
 
 describe("a generated secret that only the cluster has", () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { refuseEmptyCloud } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 
 const program = { restores: () => Promise.resolve(false), fault: () => Promise.resolve(undefined) };

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt } from "../../../../../cli/lib/util/json";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { importPendingCreates } from "../../../../../cli/lib/adopt/pendingCreates";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
+import { type JsonObject, objectAt, objectsAt } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf } from "../../../../support/declaredStack";
 import { PulumiStub, type StubStack } from "../../../../support/pulumiStub";

@@ -1,11 +1,11 @@
 import { tmpdir } from "node:os";
 import { expect } from "chai";
-import { readProject, type Project } from "../../../../../cli/lib/yaml/projectFile";
 import {
   neededSetting,
   readStackConfig,
   type StackConfig,
 } from "../../../../../cli/lib/evaluate/config/stackConfig";
+import { readProject, type Project } from "../../../../../cli/lib/yaml/projectFile";
 import { scratchForEach } from "../../../../support/scratch";
 
 const declared = `

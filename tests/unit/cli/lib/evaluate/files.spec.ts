@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import type { Manifest } from "../../../../../cli/lib/evaluate/manifests/render";
 import {
   appliedByHand,
   manifestFiles,
   writeFiles,
   type ManifestFile,
 } from "../../../../../cli/lib/evaluate/manifests/files";
+import type { Manifest } from "../../../../../cli/lib/evaluate/manifests/render";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { scratchForEach } from "../../../../support/scratch";
 
 function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manifest {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
-import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
 import { type Manifest, manifestOf } from "../../../../../cli/lib/evaluate/manifests/render";
 import { marked } from "../../../../../cli/lib/evaluate/resources/secrets";
+import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
 import { requestOf } from "../../../../support/resources";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };

@@ -1,15 +1,23 @@
 import { expect } from "chai";
 import { backUp } from "../../../../../cli/commands/backup/runBackup";
+import {
+  formatAvailability,
+  readAvailability,
+} from "../../../../../cli/commands/status/availability";
+import { stackStatus } from "../../../../../cli/commands/status/frontEnd";
 import { SchedulingCheck } from "../../../../../cli/lib/frontend/jobScheduling";
 import { checkReplicas, readReplicasOf } from "../../../../../cli/lib/frontend/replicas";
-import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
 import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
 import { checkAvailability } from "../../../../../cli/lib/preflight/cluster/replicas";
-import { formatAvailability, readAvailability } from "../../../../../cli/commands/status/availability";
-import { stackStatus } from "../../../../../cli/commands/status/frontEnd";
+import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
-import { buildCluster, buildLocalVolume, buildNode, buildPod } from "../../../../support/liveReplicas";
+import {
+  buildCluster,
+  buildLocalVolume,
+  buildNode,
+  buildPod,
+} from "../../../../support/liveReplicas";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const statefulSet = { ...frontEndOf(), spec: { ...objectAt(frontEndOf(), "spec"), replicas: 3 } };

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../../cli/lib/util/json";
 import type { Declared } from "../../../../../cli/lib/plan/compare/snapshot";
+import type { Json, JsonObject } from "../../../../../cli/lib/util/json";
 import { changeOf, testTexts, texts } from "../../../../support/plans";
 import { declared, objectIn } from "../../../../support/sides";
 

@@ -5,14 +5,14 @@ import {
 } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
 import { disagreements } from "../../../../../cli/commands/diff/engineMismatch";
+import { reasonOf, viewOf } from "../../../../../cli/commands/diff/enginePreview";
+import { signatureKey, signatures } from "../../../../../cli/lib/evaluate/resources/signatures";
+import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
 import { declaredBy } from "../../../../../cli/lib/plan/engine/state";
 import { engineSteps } from "../../../../../cli/lib/plan/engine/steps";
-import { reasonOf, viewOf } from "../../../../../cli/commands/diff/enginePreview";
-import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
 import type { Plan } from "../../../../../cli/lib/plan/plan";
-import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
+import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
 import { fieldLines } from "../../../../../cli/lib/plan/render/text";
-import { signatureKey, signatures } from "../../../../../cli/lib/evaluate/resources/signatures";
 import { componentType } from "../../../../../components/util";
 import { stepNames } from "../../../../support/plans";
 

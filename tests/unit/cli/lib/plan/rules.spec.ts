@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import type { Declared } from "../../../../../cli/lib/plan/compare/snapshot";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { type Given, testTexts } from "../../../../support/plans";
 import { declared, objectIn } from "../../../../support/sides";
 

@@ -1,11 +1,16 @@
 import { expect } from "chai";
-import type { Json } from "../../../../../cli/lib/util/json";
 import { jsonText } from "../../../../../cli/commands/diff/renderJson";
-import { markerOf, markdownText } from "../../../../../cli/lib/plan/render/markdown";
-import type { Plan } from "../../../../../cli/lib/plan/plan";
-import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
 import { terminalText } from "../../../../../cli/commands/diff/renderText";
-import { fieldLine, fieldLines, orderedSteps, stepTitle } from "../../../../../cli/lib/plan/render/text";
+import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
+import type { Plan } from "../../../../../cli/lib/plan/plan";
+import { markerOf, markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import {
+  fieldLine,
+  fieldLines,
+  orderedSteps,
+  stepTitle,
+} from "../../../../../cli/lib/plan/render/text";
+import type { Json } from "../../../../../cli/lib/util/json";
 import { planOf, quietPlan, roleStep } from "../../../../support/plans";
 
 const step = roleStep("a", "b");

@@ -1,9 +1,11 @@
 import { expect } from "chai";
-import { addressesOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
-import { type JsonObject, textAt } from "../../../../../cli/lib/util/json";
-import { accessFindings } from "../../../../../cli/lib/preflight/cluster/rbac";
-import { balancerFindings } from "../../../../../cli/lib/preflight/network/loadBalancer";
 import { versionFinding } from "../../../../../cli/commands/doctor/runChecks";
+import { addressesOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
+import { accessFindings } from "../../../../../cli/lib/preflight/cluster/rbac";
+import { storageFindings } from "../../../../../cli/lib/preflight/cluster/storage";
+import { balancerFindings } from "../../../../../cli/lib/preflight/network/loadBalancer";
+import { sshFindings, sysctlFindings } from "../../../../../cli/lib/preflight/network/sshPort";
 import {
   about,
   exitCodeOf,
@@ -12,9 +14,7 @@ import {
   ok,
   warning,
 } from "../../../../../cli/lib/preflight/result";
-import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
-import { sshFindings, sysctlFindings } from "../../../../../cli/lib/preflight/network/sshPort";
-import { storageFindings } from "../../../../../cli/lib/preflight/cluster/storage";
+import { type JsonObject, textAt } from "../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 import { doctorSays, type Special } from "../../../../support/looks";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { deliveryFindings } from "../../../../../cli/lib/preflight/images";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { buildOf, objectOf } from "../../../../support/declaredStack";
 

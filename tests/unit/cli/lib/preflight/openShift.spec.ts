@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { refusedPods } from "../../../../../cli/lib/preflight/cluster/admission";
 import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 import { OpenShift, userRange } from "../../../../support/openShift";
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { engineFinding, stateFinding } from "../../../../../cli/lib/preflight/pulumi";
 import { about, findingLines } from "../../../../../cli/lib/preflight/result";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { MissingPulumi } from "../../../../../cli/lib/pulumi/cli/runner";
+import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { PulumiStub } from "../../../../support/pulumiStub";
 
 const place = { folder: "/", env: {} };

@@ -1,8 +1,8 @@
 import type { ServerResponse } from "node:http";
 import { expect } from "chai";
-import { about, findingLines } from "../../../../../cli/lib/preflight/result";
-import { imageFinding, pushFindings } from "../../../../../cli/lib/preflight/registry";
 import { repositoryOf, tokenServer } from "../../../../../cli/lib/images/registryClient";
+import { imageFinding, pushFindings } from "../../../../../cli/lib/preflight/registry";
+import { about, findingLines } from "../../../../../cli/lib/preflight/result";
 import { buildOf } from "../../../../support/declaredStack";
 import { RegistryStub } from "../../../../support/registryStub";
 import { scratchForEach } from "../../../../support/scratch";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { openStack } from "../../../../../cli/lib/pulumi/openStack";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 

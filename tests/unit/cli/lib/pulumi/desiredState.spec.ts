@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { providerOf } from "../../../../../cli/lib/pulumi/desiredState";
 import { marked, settingPlaceholder } from "../../../../../cli/lib/evaluate/resources/secrets";
+import { providerOf } from "../../../../../cli/lib/pulumi/desiredState";
 
 describe("the cluster of a stack that Pulumi doesn't know yet", () => {
   for (const [title, defaultProvider, hasEnvironment, expected] of [

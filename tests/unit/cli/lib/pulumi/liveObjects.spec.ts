@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { instanceOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { liveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
 import type { DeclaredResource } from "../../../../../cli/lib/pulumi/desiredState";
+import { liveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
+import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf, resourceOf } from "../../../../support/declaredStack";
 

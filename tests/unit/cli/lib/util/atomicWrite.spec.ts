@@ -1,7 +1,7 @@
 import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { expect } from "chai";
-import { writeWhole } from "../../../../../cli/lib/util/atomicWrite";
 import { EventLog } from "../../../../../cli/lib/pulumi/cli/eventLog";
+import { writeWhole } from "../../../../../cli/lib/util/atomicWrite";
 import { scratchForEach } from "../../../../support/scratch";
 
 describe("a disk that is full", () => {

@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { type Expose, resolveExpose, resolveMonitorPort } from "../../../../../components/network/service/expose";
+import {
+  type Expose,
+  resolveExpose,
+  resolveMonitorPort,
+} from "../../../../../components/network/service/expose";
 import { Problems } from "../../../../../components/validation/problems";
 import { collected } from "../../../../support/refusals";
 

@@ -3,20 +3,23 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect } from "chai";
-import { findDockerProblem } from "../../../../../../cli/lib/images/dockerAccess";
-import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/buildProxy";
-import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
-import { allowForwarding, findForwardingWarning } from "../../../../../../cli/commands/quickstart/host/ipForwarding";
 import { needsImage } from "../../../../../../cli/commands/quickstart/frontEndImage";
 import { hasKvm, Host, knownSystem } from "../../../../../../cli/commands/quickstart/host/host";
+import {
+  allowForwarding,
+  findForwardingWarning,
+} from "../../../../../../cli/commands/quickstart/host/ipForwarding";
 import { configureAptProxy } from "../../../../../../cli/commands/quickstart/host/packages";
-import { planFor } from "../../../../../../cli/commands/quickstart/plan";
 import {
   checkK3sRequirements,
   checkOptions,
   readHostNetwork,
 } from "../../../../../../cli/commands/quickstart/host/preflight";
 import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/sshServer";
+import { planFor } from "../../../../../../cli/commands/quickstart/plan";
+import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/buildProxy";
+import { findDockerProblem } from "../../../../../../cli/lib/images/dockerAccess";
+import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../../support/apiStub";
 import { outputOf } from "../../../../../support/command";
 import { projectFolder } from "../../../../../support/projectFiles";

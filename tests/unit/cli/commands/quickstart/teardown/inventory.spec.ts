@@ -1,6 +1,4 @@
 import { expect } from "chai";
-import type { Api } from "../../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   emptyCloud,
   isShared,
@@ -9,6 +7,8 @@ import {
   releaseVolumes,
   removeVolumes,
 } from "../../../../../../cli/commands/quickstart/teardown/inventory";
+import type { Api } from "../../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { outputOf } from "../../../../../support/command";
 import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";

@@ -1,9 +1,12 @@
 import { join } from "node:path";
 import { expect } from "chai";
 import fc from "fast-check";
-import { ensureFirstVm, type VmOptions } from "../../../../../../cli/commands/quickstart/vm/firstVm";
-import { OneClient } from "../../../../../../cli/commands/quickstart/vm/oneClient";
 import { selectAppliance } from "../../../../../../cli/commands/quickstart/vm/diskImage";
+import {
+  ensureFirstVm,
+  type VmOptions,
+} from "../../../../../../cli/commands/quickstart/vm/firstVm";
+import { OneClient } from "../../../../../../cli/commands/quickstart/vm/oneClient";
 import { InvalidXml, parseXml } from "../../../../../../cli/commands/quickstart/vm/xml";
 import { outputOf } from "../../../../../support/command";
 import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type JsonObject, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
 import { readerOfBackups } from "../../../../../../cli/commands/twin/backup/readerPod";
 import type { Subject } from "../../../../../../cli/commands/twin/context";
+import { type JsonObject, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
 
 const release = { version: "7.4.0", image: "cloud/one:7.4.0" };
 const verification: JsonObject = {

@@ -1,10 +1,10 @@
 import type { Writable } from "node:stream";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { findCopies, removeCopies } from "../../../../../../cli/commands/twin/findClones";
-import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/manifests";
 import { Twin } from "../../../../../../cli/commands/twin/clone/clone";
+import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/manifests";
+import { findCopies, removeCopies } from "../../../../../../cli/commands/twin/findClones";
 import { attended, type User } from "../../../../../../cli/commands/twin/interrupt";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../../support/declaredStack";
 

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { Api } from "../../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { provideImages } from "../../../../../../cli/commands/twin/clone/images";
 import type { Subject } from "../../../../../../cli/commands/twin/context";
+import { Api } from "../../../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildOf } from "../../../../../support/declaredStack";
 import { kubeconfigOf } from "../../../../../support/operation";
 import { RegistryStub } from "../../../../../support/registryStub";

@@ -1,11 +1,14 @@
 import { expect } from "chai";
+import { formerArgs, nextArgs } from "../../../../../../cli/commands/twin/clone/args";
+import {
+  twinObjects,
+  withDatabasePassword,
+} from "../../../../../../cli/commands/twin/clone/manifests";
+import type { Subject } from "../../../../../../cli/commands/twin/context";
 import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
 import { kindOf } from "../../../../../../cli/lib/kubernetes/objectMeta";
 import { newKeys, simulatedObjects } from "../../../../../../cli/lib/simulation/manifests";
-import { formerArgs, nextArgs } from "../../../../../../cli/commands/twin/clone/args";
-import { twinObjects, withDatabasePassword } from "../../../../../../cli/commands/twin/clone/manifests";
-import type { Subject } from "../../../../../../cli/commands/twin/context";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
 import { evaluating } from "../../../../../support/inProcess";
 
 const args = {

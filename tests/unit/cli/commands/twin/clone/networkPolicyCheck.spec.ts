@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { closesNetwork } from "../../../../../../cli/commands/twin/clone/networkPolicyCheck";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 
 const running = {
   status: { podIP: "192.0.2.1", containerStatuses: [{ name: "check", state: { running: {} } }] },

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { unwantedLoss } from "../../../../../../cli/commands/up/destroy/retentionGuard";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 import { objectOf } from "../../../../../support/declaredStack";
 import { urnOf } from "../../../../../support/engineEvents";

@@ -1,6 +1,9 @@
 import { expect } from "chai";
+import {
+  leaveHypervisors,
+  stayOnHypervisors,
+} from "../../../../../../cli/commands/up/destroy/stopMonitoring";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { leaveHypervisors, stayOnHypervisors } from "../../../../../../cli/commands/up/destroy/stopMonitoring";
 import { componentType } from "../../../../../../components/util";
 
 const labels = { "app.kubernetes.io/name": "opennebula", "app.kubernetes.io/instance": "one" };

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { type JsonObject, textAt } from "../../../../../../cli/lib/util/json";
 import { affectedBy } from "../../../../../../cli/commands/up/destroy/targets";
+import { type JsonObject, textAt } from "../../../../../../cli/lib/util/json";
 
 const stack = "urn:pulumi:dev::sample::";
 const one = (name: string, more: JsonObject = {}): JsonObject => ({ urn: stack + name, ...more });

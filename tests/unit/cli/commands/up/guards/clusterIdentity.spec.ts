@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { kindOf } from "../../../../../../cli/lib/kubernetes/objectMeta";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 import { operationOnCluster } from "../../../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../../../support/declaredStack";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { planOf, planText } from "../../../../../../cli/commands/up/plan/plan";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { componentType } from "../../../../../../components/util";
 import { begins } from "../../../../../support/engineEvents";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { standstills } from "../../../../../../cli/commands/up/plan/unreadyFrontEnds";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
 
 describe("a front-end before an update", () => {

@@ -1,5 +1,9 @@
 import { expect } from "chai";
-import { readableRow, Rows, rowsFor } from "../../../../../../cli/commands/up/progress/nativeOutput";
+import {
+  readableRow,
+  Rows,
+  rowsFor,
+} from "../../../../../../cli/commands/up/progress/nativeOutput";
 import { waitForOutcome } from "../../../../../../components/preflight/podResult";
 
 const condition = waitForOutcome["pulumi.com/waitFor"].replace("jsonpath=", "");

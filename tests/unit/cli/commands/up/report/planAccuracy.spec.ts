@@ -1,10 +1,10 @@
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import type { Absence } from "../../../../../../cli/lib/frontend/downtimeMonitor";
-import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { absenceLines, plainRestarts } from "../../../../../../cli/commands/up/report/summary";
 import { type Plan, planOf } from "../../../../../../cli/commands/up/plan/plan";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { scoreLines, scoreOf } from "../../../../../../cli/commands/up/report/planAccuracy";
+import { absenceLines, plainRestarts } from "../../../../../../cli/commands/up/report/summary";
+import type { Absence } from "../../../../../../cli/lib/frontend/downtimeMonitor";
 import { componentType } from "../../../../../../components/util";
 import { begins } from "../../../../../support/engineEvents";
 import { made } from "../../../../../support/made";

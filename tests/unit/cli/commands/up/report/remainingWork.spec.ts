@@ -1,7 +1,7 @@
 import { expect } from "chai";
+import { planOf } from "../../../../../../cli/commands/up/plan/plan";
 import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { openText } from "../../../../../../cli/commands/up/report/remainingWork";
-import { planOf } from "../../../../../../cli/commands/up/plan/plan";
 import { begins, ends, fails } from "../../../../../support/engineEvents";
 
 describe("an update that ended early", () => {

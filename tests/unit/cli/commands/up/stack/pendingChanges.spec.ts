@@ -1,11 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import { expect } from "chai";
-import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
-import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { readOpen } from "../../../../../../cli/lib/pulumi/state/stackTags";
-import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { planOf } from "../../../../../../cli/commands/up/plan/plan";
+import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { remembered } from "../../../../../../cli/commands/up/stack/pendingChanges";
+import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
+import { readOpen } from "../../../../../../cli/lib/pulumi/state/stackTags";
 import { PulumiStub } from "../../../../../support/pulumiStub";
 
 class SlowPulumi extends PulumiStub {

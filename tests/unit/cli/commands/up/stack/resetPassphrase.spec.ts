@@ -1,10 +1,13 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
+import type { Request } from "../../../../../../cli/commands/up/options";
+import {
+  encryptedPaths,
+  renewPassphrase,
+} from "../../../../../../cli/commands/up/stack/resetPassphrase";
 import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { formerName, isFormer } from "../../../../../../cli/lib/pulumi/state/archivedStack";
-import { encryptedPaths, renewPassphrase } from "../../../../../../cli/commands/up/stack/resetPassphrase";
-import type { Request } from "../../../../../../cli/commands/up/options";
 import { Operation } from "../../../../../support/operation";
 
 const settings = `config:

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { load } from "../../../../../../cli/lib/yaml/jsYaml";
-import { toYaml } from "../../../../../../cli/lib/yaml/dump";
 import { withFormerClaims } from "../../../../../../cli/lib/evaluate/manifests/claimTemplates";
+import { toYaml } from "../../../../../../cli/lib/yaml/dump";
+import { load } from "../../../../../../cli/lib/yaml/jsYaml";
 import { scratchForEach } from "../../../../../support/scratch";
 
 describe("the StatefulSet of a folder with manifests", () => {

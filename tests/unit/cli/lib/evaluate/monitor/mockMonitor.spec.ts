@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
 import type { Request } from "../../../../../../cli/lib/evaluate/resources/resource";
 import { marked } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { requestOf, siteOf } from "../../../../../support/resources";
 
 const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m" } };

@@ -11,8 +11,11 @@ import {
 import { expect } from "chai";
 import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
 import { requestOf } from "../../../../../../cli/lib/evaluate/monitor/registration";
-import { formerUrns, type Registration } from "../../../../../../cli/lib/evaluate/resources/resource";
 import { Transforms } from "../../../../../../cli/lib/evaluate/monitor/transforms";
+import {
+  formerUrns,
+  type Registration,
+} from "../../../../../../cli/lib/evaluate/resources/resource";
 import { registrationOf, siteOf } from "../../../../../support/resources";
 
 const stack = "urn:pulumi:dev::cloud";

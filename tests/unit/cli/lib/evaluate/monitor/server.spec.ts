@@ -13,9 +13,9 @@ import {
   SetRootResourceRequest,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { expect } from "chai";
-import { answerTo as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
 import { listen } from "../../../../../../cli/lib/evaluate/monitor/listener";
 import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { answerTo as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
 import { serve } from "../../../../../../cli/lib/evaluate/monitor/server";
 import { packageName } from "../../../../../../components/util";
 import { projectFolder } from "../../../../../support/projectFiles";

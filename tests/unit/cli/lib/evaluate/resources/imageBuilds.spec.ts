@@ -1,11 +1,14 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { buildImage } from "../../../../../../cli/lib/images/build";
-import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
-import { type ImageBuild, imageBuilds } from "../../../../../../cli/lib/evaluate/resources/imageBuilds";
+import {
+  type ImageBuild,
+  imageBuilds,
+} from "../../../../../../cli/lib/evaluate/resources/imageBuilds";
 import type { Registration } from "../../../../../../cli/lib/evaluate/resources/resource";
 import { marked, placeholder } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { buildImage } from "../../../../../../cli/lib/images/build";
+import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { registrationOf } from "../../../../../support/resources";
 import { scratchForEach } from "../../../../../support/scratch";
 

@@ -1,5 +1,4 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import {
   answerFor,
   isAnswered,
@@ -7,6 +6,7 @@ import {
   placeholdersIn,
 } from "../../../../../../cli/lib/evaluate/resources/placeholders";
 import { isSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { requestOf } from "../../../../../support/resources";
 
 const answerTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>

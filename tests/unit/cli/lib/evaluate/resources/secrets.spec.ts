@@ -1,6 +1,5 @@
 import * as rpc from "@pulumi/pulumi/runtime/rpc";
 import { expect } from "chai";
-import type { Json } from "../../../../../../cli/lib/util/json";
 import {
   concealed,
   covered,
@@ -18,6 +17,7 @@ import {
   unknownValue,
   withoutOutputValues,
 } from "../../../../../../cli/lib/evaluate/resources/signatures";
+import type { Json } from "../../../../../../cli/lib/util/json";
 
 describe("secrets on the wire", () => {
   const value = {

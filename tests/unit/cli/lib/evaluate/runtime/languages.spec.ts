@@ -1,11 +1,16 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
-import { type Command, commandFor, type Launch, placeOf } from "../../../../../../cli/lib/evaluate/runtime/languages";
 import { runByHost } from "../../../../../../cli/lib/evaluate/runtime/languageHost";
-import type { Ending } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
+import {
+  type Command,
+  commandFor,
+  type Launch,
+  placeOf,
+} from "../../../../../../cli/lib/evaluate/runtime/languages";
 import { startService } from "../../../../../../cli/lib/evaluate/runtime/pluginProcess";
+import type { Ending } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
+import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
 import { projectFolder } from "../../../../../support/projectFiles";
 import { siteOf } from "../../../../../support/resources";
 import { type Scratch, scratchForEach } from "../../../../../support/scratch";
@@ -92,7 +97,9 @@ describe("the command that runs a program", () => {
     folder.write("index.js");
     const compiled = command("nodejs", "", "index.js");
     expect(compiled.env).not.to.have.property("PULUMI_NODEJS_TYPESCRIPT");
-    expect(compiled.args).to.include(join(projectFolder, "bin/cli/lib/evaluate/runtime/nodeRunner.js"));
+    expect(compiled.args).to.include(
+      join(projectFolder, "bin/cli/lib/evaluate/runtime/nodeRunner.js"),
+    );
   });
 
   it("has the options of Node that the project names", () => {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { Api } from "../../../../../../cli/lib/kubernetes/client";
 import { findLogin } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
+import { Api } from "../../../../../../cli/lib/kubernetes/client";
 import { type JsonObject, objectAt, valueAt } from "../../../../../../cli/lib/util/json";
 import { ApiStub } from "../../../../../support/apiStub";
 import { scratchForEach } from "../../../../../support/scratch";

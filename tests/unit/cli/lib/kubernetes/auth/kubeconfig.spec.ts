@@ -1,7 +1,11 @@
 import { userInfo } from "node:os";
 import { delimiter, join, relative } from "node:path";
 import { expect } from "chai";
-import { findLogin, loginName, type ProviderSettings } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
+import {
+  findLogin,
+  loginName,
+  type ProviderSettings,
+} from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
 import { kubeconfigOf, Operation } from "../../../../../support/operation";
 
 const two = kubeconfigOf("https://two", "two");

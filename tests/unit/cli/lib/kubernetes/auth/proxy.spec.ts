@@ -1,8 +1,8 @@
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect } from "chai";
-import { Api } from "../../../../../../cli/lib/kubernetes/client";
 import { proxyFor } from "../../../../../../cli/lib/kubernetes/auth/proxy";
+import { Api } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { listen, shut } from "../../../../../support/listen";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { Json } from "../../../../../../cli/lib/util/json";
 import { fieldChanges } from "../../../../../../cli/lib/plan/compare/fields";
 import { withIgnored } from "../../../../../../cli/lib/plan/compare/ignoreChanges";
+import type { Json } from "../../../../../../cli/lib/util/json";
 
 const [a, b] = [{ name: "a" }, { name: "b" }];
 const cases: readonly [title: string, before: Json, after: Json, changes: readonly string[]][] = [

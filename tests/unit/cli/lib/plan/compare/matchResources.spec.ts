@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { keyOf } from "../../../../../../cli/lib/plan/compare/resourceKey";
 import { Pairing } from "../../../../../../cli/lib/plan/compare/matchResources";
-import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import { keyOf } from "../../../../../../cli/lib/plan/compare/resourceKey";
 import { type Declared, secretMark } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { declared, sideOf } from "../../../../../support/sides";
 
 const called = (key: string, ...aliases: string[]): Declared => declared(key, {}, { aliases });

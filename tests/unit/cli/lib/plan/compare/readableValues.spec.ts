@@ -1,12 +1,16 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
-import { planBetween } from "../../../../../../cli/lib/plan/plan";
-import { readable } from "../../../../../../cli/lib/plan/compare/readableValues";
-import { sideOf } from "../../../../../../cli/lib/plan/compare/snapshot";
 import { terminalText } from "../../../../../../cli/commands/diff/renderText";
 import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
 import { marked } from "../../../../../../cli/lib/evaluate/resources/secrets";
-import { signatureKey, signatures, unknownValue } from "../../../../../../cli/lib/evaluate/resources/signatures";
+import {
+  signatureKey,
+  signatures,
+  unknownValue,
+} from "../../../../../../cli/lib/evaluate/resources/signatures";
+import { readable } from "../../../../../../cli/lib/plan/compare/readableValues";
+import { sideOf } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { rehearsalOf, requestOf, siteOf } from "../../../../../support/resources";
 
 const signed = (kind: keyof typeof signatures, more: JsonObject): JsonObject => ({

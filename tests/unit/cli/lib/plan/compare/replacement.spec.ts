@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import type { FieldChange } from "../../../../../../cli/lib/plan/compare/fields";
-import { planBetween } from "../../../../../../cli/lib/plan/plan";
 import { chosenPaths, replacingPaths } from "../../../../../../cli/lib/plan/compare/replacement";
 import { type Declared, secretMark } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { stepNames } from "../../../../../support/plans";
 import { declared, sideOf } from "../../../../../support/sides";
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { type JsonObject, objectAt } from "../../../../../../cli/lib/util/json";
 import { bareFindings, podFinding } from "../../../../../../cli/lib/preflight/cluster/admission";
+import { type JsonObject, objectAt } from "../../../../../../cli/lib/util/json";
 import { ApiStub } from "../../../../../support/apiStub";
 import { frontEndOf } from "../../../../../support/declaredStack";
 

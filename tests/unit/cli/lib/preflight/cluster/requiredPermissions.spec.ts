@@ -1,6 +1,9 @@
 import { expect } from "chai";
+import {
+  givenRights,
+  neededRights,
+} from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { givenRights, neededRights } from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
 import { objectOf, resourceOf, stackOf } from "../../../../../support/declaredStack";
 
 describe("doctor, rights that a stack needs", () => {

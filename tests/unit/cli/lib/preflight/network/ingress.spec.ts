@@ -1,7 +1,7 @@
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { certificateFindings } from "../../../../../../cli/lib/preflight/network/certificates";
 import { edgeFindings } from "../../../../../../cli/lib/preflight/network/ingress";
 import { issuerFindings } from "../../../../../../cli/lib/preflight/network/issuers";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { Authority, type CertificateFiles } from "../../../../../support/authority";
 import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
 import { doctorSays, type Look, type Special } from "../../../../../support/looks";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { closedConnections } from "../../../../../../cli/lib/preflight/network/networkPolicies";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../../support/declaredStack";
 

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { findPulumi } from "../../../../../../cli/lib/pulumi/cli/executable";
+import { pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { scratchForEach } from "../../../../../support/scratch";
 
 describe("Pulumi from the npm package", () => {

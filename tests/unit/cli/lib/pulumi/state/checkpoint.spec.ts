@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
 import { forgetInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/checkpoint";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { PulumiStub } from "../../../../../support/pulumiStub";
 
 const operation = (type: string, resource: string) => ({ type, resource: { type: resource } });
