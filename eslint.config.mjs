@@ -58,7 +58,7 @@ function mayNotImport(room, rooms) {
   };
 }
 
-const outside = ["stack", "tests", "release", "docs"];
+const outside = ["stack", "tests", "scripts"];
 
 // Users paste the commands that are shown, and a name in one of them may be somebody else's text.
 const shown = "docker|helm|kubectl|npm run|npx|one[a-z]+|podman|pulumi|restic|scp|ssh|sudo|virsh";
@@ -93,7 +93,7 @@ export default defineConfig([
   ...shared.map((room, at) => mayNotImport(room, [...shared.slice(at + 1), ...verbs, ...outside])),
   ...verbs.map((room) => mayNotImport(room, [...verbs.filter((one) => one !== room), ...outside])),
   {
-    files: ["cli/*.ts", "stack/**/*.ts", "release/**/*.ts", "docs/**/*.ts", "plugin.ts"],
+    files: ["cli/*.ts", "stack/**/*.ts", "scripts/**/*.ts", "plugin.ts"],
     rules: { "no-restricted-imports": ["error", { patterns: [door] }] },
   },
   {

@@ -10,7 +10,7 @@ const compiler = at("node_modules/typescript-native/lib/tsc.js");
 if (existsSync(compiler)) {
   process.exitCode = run(compiler, "-b");
   if (process.exitCode === 0 && !hasClient()) {
-    process.exitCode = run("--import=tsx", at("release/client.ts"));
+    process.exitCode = run("--import=tsx", at("scripts/build/bundleKubernetesClient.ts"));
   }
 } else {
   console.error(

@@ -120,7 +120,7 @@ async function runAll(
 // Tests of the commands run what is compiled, and a stale compilation would be tested silently.
 async function build(): Promise<Tallies> {
   const cwd = join(__dirname, "..");
-  const args = ["release/compile.mjs"];
+  const args = ["scripts/build.mjs"];
   const { code, stdout } = await runCommand(process.execPath, args, { cwd, seconds: 300 });
   if (code === 0) return {};
   say(`\n== build\n${stdout}`);

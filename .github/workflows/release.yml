@@ -41,7 +41,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-          release/images 7.0.0 7.2.0 7.4.0
+          scripts/release/push-images 7.0.0 7.2.0 7.4.0
       - uses: sigstore/cosign-installer@v3
         if: steps.due.outputs.due == 'true'
       - name: Sign them
@@ -108,9 +108,9 @@ jobs:
         run: |
           git config user.name "github-actions[bot]"
           git config user.email "41898282+github-actions[bot]@users.noreply.github.com"
-          release/tag "v$VERSION" "v${VERSION%%.*}"
+          scripts/release/tag "v$VERSION" "v${VERSION%%.*}"
           git push --force origin "v${VERSION%%.*}" "v$VERSION"
-          npx tsx docs/changelog.ts --notes > "$RUNNER_TEMP/notes.md"
+          npx tsx scripts/release/changelog.ts --notes > "$RUNNER_TEMP/notes.md"
           gh release create "v$VERSION" --target "$GITHUB_SHA" --title "v$VERSION" --notes-file "$RUNNER_TEMP/notes.md"
 
   image:
@@ -172,7 +172,7 @@ jobs:
         with:
           name: images
           path: release
-      - run: npx tsx release/executable.ts plugins
+      - run: npx tsx scripts/release/pluginExecutable.ts plugins
       - uses: actions/attest-build-provenance@v3
         with:
           subject-path: plugins/*
@@ -219,7 +219,7 @@ jobs:
             21
       # Without a command it only brings the released CLI.
       - uses: pulumi/actions@v7
-      - run: release/sdks
+      - run: scripts/release/build-sdks
       - uses: actions/attest-build-provenance@v3
         with:
           subject-path: |

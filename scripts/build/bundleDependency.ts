@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 
 /** Puts what the commands use of a library in the place of the module that imports it. */
 export function takeIn(source: string, target: string, format: "esm" | "cjs"): void {

@@ -1,3 +1,3 @@
-import { takeInClient } from "./takeIn";
+import { takeInClient } from "./bundleDependency";
 
 takeInClient();

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
-import { packageRoot } from "../components/util";
-import { takeIn, takeInClient } from "./takeIn";
+import { packageRoot } from "../../components/util";
+import { takeIn, takeInClient } from "./bundleDependency";
 
 const compiled = join(packageRoot(), "bin");
 

@@ -1,5 +1,5 @@
-import { alertRules } from "../components/metrics";
-import { resolveSettings } from "../components/resolve";
+import { alertRules } from "../../components/metrics";
+import { resolveSettings } from "../../components/resolve";
 import { escapeTags, generatedPage, link } from "./markdown";
 
 type Rule = ReturnType<typeof alertRules>["groups"][number]["rules"][number];

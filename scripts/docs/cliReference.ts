@@ -1,7 +1,7 @@
-import { verbs } from "../cli/commands/registry";
-import { pulumi } from "../cli/lib/pulumi/cli/runner";
-import type { Tools } from "../cli/lib/pulumi/commandContext";
-import { packageRoot } from "../components/util";
+import { verbs } from "../../cli/commands/registry";
+import { pulumi } from "../../cli/lib/pulumi/cli/runner";
+import type { Tools } from "../../cli/lib/pulumi/commandContext";
+import { packageRoot } from "../../components/util";
 import { code, escapeTags, generatedPage, table } from "./markdown";
 
 /** An option that at least this many commands describe in the same words is listed once. */

@@ -1,6 +1,6 @@
-import { daemons, portTable } from "../components/daemons";
-import { literal, splitDefault, type TypeSpec } from "../components/validation";
-import { exportedDocstrings } from "./docstrings";
+import { daemons, portTable } from "../../components/daemons";
+import { literal, splitDefault, type TypeSpec } from "../../components/validation";
+import { exportedDocstrings } from "./docComments";
 import { anchor, code, escapeTags, generatedPage, link, table } from "./markdown";
 import { readSchema, shortName } from "./schema";
 import type { NamedType, Properties, PropertySpec, Schema } from "./schema";
@@ -58,7 +58,7 @@ const introduction = [
 function topicLines(inputs: Properties, sources: Sources): string[] {
   const known: readonly string[] = [...firstInputs, ...Object.values(topics).flat()];
   const missing = Object.keys(inputs).filter((name) => !known.includes(name));
-  if (missing.length > 0) throw new Error(`docs/topics.ts lacks ${missing.join(", ")}.`);
+  if (missing.length > 0) throw new Error(`scripts/docs/topics.ts lacks ${missing.join(", ")}.`);
   return [
     ...["## Other inputs", ""],
     ...Object.entries(topics).flatMap(([title, names]) => [

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as ts from "typescript";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 
 /**
  * What the sources say about each type that index.ts exports, by name. The schema has the docstrings of properties

@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 import { alertReference } from "./alertReference";
 import { cliReference } from "./cliReference";
+import { reference } from "./configurationReference";
 import { metricReference } from "./metricReference";
 import { projectFile } from "./projectFile";
-import { reference } from "./reference";
 import { tableOfContents } from "./tableOfContents";
 
 /** The files that `npm run docs` writes, each with the function that returns its content. */

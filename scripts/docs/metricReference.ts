@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 import { code, generatedPage, table } from "./markdown";
 
 type Metric = readonly [name: string, help: string];

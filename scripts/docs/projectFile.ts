@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump } from "js-yaml";
-import { packageRoot } from "../components/util";
-import { literal, splitDefault } from "../components/validation";
-import { emptyCounts } from "../stack/config";
+import { packageRoot } from "../../components/util";
+import { literal, splitDefault } from "../../components/validation";
+import { emptyCounts } from "../../stack/config";
 import { type PropertySpec, readSchema, type Schema, shortName } from "./schema";
 
 const file = "Pulumi.yaml";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageName, packageRoot } from "../components/util";
-import type { TypeSpec } from "../components/validation";
+import { packageName, packageRoot } from "../../components/util";
+import type { TypeSpec } from "../../components/validation";
 
 export interface PropertySpec extends TypeSpec {
   readonly description?: string;

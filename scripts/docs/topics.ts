@@ -1,4 +1,4 @@
-import type { OpenNebulaArgs } from "../index";
+import type { OpenNebulaArgs } from "../../index";
 
 type Input = keyof OpenNebulaArgs;
 

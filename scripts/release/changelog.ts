@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 
 const unreleased = /^## (?:\[Unreleased\]|\[[^\]]+\] - unreleased)$/m;
 

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { packageName, packageRoot } from "../components/util";
-import { withTemporaryFolder } from "./temporaryFolder";
+import { packageName, packageRoot } from "../../components/util";
+import { withTemporaryFolder } from "./tempDir";
 
 const { platform, arch } = process;
 const executable = `pulumi-resource-${packageName}${platform === "win32" ? ".exe" : ""}`;

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 
 /** Writes the package's new version wherever users copy it from. */
 function main(): void {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { ComponentProvider } from "@pulumi/pulumi/provider/experimental";
 import { packageRoot } from "../../components/util";
 import { OpenNebula } from "../../index";
-import { type AnalyzedSchema, forRegistry } from "../../release/registry";
+import { type AnalyzedSchema, forRegistry } from "./registryMetadata";
 
 /** The package's Pulumi schema, as `pulumi package add` reads it from the sources, with what the Registry shows. */
 export async function readSchemaFromSources(): Promise<string> {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { packageRoot } from "../components/util";
+import { packageRoot } from "../../components/util";
 import { keepReleasedSdkTypes, type SchemaTypes } from "./sdkCompatibility";
 
 interface Manifest {

@@ -1,4 +1,4 @@
-import type { TypeSpec } from "../components/validation";
+import type { TypeSpec } from "../../components/validation";
 
 interface ObjectType {
   readonly properties?: Record<string, TypeSpec>;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect } from "chai";
 import { dump, load } from "js-yaml";
-import { readSchema } from "../../docs/schema";
+import { readSchema } from "../../scripts/docs/schema";
 import { deployedScenarios } from "../support/invariants";
 import type { Recorded } from "../support/mocks";
 import { at, textAt } from "../support/wire";

@@ -8,7 +8,7 @@ import { load } from "js-yaml";
 import { resolveSettings } from "../../components/resolve";
 import { packageRoot } from "../../components/util";
 import { argsSpec } from "../../components/validation";
-import { readSchema } from "../../docs/schema";
+import { readSchema } from "../../scripts/docs/schema";
 import { emptyCounts, readStackConfig } from "../../stack/config";
 import { oneOf, run, type Deployment } from "../support/mocks";
 import { valueOf } from "../support/settle";

@@ -65,8 +65,8 @@ describe("npm package", () => {
 
   it("says what to do in a clone without the compiler, which NODE_ENV=production leaves out", async () => {
     const folder = temporaryFolder();
-    cpSync(join(projectFolder, "release/compile.mjs"), join(folder, "release/compile.mjs"));
-    const { code, stderr } = await runCommand("node", [join(folder, "release/compile.mjs")]);
+    cpSync(join(projectFolder, "scripts/build.mjs"), join(folder, "scripts/build.mjs"));
+    const { code, stderr } = await runCommand("node", [join(folder, "scripts/build.mjs")]);
     expect(code).to.equal(1);
     expect(stderr).to.match(/^The compiler isn't installed, .*`npm ci --include=dev`[.]\n$/);
   });

@@ -98,7 +98,7 @@ describe("a release", () => {
 
   it("has the changelog's newest part as its page, and a list of what is in the image", () => {
     expect(commands.join("\n"))
-      .to.contain('docs/changelog.ts --notes > "$RUNNER_TEMP/notes.md"')
+      .to.contain('scripts/release/changelog.ts --notes > "$RUNNER_TEMP/notes.md"')
       .and.contain('gh release create "v$VERSION" --target "$GITHUB_SHA"');
     expect(jobs.image).to.include({ needs: "npm" });
     expect(jobs.image.if).to.contain("published == 'true'");
@@ -110,7 +110,7 @@ describe("a release", () => {
 
   it("publishes the images before the package that has their digests, and signs them", () => {
     expect(jobs.npm.needs).to.equal("images");
-    const order = ["release/images 7", "cosign sign"].map((words) =>
+    const order = ["scripts/release/push-images 7", "cosign sign"].map((words) =>
       jobs.images.steps.findIndex(({ run = "" }) => run.includes(words)),
     );
     expect(order)
@@ -118,7 +118,9 @@ describe("a release", () => {
       .and.not.to.include(-1);
     const digests = jobs.npm.steps.indexOf(step(jobs.npm, "actions/download-artifact"));
     expect(digests).to.be.within(0, jobs.npm.steps.indexOf(release));
-    expect(read("release/images")).to.match(/release\/licenses "\$tag"\n +docker push/);
+    expect(read("scripts/release/push-images")).to.match(
+      /release\/check-licenses "\$tag"\n +docker push/,
+    );
   });
 
   it("moves the tag by which the workflow of docs/guides/pull-requests.md uses the action", () => {

@@ -19,7 +19,7 @@ export async function releasedRepository(): Promise<string> {
     ["AUTHOR", "COMMITTER"].map((role) => [`GIT_${role}_${name}`, value] as const),
   );
   const env = { ...process.env, ...Object.fromEntries(identity) };
-  await outputOf(join(folder, "release", "tag"), [tag, tag.replace(/\..*/, "")], {
+  await outputOf(join(folder, "scripts/release/tag"), [tag, tag.replace(/\..*/, "")], {
     env,
     seconds: 240,
   });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { dated, notesOf, released } from "../../docs/changelog";
+import { dated, notesOf, released } from "../../scripts/release/changelog";
 
 const head = "# Changelog\n\nThe form.\n\n";
 const older = "## [0.1.0] - 2026-01-01\n\n### Added\n\n- A thing.\n";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import { packageRoot } from "../../components/util";
-import { readSchemaFromSources } from "../support/schema";
+import { readSchemaFromSources } from "../../scripts/schema/generate";
 
 describe("schema for the other languages", () => {
   const before = process.cwd();

@@ -10,7 +10,7 @@ import { toStruct } from "../../../cli/lib/evaluate/monitor/protoStruct";
 import { serve } from "../../../cli/lib/evaluate/monitor/server";
 import type { JsonObject } from "../../../cli/lib/util/json";
 import { componentType } from "../../../components/util";
-import { pack, writeExecutable } from "../../../release/executable";
+import { pack, writeExecutable } from "../../../scripts/release/pluginExecutable";
 import { pluginSchema } from "../../support/pluginSchema";
 import { projectFolder } from "../../support/projectFiles";
 import { siteOf } from "../../support/resources";

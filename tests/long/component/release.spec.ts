@@ -72,7 +72,7 @@ describe("a release by changesets", function () {
   it("has the newest part of the changelog as its own, with the day, and as its notes", async () => {
     const [heading = ""] = /^## .*$/m.exec(read("CHANGELOG.md")) ?? [];
     expect(heading).to.match(/^## \[1\.0\.0\] - \d{4}-\d\d-\d\d$/);
-    const { stdout } = await run(folder, "npx", ["tsx", "docs/changelog.ts", "--notes"]);
+    const { stdout } = await run(folder, "npx", ["tsx", "scripts/release/changelog.ts", "--notes"]);
     expect(stdout).to.contain("### What you have to do");
     expect(read("CHANGELOG.md")).to.contain(stdout.trim());
   });

@@ -19,7 +19,7 @@ const files = {
   "/usr/lib/one/ruby/onedb/migrator.rb": "# Licensed under LICENSE.onsla",
 };
 
-describe("release/licenses", () => {
+describe("scripts/release/check-licenses", () => {
   const image = imageForChapter();
 
   after(async () => {
@@ -28,7 +28,7 @@ describe("release/licenses", () => {
   });
 
   const check = (image: string) =>
-    runCommand("release/licenses", [image], { cwd: projectFolder, seconds: 120 });
+    runCommand("scripts/release/check-licenses", [image], { cwd: projectFolder, seconds: 120 });
 
   it("counts the licenses of an image, and lets free software pass", async () => {
     const { code, stdout, stderr } = await check(image.reference);

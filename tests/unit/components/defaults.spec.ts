@@ -3,9 +3,9 @@ import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
 import { literal, splitDefault } from "../../../components/validation";
 import { valueAt } from "../../../components/validation/resourceHooks";
-import { exportedDocstrings } from "../../../docs/docstrings";
-import { type PropertySpec, readSchema, shortName } from "../../../docs/schema";
 import { type OpenNebulaArgs, ServiceType } from "../../../index";
+import { exportedDocstrings } from "../../../scripts/docs/docComments";
+import { type PropertySpec, readSchema, shortName } from "../../../scripts/docs/schema";
 import { sampleKeys } from "../../support/sampleKeys";
 
 const front = { version: "7.4.0", image: { build: { registry: "registry.example.net" } } };
