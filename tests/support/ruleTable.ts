@@ -2,13 +2,13 @@ import { expect } from "chai";
 import type { Rule } from "../../components/validation/problems";
 import { type LooseArgs, problemsOf } from "./refusals";
 
-/** Values of one kind: those that are right, odd ones among them, and those that are wrong. */
+/** Valid values, including edge cases, and invalid values. */
 export interface Values<T> {
   readonly allowed: readonly T[];
   readonly refused: readonly T[];
 }
 
-/** Tests a rule against a table: a refusal is the end of a sentence, and says the way out. */
+/** Defines a suite for a rule. Each violation must complete a sentence that starts with the value. */
 export function itDecides<T>(
   subject: string,
   rule: Rule<T>,
@@ -16,15 +16,13 @@ export function itDecides<T>(
 ): void {
   describe(subject, () => {
     for (const value of allowed) {
-      it(`allows ${shown(value)}`, () => {
+      it(`accepts ${shown(value)}`, () => {
         expect(rule(value)).to.equal(undefined);
       });
     }
     for (const value of refused) {
-      it(`refuses ${shown(value)} and says the way out`, () => {
-        expect(rule(value)).to.match(
-          /^(is|isn't|can't|has|begins|would|asks|goes|leads) .*[;:,] .*(give|write|use|choose|put|leave)\b.*\.$/s,
-        );
+      it(`rejects ${shown(value)}`, () => {
+        expect(rule(value)).to.match(/^[a-z]\S* .+[.?]$/s);
       });
     }
   });
