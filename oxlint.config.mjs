@@ -32,7 +32,7 @@ export default {
     curly: ["error", "multi-line"],
     "func-style": ["error", "declaration", { allowArrowFunctions: true }],
     "max-lines": ["error", 400],
-    "max-lines-per-function": ["error", 40],
+    "max-lines-per-function": ["error", 60],
   },
   overrides: [
     {
