@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 export { CodedError, type ErrorCode, GuardError, hasErrorCode } from "./errors";
+export { isOutput } from "./isOutput";
 export { loadLate } from "./lazyRequire";
 export { shell } from "./shellQuote";
 export { keepStacksReadable } from "./stackTraceWorkaround";

@@ -17,3 +17,14 @@ export function keepStacksReadable(): void {
 export function readableStack(stack = ""): string {
   return stack.replaceAll(/(node_modules[\\/]@pulumi)([\\/])(?=[^\\/\n]*$)/gm, "$1$2pulumi$2");
 }
+
+/**
+ * Corrects the Pulumi SDK's paths in the stack traces of an error and its causes. The SDK's source maps omit the package name
+ * ("node_modules/@pulumi/output.ts"). Pulumi prints errors with `util.inspect(error, { colors: true })`, which loops on such a
+ * path until Node.js runs out of memory.
+ */
+export function repairStackTrace(error: unknown): void {
+  if (!(error instanceof Error)) return;
+  error.stack = readableStack(error.stack);
+  repairStackTrace(error.cause);
+}
