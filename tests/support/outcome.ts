@@ -1,59 +1,71 @@
+import { changesBelow } from "../../cli/lib/plan/frontEndChange";
 import type { Plan } from "../../cli/lib/plan/plan";
+import type { PlanItemCode, Sentence } from "../../cli/lib/plan/planItem";
 import { read } from "./kubectl";
 import { answers } from "./reachability";
 
-/** By what a change does to a front-end, as far as both a plan and the cluster tell: how the plan says so. */
-const sentences: Readonly<Record<string, RegExp>> = {
-  "another pod": /StatefulSet \S+ is deleted and created again|The front-end restarts/,
-  "another StatefulSet": /StatefulSet \S+ is deleted and created again/,
-  "another claim": /The claim \S+ is (deleted|replaced)|changes from the volume/,
-  "another size": /The claim \S+ grows/,
-  "another Service": /The Service \S+ is deleted/,
-  "another version": /with OpenNebula \S+ instead of/,
-  fails: /The update will fail/,
-  // A client got no answer for a while. It has an address of its own, which no range of the tests holds.
-  away: /StatefulSet \S+ is deleted and created again|API\b.* and SSH are down|lets in only/,
+/** The plan item codes that announce each effect that can be observed in the cluster. */
+const codesByEffect: Readonly<Record<string, readonly PlanItemCode[]>> = {
+  "another pod": ["StatefulSetReplaced", "FrontEndRestart", "FrontEndUpgrade"],
+  "another StatefulSet": ["StatefulSetReplaced"],
+  "another claim": ["PvcDeleted", "PvcReplaced", "VolumeChanged"],
+  "another size": ["PvcExpanded"],
+  "another Service": ["ServiceDeleted", "ServiceReplaced"],
+  "another version": ["FrontEndUpgrade", "DeferredUpgrade"],
+  fails: ["UpdateRejected"],
 };
 
-/** What a plan says. That the Job of the enrolment runs again is only among its steps. */
-export function promised({ chapters, steps }: Plan): string[] {
-  const text = chapters.flatMap((chapter) => chapter.sentences.map((one) => one.text)).join("\n");
-  const isEnrolled = steps.some(
+/** Returns true if the test client loses the API. No source range in the tests includes the client's address. */
+function announcesDowntime(item: Sentence): boolean {
+  const ranges = changesBelow(item.about[0], "spec.loadBalancerSourceRanges");
+  const blocksClient = item.code === "ServiceChanged" && ranges.some(({ after }) => after);
+  return item.code === "StatefulSetReplaced" || item.restart !== undefined || blocksClient;
+}
+
+/** Lists the effects that a plan announces. A rerun of the enrollment Job appears only in the plan's steps. */
+export function promised(plan: Plan): string[] {
+  const items = plan.chapters.flatMap((section) => section.sentences);
+  const rerunsEnrollment = plan.steps.some(
     ({ kind, name, operation }) =>
       kind === "Job" && name.endsWith("-hypervisors") && operation === "replace",
   );
-  const said = Object.keys(sentences).filter((what) => sentences[what]?.test(text));
-  return isEnrolled ? [...said, "another Job"] : said;
+  return [
+    ...Object.keys(codesByEffect).filter((effect) =>
+      items.some((item) => codesByEffect[effect]?.some((code) => code === item.code)),
+    ),
+    ...(items.some(announcesDowntime) ? ["away"] : []),
+    ...(rerunsEnrollment ? ["another Job"] : []),
+  ];
 }
 
-/** The identities of a front-end's objects, and what else tells one state of it from another. */
+/** The UIDs, size and version of a front-end's objects, keyed by the effect that changes each value. */
 export type Identities = Readonly<Record<string, string>>;
 
-/** The identities as the cluster has them now. */
+/** Reads a front-end's current identities from the cluster. */
 export async function identitiesOf(name: string, namespace = name): Promise<Identities> {
-  const place = ["-n", namespace];
-  const uid = (...object: string[]): Promise<string> =>
-    read("{..metadata.uid}", ...place, ...object);
+  const namespaceFlags = ["-n", namespace];
+  const readUid = (...object: string[]): Promise<string> =>
+    read("{..metadata.uid}", ...namespaceFlags, ...object);
   const version = String.raw`{.metadata.labels.app\.kubernetes\.io/version}`;
-  const claim = ["pvc", `data-${name}-0`] as const;
+  const pvc = ["pvc", `data-${name}-0`] as const;
   const job = ["-l", `app.kubernetes.io/component=enrolment,app.kubernetes.io/instance=${name}`];
   return {
-    "another pod": await uid("pod", `${name}-0`),
-    "another StatefulSet": await uid("statefulset", name),
-    "another claim": await uid(...claim),
-    "another size": await read("{.spec.resources.requests.storage}", ...place, ...claim),
-    "another Service": await uid("service", name),
-    "another Job": await uid("job", ...job),
-    "another version": await read(version, ...place, "pod", `${name}-0`),
+    "another pod": await readUid("pod", `${name}-0`),
+    "another StatefulSet": await readUid("statefulset", name),
+    "another claim": await readUid(...pvc),
+    "another size": await read("{.spec.resources.requests.storage}", ...namespaceFlags, ...pvc),
+    "another Service": await readUid("service", name),
+    "another Job": await readUid("job", ...job),
+    "another version": await read(version, ...namespaceFlags, "pod", `${name}-0`),
   };
 }
 
-/** The address that a balancer gave to the front-end. */
+/** Returns the front-end's load balancer IP address. */
 export function addressOf(name: string): Promise<string> {
   return read("{.status.loadBalancer.ingress[0].ip}", "service", name, "-n", name);
 }
 
-/** A client that asks for the API all the while, and knows how long it got no answer at a time. */
+/** Polls the API continuously and measures the longest outage. */
 export class Client {
   private longest = 0;
   private asking = true;
@@ -63,7 +75,7 @@ export class Client {
     this.ended = this.ask(address, port);
   }
 
-  /** Stops asking; tells the longest time without an answer, in seconds. */
+  /** Stops polling and returns the longest outage in seconds. */
   async stop(): Promise<number> {
     this.asking = false;
     await this.ended;
@@ -73,10 +85,10 @@ export class Client {
   private async ask(address: string, port: number): Promise<void> {
     let last = performance.now();
     while (this.asking) {
-      const isThere = await answers(address, port, 1);
+      const isAvailable = await answers(address, port, 1);
       const now = performance.now();
       this.longest = Math.max(this.longest, now - last);
-      if (isThere) last = now;
+      if (isAvailable) last = now;
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   }

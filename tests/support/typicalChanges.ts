@@ -10,7 +10,7 @@ import { texts } from "./plans";
 import { fixture } from "./projectFiles";
 import { minimal } from "./scenarios";
 
-/** What a front-end looks like before each of the changes. */
+/** The front-end's inputs before each change. */
 export const typicalBase: OpenNebulaArgs = {
   ...minimal,
   hostname: "one.example.net",
@@ -19,32 +19,32 @@ export const typicalBase: OpenNebulaArgs = {
   hypervisors: [{ name: "kvm1" }, { name: "kvm2" }],
 };
 
-/** A change that operators make, and the plan in words. */
+/** A common change, and its expected plan. */
 export interface TypicalChange {
   readonly title: string;
   readonly args: Partial<OpenNebulaArgs>;
-  /** Beginnings of the plan's sentences, in its order; a grave one begins with "!". */
+  /** The start of each plan item's text, in order. A destructive item starts with "!". */
   readonly plan: readonly string[];
 }
 
-/** A change of a front-end that has more than the base. */
+/** A change to a front-end that starts with more than the base inputs. */
 interface FurtherChange extends TypicalChange {
   readonly from?: Partial<OpenNebulaArgs>;
 }
 
-/** Where the front-end stands in its program. */
+/** The front-end's name and position in the resource tree. */
 export interface FrontEndPlace {
   /** Default: "one". */
   readonly name?: string;
-  /** The name that it had, as an alias. */
+  /** The previous name, declared as an alias. */
   readonly formerName?: string;
-  /** Name of a component of the program's own above it. */
+  /** The name of a parent component. */
   readonly below?: string;
-  /** It had no parent, as an alias. */
+  /** Declares an alias for having had no parent. */
   readonly wasAbove?: boolean;
 }
 
-/** A front-end that its program declares under another name, or elsewhere. */
+/** A rename of the front-end, or a move to another parent. */
 interface TypicalMove extends Pick<TypicalChange, "title" | "plan"> {
   readonly place: FrontEndPlace;
   readonly args?: Partial<OpenNebulaArgs>;
@@ -62,9 +62,9 @@ export const {
   moves: typicalMoves,
 } = load(fixture("typical-changes.yaml")) as Changes;
 
-/** What a program declares whose front-end has these arguments beside the base's. */
-export function sideWith(args: object, place: FrontEndPlace = {}): Promise<Side> {
-  const { name = "one", formerName, below, wasAbove } = place;
+/** Evaluates a program whose front-end has the base inputs merged with `args`. */
+export function sideWith(args: object, position: FrontEndPlace = {}): Promise<Side> {
+  const { name = "one", formerName, below, wasAbove } = position;
   return sideInProcess(() => {
     const parent = below ? new pulumi.ComponentResource("cloud:index:Cloud", below) : undefined;
     const aliases = [
@@ -75,16 +75,21 @@ export function sideWith(args: object, place: FrontEndPlace = {}): Promise<Side>
   });
 }
 
-/** Expects that the plan says whether pods restart, and names each argument that changes. */
+/** Asserts that the plan announces a restart exactly if the pod template changes, and names each changed input. */
 export function expectAllSaid(before: Side, after: Side): void {
   const plan = planBetween(before, after);
-  const said = texts(plan).join("\n");
-  if (said.includes("The update will fail")) return;
-  const at = (kind: string) => plan.steps.find((one) => one.kind === kind && one.name === "one");
-  const pods = changesBelow(at("StatefulSet"), "spec.template");
-  expect(/restarts? (with|because)/.test(said), said).to.equal(pods.length > 0);
-  if (pods.length > 0) expect(said).not.to.contain("nothing restarts");
-  for (const { path } of at("OpenNebula")?.changes ?? []) {
-    expect(said).to.contain(`\`${path.split(/[.[]/)[0] ?? ""}`);
+  const items = plan.chapters.flatMap((section) => section.sentences);
+  if (items.some(({ code }) => code === "UpdateRejected")) return;
+  const text = texts(plan).join("\n");
+  const findStep = (kind: string) =>
+    plan.steps.find((step) => step.kind === kind && step.name === "one");
+  const restarts = changesBelow(findStep("StatefulSet"), "spec.template").length > 0;
+  expect(
+    items.some(({ restart }) => restart !== undefined),
+    text,
+  ).to.equal(restarts);
+  if (restarts) expect(text).not.to.contain("No pods restart");
+  for (const { path } of findStep("OpenNebula")?.changes ?? []) {
+    expect(text).to.contain(`\`${path.split(/[.[]/)[0] ?? ""}`);
   }
 }

@@ -4,7 +4,14 @@ import { stepsBetween } from "./compare/computeSteps";
 import type { Side } from "./compare/snapshot";
 import type { Step } from "./compare/step";
 import { byFrontEnd, type FrontEndChange } from "./frontEndChange";
-import { joined, type Rule, type Sentence, sentence, type Sentences, weights } from "./planItem";
+import {
+  mergeRestartItems,
+  planCategories,
+  type Rule,
+  type Sentence,
+  sentence,
+  type Sentences,
+} from "./planItem";
 import { addressRule } from "./rules/addresses";
 import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/auxiliaryResources";
 import { keysRule } from "./rules/credentials";
@@ -25,43 +32,43 @@ import { restartRule, versionRule } from "./rules/restart";
 import { dataRule } from "./rules/storage";
 import { edgeRule } from "./rules/tls";
 
-/** The plan for one front-end, or for what else a program declares. */
+/** The plan items for one front-end, or for the program's other resources. */
 export interface Chapter {
-  /** The front-end's name; undefined for the rest. */
+  /** The front-end's name; undefined for the other resources. */
   readonly frontEnd: string | undefined;
   readonly sentences: readonly Sentence[];
 }
 
-/** Effect of a change on one stack. */
+/** The effect of a change on one stack. */
 export interface Plan {
   readonly stack: string;
   readonly chapters: readonly Chapter[];
   readonly steps: readonly Step[];
-  /** Answer of Pulumi's engine about the same change; undefined if it wasn't asked. */
+  /** Pulumi's preview of the same change; undefined if no preview was run. */
   readonly engine?: EngineView;
-  /** Forecast of the upgrade, from a copy of the cloud; undefined if it wasn't tried. */
+  /** The result of testing the upgrade on a clone; undefined if it wasn't tested. */
   readonly twin?: string;
-  /** What else becomes of virtual machines if a hypervisor dies; undefined if the cluster wasn't asked. */
+  /** How removing hypervisors changes the VM failover forecast; undefined if the cluster wasn't queried. */
   readonly outlook?: readonly string[];
-  /** Virtual machines that are in danger before the change; undefined if there are none, or the cluster wasn't asked. */
+  /** Critical findings about VMs before the change; undefined if there are none, or the cluster wasn't queried. */
   readonly dangers?: readonly string[];
 }
 
-/** Plan of Pulumi's engine for the head, or the reason why it can't be asked. */
+/** Pulumi's preview of the head revision, or the reason why the preview failed. */
 export type EngineView =
   | { readonly missing: string }
   | {
       readonly chapters: readonly Chapter[];
       readonly steps: readonly Step[];
-      /** One sentence for each difference from the comparison of the commits. */
+      /** One message for each difference between the preview and the comparison of the commits. */
       readonly disagreements: readonly string[];
     };
 
 /** Rules for a front-end that is created or deleted. */
-const lifeRules: readonly Rule[] = [lifeRule, dataRule, hypervisorsRule, imageRule];
+const lifecycleRules: readonly Rule[] = [lifeRule, dataRule, hypervisorsRule, imageRule];
 
-/** Rules for one that was there and stays. */
-const changeRules: readonly Rule[] = [
+/** Rules for a front-end that exists before and after the change. */
+const updateRules: readonly Rule[] = [
   lifeRule,
   dataRule,
   versionRule,
@@ -79,78 +86,83 @@ const changeRules: readonly Rule[] = [
   featuresRule,
 ];
 
-/** Plan of the change from one side of a stack to the other. */
+/** Computes the plan for changing a stack from one snapshot to another. */
 export function planBetween(before: Side, after: Side): Plan {
   const steps = stepsBetween(before, after);
-  const chapters = chaptersOf(before, after, steps, refusalSentences);
-  return { stack: after.stack, chapters, steps };
+  const sections = chaptersOf(before, after, steps, refusalSentences);
+  return { stack: after.stack, chapters: sections, steps };
 }
 
-/** The words for steps from one side to the other. An update that is refused does nothing else. */
+/** Describes the steps between two snapshots. If a guard rejects a front-end's update, only the rejection is listed. */
 export function chaptersOf(
   before: Side,
   after: Side,
   steps: readonly Step[],
-  refused: (change: FrontEndChange) => Sentence[] = () => [],
+  findRejections: (change: FrontEndChange) => Sentence[] = () => [],
 ): Chapter[] {
   const { frontEnds, others } = byFrontEnd(before, after, steps);
-  const chapters = frontEnds.map((change) => {
-    const refusals = refused(change);
-    const sentences = refusals.length > 0 ? refusals : frontEndSentences(change);
-    return { frontEnd: change.name, sentences: sorted(sentences) };
+  const sections = frontEnds.map((change) => {
+    const rejections = findRejections(change);
+    const items = rejections.length > 0 ? rejections : describeFrontEnd(change);
+    return { frontEnd: change.name, sentences: sortItems(items) };
   });
-  const rest = sorted([
+  const rest = sortItems([
     protectionSentence(others),
     ...others.filter(({ operation }) => operation !== "rename").map(plainSentence),
     renameSentence(others),
-    encryptedSentence(before, after),
+    describeEncryptedConfig(before, after),
   ]);
   const last = rest.length === 0 ? [] : [{ frontEnd: undefined, sentences: rest }];
-  return [...chapters, ...last];
+  return [...sections, ...last];
 }
 
-function frontEndSentences(change: FrontEndChange): Sentences {
-  // Rules read changes; renames have a sentence of their own.
+function describeFrontEnd(change: FrontEndChange): Sentences {
+  // The rules ignore renames, which get an item of their own.
   const steps = change.steps.filter(({ operation }) => operation !== "rename");
   const moved = namespaceSentence({ ...change, steps });
   if (moved !== undefined) return [protectionSentence(steps), moved];
-  const rules = change.existed && change.exists ? changeRules : lifeRules;
-  const ruled = rules.flatMap((rule) => rule({ ...change, steps }));
-  const sentences = [...ruled, retentionSentence(change), renameSentence(change.steps)].filter(
-    (one) => one instanceof Object,
+  const rules = change.existed && change.exists ? updateRules : lifecycleRules;
+  const ruleItems = rules.flatMap((rule) => rule({ ...change, steps }));
+  const items = [...ruleItems, retentionSentence(change), renameSentence(change.steps)].filter(
+    (item) => item instanceof Object,
   );
-  const explained = new Set(sentences.flatMap(({ about }) => about));
+  const explained = new Set(items.flatMap(({ about }) => about));
   const rest = change.steps.filter((step) => !explained.has(step) && step.type !== componentType);
-  const all = [protectionSentence(steps), ...joined(sentences), ...restSentences(change, rest)];
-  return all.some((one) => one instanceof Object) ? all : [idleSentence(change)];
+  const all = [
+    protectionSentence(steps),
+    ...mergeRestartItems(items),
+    ...restSentences(change, rest),
+  ];
+  return all.some((item) => item instanceof Object) ? all : [idleSentence(change)];
 }
 
-/** Only the engine can decrypt the value, so what it changes isn't known. */
-function encryptedSentence(before: Side, after: Side): Sentence | undefined {
+/** Reports changed ciphertexts in the stack configuration. Only Pulumi can decrypt them, so their effect is unknown. */
+function describeEncryptedConfig(before: Side, after: Side): Sentence | undefined {
   const paths = Object.keys({ ...before.encrypted, ...after.encrypted }).sort();
   const changed = paths.filter((path) => before.encrypted[path] !== after.encrypted[path]);
   if (changed.length === 0) return undefined;
-  const text = `The encrypted value of ${enumerated(changed)} differs: only the update can decrypt it and see whether the value is another one.`;
-  return sentence("unknown", text, []);
+  const text = `The ciphertext of ${enumerated(changed)} differs. Whether the value has changed is unknown until the update decrypts it.`;
+  return sentence("UnknownValue", text, []);
 }
 
-function sorted(sentences: Sentences): Sentence[] {
-  const rank = ({ grave, weight }: Sentence): number => (grave ? 0 : 100) + weights[weight];
-  // Two patches of one object say the same.
-  const once = new Map(sentences.flatMap((one) => (one ? [[one.text, one] as const] : [])));
-  return [...once.values()].sort((a, b) => rank(a) - rank(b) || (a.text < b.text ? -1 : 1));
+function sortItems(items: Sentences): Sentence[] {
+  const rank = (item: Sentence): number =>
+    (item.grave ? 0 : 100) + planCategories.indexOf(item.weight);
+  // Two patches of the same object produce the same text.
+  const unique = new Map(items.flatMap((item) => (item ? [[item.text, item] as const] : [])));
+  return [...unique.values()].sort((a, b) => rank(a) - rank(b) || (a.text < b.text ? -1 : 1));
 }
 
 export type Verdict = "nothing" | "changes" | "grave";
 
-/** The gravest verdict of several plans. */
+/** Returns the most severe verdict of the plans and their previews. */
 export function verdictOf(plans: readonly Plan[]): Verdict {
-  const views = plans.flatMap(({ engine }) =>
+  const previews = plans.flatMap(({ engine }) =>
     engine === undefined || "missing" in engine ? [] : [engine],
   );
-  const all = [...plans, ...views];
-  const sentences = all.flatMap(({ chapters }) => chapters.flatMap((one) => one.sentences));
-  if (sentences.some(({ grave }) => grave)) return "grave";
-  const isQuiet = sentences.length === 0 && all.every(({ steps }) => steps.length === 0);
-  return isQuiet ? "nothing" : "changes";
+  const all = [...plans, ...previews];
+  const items = all.flatMap((plan) => plan.chapters.flatMap((section) => section.sentences));
+  if (items.some((item) => item.grave)) return "grave";
+  const isEmpty = items.length === 0 && all.every(({ steps }) => steps.length === 0);
+  return isEmpty ? "nothing" : "changes";
 }

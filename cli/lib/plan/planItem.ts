@@ -2,115 +2,157 @@ import { enumerated } from "../util/text";
 import type { Step } from "./compare/step";
 import type { FrontEndChange } from "./frontEndChange";
 
-/** The order of a plan's sentences. */
-export const weights = {
-  data: 0,
-  loss: 1,
-  upgrade: 2,
-  restart: 3,
-  hypervisors: 4,
-  address: 5,
-  keys: 6,
-  image: 7,
-  object: 8,
-  unknown: 9,
+/** Plan item codes by category, in display order. The JSON output of `diff` reports the category as `topic`. */
+const codesByCategory = {
+  data: [
+    "UpdateRejected",
+    "RetentionChanged",
+    "VolumeChanged",
+    "DatastoresMoved",
+    "DatabaseChanged",
+    "PvcCreated",
+    "PvcExpanded",
+    "PvcReplaced",
+    "PvcReleased",
+    "PvcDeleted",
+  ],
+  loss: [
+    "FrontEndDeleted",
+    "FrontEndMoved",
+    "StatefulSetReplaced",
+    "ServiceReplaced",
+    "ServiceDeleted",
+    "ResourceDestroyed",
+    "FeatureDisabled",
+    "BackupRestored",
+    "HostsRemoved",
+  ],
+  upgrade: ["FrontEndUpgrade", "DeferredUpgrade"],
+  restart: ["FrontEndCreated", "FrontEndRestart", "ReplicaRestart", "DatabaseRestart"],
+  hypervisors: ["EnrollmentChanged", "HostsChanged", "HypervisorsUpdated", "FailoverChanged"],
+  address: ["AddressChanged", "ServiceChanged", "NetworkPolicyChanged", "ClientTlsChanged"],
+  keys: ["CredentialChanged", "KeyChanged", "PasswordChanged", "CertificateChanged"],
+  image: ["ImageChanged", "ImagePullCheck"],
+  object: ["ResourceChanged", "ResourcesChanged", "ResourcesRenamed", "FeatureChanged", "NoEffect"],
+  unknown: ["UnknownValue"],
 } as const;
 
-/** One sentence of the plan. */
-export interface Sentence {
-  readonly weight: keyof typeof weights;
-  /** Something is deleted or replaced, or data is affected. */
-  readonly grave: boolean;
+type Category = keyof typeof codesByCategory;
+
+/** Identifies what a plan item announces. Match this, never the text. */
+export type PlanItemCode = (typeof codesByCategory)[Category][number];
+
+/** The categories in display order. */
+export const planCategories = Object.keys(codesByCategory) as readonly Category[];
+
+/** The text of a plan item, and the changed inputs that the text names as the reason. */
+export interface Explanation {
   readonly text: string;
-  /** The steps that it explains. */
+  readonly inputs?: readonly string[];
+}
+
+/** One entry of a plan. */
+export interface Sentence extends Explanation {
+  readonly code?: PlanItemCode;
+  readonly weight: Category;
+  /** True if something is deleted or replaced, or data is affected. */
+  readonly grave: boolean;
+  /** The steps that the item explains, the main step first. */
   readonly about: readonly Step[];
-  /** The same as a part of the sentence about a restart. Without it, the sentence always stands alone. */
-  readonly clause?: string;
-  /** Work that makes the restart longer, and nobody can say how much. */
+  /** A short form to append to the restart item. An item without one is never merged. */
+  readonly restartNote?: string;
+  /** Work that prolongs the restart by an unknown time. */
   readonly work?: string;
-  /** Only in the sentence about a restart. */
+  /** Set only on the restart item. */
   readonly restart?: Restart;
 }
 
-/** A restart of the front-end, and what comes with it. */
+/** The reason for a front-end restart, and its expected downtime. */
 export interface Restart {
-  /** The front-end restarts, and why. */
+  readonly code: PlanItemCode;
+  /** What restarts, and why. */
   readonly head: string;
-  /** What doesn't answer meanwhile; it runs before and afterwards. */
-  readonly away: readonly string[];
-  /** Time without an answer, and in numbers. */
+  /** The changed inputs that cause the restart. */
+  readonly inputs: readonly string[];
+  /** The services that are unavailable during the restart. */
+  readonly services: readonly string[];
+  /** The expected downtime, as text and in seconds. */
   readonly time: string;
   readonly seconds: number;
-  /** Work that makes it longer, such as "an upgrade of the database". */
+  /** Work that prolongs the downtime by an unknown time, such as "the database upgrade". */
   readonly work: readonly string[];
-  readonly clauses: readonly string[];
+  readonly notes: readonly string[];
 }
 
-/** A sentence that explains steps. */
 export function sentence(
-  weight: Sentence["weight"],
-  text: string,
-  about: readonly Step[],
-  grave = false,
+  code: PlanItemCode,
+  text: string | Explanation,
+  steps: readonly Step[],
+  destructive = false,
 ): Sentence {
-  return { weight, text, about, grave };
-}
-
-/** What happens, and then what that means: "a: b, c, and d." */
-export function composed(head: string, clauses: readonly string[]): string {
-  const text = listed(clauses);
-  const begun = head.charAt(0).toUpperCase() + head.slice(1);
-  return text === "" ? `${begun}.` : `${begun}: ${text}.`;
-}
-
-/** "a", "a, and b", "a, b, and c", for parts that are whole sentences. */
-export function listed(clauses: readonly string[]): string {
-  return clauses.length < 2
-    ? clauses.join()
-    : `${clauses.slice(0, -1).join(", ")}, and ${clauses.at(-1) ?? ""}`;
-}
-
-/** The sentence about a restart. */
-export function restartSentence(restart: Restart, about: readonly Step[], grave = false): Sentence {
-  const { head, away, time, work, clauses } = restart;
-  const more = work.length === 0 ? "" : `, and as long as ${enumerated(work)} takes`;
-  const outage = `${enumerated(away)} are down for about ${time}${more}`;
-  const text = composed(head, [outage, "virtual machines keep running", ...clauses]);
-  return { weight: grave ? "upgrade" : "restart", text, about, grave, restart };
-}
-
-// More than these make a sentence that nobody reads to its end.
-const mostClauses = 3;
-
-/** The same sentences, with a restart and what comes with it in one. */
-export function joined(sentences: readonly Sentence[]): Sentence[] {
-  const main = sentences.find(({ restart }) => restart !== undefined);
-  // What another argument does keeps a sentence that names it.
-  const isSame = ({ text }: Sentence): boolean =>
-    (/ because (.+?) changes?\b/.exec(text)?.[1]?.match(/`[^`]+`/g) ?? []).every((name) =>
-      main?.restart?.head.includes(name),
-    );
-  const parts = sentences.filter((one) => one.clause !== undefined && isSame(one));
-  if (main?.restart === undefined || parts.length === 0 || parts.length > mostClauses) {
-    return [...sentences];
-  }
-  const { clauses, work } = main.restart;
-  const restart = {
-    ...main.restart,
-    clauses: [...clauses, ...new Set(parts.flatMap(({ clause }) => clause ?? []))],
-    work: [...work, ...parts.flatMap((one) => one.work ?? [])],
-  };
-  const about = [...new Set([main, ...parts].flatMap((one) => one.about))];
-  const whole = restartSentence(
-    restart,
-    about,
-    [main, ...parts].some(({ grave }) => grave),
+  const category = planCategories.find((name) =>
+    codesByCategory[name].some((known) => known === code),
   );
-  return [whole, ...sentences.filter((one) => one !== main && !parts.includes(one))];
+  const explanation = typeof text === "string" ? { text } : text;
+  return { ...explanation, code, weight: category ?? "unknown", about: steps, grave: destructive };
 }
 
-/** Sentences, with false or undefined for those that don't apply. */
+/**
+ * Returns the steps that the update must perform for an item to be accurate. Its other steps may turn out to be no-ops,
+ * because a preview treats an unknown value as changed.
+ */
+export function getExpectedSteps({ code, about: steps }: Sentence): readonly Step[] {
+  if (code === "UnknownValue") return [];
+  // These items name their first five objects.
+  const isList = ["ResourcesChanged", "ResourcesRenamed", "RetentionChanged"].includes(code ?? "");
+  return steps.slice(0, isList ? 5 : 1);
+}
+
+/** Capitalizes each clause and ends it with a period. */
+export function formatSentences(...clauses: readonly string[]): string {
+  return clauses.map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`).join(" ");
+}
+
+export function createRestartItem(
+  restart: Restart,
+  steps: readonly Step[],
+  destructive: boolean,
+): Sentence {
+  const { code, services, time, work, notes } = restart;
+  const extra = work.length === 0 ? "" : `, plus the time for ${enumerated(work)}`;
+  const outage = `${enumerated(services)} are down for about ${time}${extra}`;
+  const text = formatSentences(restart.head, outage, "VMs keep running", ...notes);
+  const item = sentence(code, text, steps, destructive);
+  return { ...item, weight: destructive ? "upgrade" : "restart", restart };
+}
+
+// More notes than this make the restart item too long to read.
+const maxRestartNotes = 3;
+
+/** Merges the items that are side effects of a restart into the restart item. */
+export function mergeRestartItems(items: readonly Sentence[]): readonly Sentence[] {
+  const main = items.find((item) => item.restart !== undefined);
+  if (main?.restart === undefined) return items;
+  const { inputs, notes, work } = main.restart;
+  // An item that another input causes stays separate, so that the plan names that input.
+  const effects = items.filter(
+    (item) => item.restartNote && (item.inputs ?? []).every((name) => inputs.includes(name)),
+  );
+  if (effects.length === 0 || effects.length > maxRestartNotes) return items;
+  const restart: Restart = {
+    ...main.restart,
+    notes: [...notes, ...new Set(effects.flatMap((item) => item.restartNote ?? []))],
+    work: [...work, ...effects.flatMap((item) => item.work ?? [])],
+  };
+  const merged = [main, ...effects];
+  const steps = [...new Set(merged.flatMap((item) => item.about))];
+  const destructive = merged.some((item) => item.grave);
+  const others = items.filter((item) => !merged.includes(item));
+  return [createRestartItem(restart, steps, destructive), ...others];
+}
+
+/** Plan items, with false or undefined in place of those that don't apply. */
 export type Sentences = readonly (Sentence | false | undefined)[];
 
-/** Explains one aspect of a front-end's change. */
+/** Describes one aspect of a front-end's change. */
 export type Rule = (change: FrontEndChange) => Sentences;

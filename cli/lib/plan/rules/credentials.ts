@@ -2,110 +2,114 @@ import type { Operation, Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
 import { isDown } from "./podRestart";
-import { because, changedArguments } from "./restartReasons";
+import { changedArguments, hasChangedInputs } from "./restartReasons";
 import { isForTls } from "./tls";
 
-/** Field of oneadmin's password in the Secret with the credentials. */
+/** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";
 
-interface ChangedKey {
-  readonly secret: string;
+interface Credential {
+  readonly secretSuffix: string;
   readonly field: string;
-  /** Its arguments. Where a value is only made by the update, the engine doesn't show the field. */
-  readonly names: readonly string[];
-  readonly head: string;
-  readonly clause: string;
+  /** The inputs that set the field. A preview doesn't show the field if the update generates its value. */
+  readonly inputs: readonly string[];
+  readonly name: string;
+  readonly effect: string;
 }
 
-const changed: readonly ChangedKey[] = [
+const credentials: readonly Credential[] = [
   {
-    secret: "-credentials",
+    secretSuffix: "-credentials",
     field: passwordField,
-    names: ["credentials.oneadminPassword", "keyRotation.oneadminPasswordGeneration"],
-    head: "oneadmin's password changes",
-    clause: "clients with oneadmin's former password are refused",
+    inputs: ["credentials.oneadminPassword", "keyRotation.oneadminPasswordGeneration"],
+    name: "oneadmin password",
+    effect: "Clients that use the old oneadmin password are rejected",
   },
   {
-    secret: "-credentials",
+    secretSuffix: "-credentials",
     field: "stringData.ssh-private-key",
-    names: ["credentials.sshPrivateKey"],
-    head: "oneadmin's SSH key changes",
-    clause: "hypervisors that don't know oneadmin's new SSH key refuse the front-end",
+    inputs: ["credentials.sshPrivateKey"],
+    name: "oneadmin SSH key",
+    effect: "Hypervisors reject the front-end until they authorize the new oneadmin SSH key",
   },
   {
-    secret: "-host-key",
+    secretSuffix: "-host-key",
     field: "stringData.ssh_host_key",
-    names: ["credentials.sshHostKey"],
-    head: "The front-end's SSH host key changes",
-    clause: "hypervisors that don't know its new SSH host key refuse to copy images",
+    inputs: ["credentials.sshHostKey"],
+    name: "front-end's SSH host key",
+    effect: "Hypervisors can't copy images until they trust the new SSH host key",
   },
 ];
 
-/** Passwords and keys that change. */
+/** Reports changed passwords and keys. */
 export const keysRule: Rule = (change) => {
-  const isSaid = (step: Step): boolean =>
-    (isDown(change) && because(change) !== "" && step.operation === "create") ||
-    because(change, "restore") !== "" ||
-    (isForTls(change, step) && because(change, "tls") !== "");
+  // The restart, restore and certificate items already cover these keys.
+  const isCovered = (step: Step): boolean =>
+    (isDown(change) && hasChangedInputs(change) && step.operation === "create") ||
+    hasChangedInputs(change, "restore") ||
+    (isForTls(change, step) && hasChangedInputs(change, "tls"));
   return [
-    ...changed.map(({ secret: suffix, field, names, head, clause }) => {
-      const secret = stepAt(change, "Secret", suffix);
-      const isChosen = names.some((name) => changedArguments(change).includes(name));
-      const isNew = secret?.operation === "replace" && isChosen;
+    ...credentials.map(({ secretSuffix, field, inputs, name, effect }) => {
+      const secret = stepAt(change, "Secret", secretSuffix);
+      const hasNewInput = inputs.some((input) => changedArguments(change).includes(input));
+      const isNew = secret?.operation === "replace" && hasNewInput;
       if (!secret || (!isNew && changesBelow(secret, field).length === 0)) return undefined;
-      return { ...sentence("keys", `${head}: ${clause}.`, [secret], true), clause };
+      const text = `The ${name} changes. ${effect}.`;
+      return { ...sentence("CredentialChanged", text, [secret], true), restartNote: effect };
     }),
     ...change.steps
-      // Sentences about the restart, the backup or the certificate say what these keys are for.
-      .filter((step) => step.kind === "PrivateKey" && !isSaid(step))
-      .map((key) =>
-        said(key, key.operation !== "create", {
-          create: `A key is made: ${key.name}.`,
-          replace: `The key ${key.name} is replaced, and the former one is lost.`,
-          delete: `The key ${key.name} is deleted.`,
-        }),
-      ),
-    ...passwordSentences(change),
+      .filter((step) => step.kind === "PrivateKey" && !isCovered(step))
+      .map(describeKey),
+    ...describePasswords(change),
   ];
 };
 
-function passwordSentences(change: FrontEndChange): Sentences {
-  // The sentences about backups, and about oneadmin's password, say what an argument does to these.
-  const isSaid = (step: Step): boolean =>
-    because(change, ...(groups[userOf(step)] ?? [])) !== "" &&
-    (isDown(change) || userOf(step) === "the backups");
-  const passwords = change.steps.filter((step) => step.kind === "RandomPassword" && !isSaid(step));
-  const isMadeFor = (user: string): boolean =>
-    passwords.some((one) => one.operation === "create" && userOf(one) === user);
+type TextsByOperation = Readonly<Partial<Record<Operation, string>>>;
+
+function describeKey(key: Step): Sentence | undefined {
+  const texts: TextsByOperation = {
+    create: `Private key ${key.name} is generated.`,
+    replace: `Private key ${key.name} is replaced, and the old key is lost.`,
+    delete: `Private key ${key.name} is deleted.`,
+  };
+  const text = texts[key.operation];
+  return text ? sentence("KeyChanged", text, [key], key.operation !== "create") : undefined;
+}
+
+/** The users of generated passwords, and the input groups that affect each password. */
+const passwordUsers = {
+  backup: { label: "the backups", inputs: ["backup", "vmBackup"] },
+  database: { label: "the database", inputs: ["database", "keyRotation"] },
+  oneadmin: { label: "oneadmin", inputs: ["credentials", "keyRotation", "restore"] },
+};
+
+function describePasswords(change: FrontEndChange): Sentences {
+  // The backup and restart items already cover a password that changes because of an input.
+  const isCovered = (step: Step): boolean =>
+    hasChangedInputs(change, ...passwordUsers[getUser(step)].inputs) &&
+    (isDown(change) || getUser(step) === "backup");
+  const passwords = change.steps.filter(
+    (step) => step.kind === "RandomPassword" && !isCovered(step),
+  );
   return passwords.map((password) => {
-    const user = userOf(password);
-    const outcome = user === "oneadmin" && !isMadeFor(user) ? "; another one is in use" : "";
-    return said(password, false, {
-      create: `A password is made for ${user}.`,
-      replace: `Another password is made for ${user}.`,
-      delete: `The generated password of ${user} is deleted${outcome}.`,
-    });
+    const user = getUser(password);
+    const { label } = passwordUsers[user];
+    const isGenerated = passwords.some(
+      (step) => step.operation === "create" && getUser(step) === user,
+    );
+    const note = user === "oneadmin" && !isGenerated ? " Another password is in use." : "";
+    const texts: TextsByOperation = {
+      create: `A password is generated for ${label}.`,
+      replace: `A new password is generated for ${label}.`,
+      delete: `The generated password for ${label} is deleted.${note}`,
+    };
+    const text = texts[password.operation];
+    return text !== undefined && sentence("PasswordChanged", text, [password]);
   });
 }
 
-/** User of a generated password. */
-function userOf({ name, before, after }: Step): string {
+function getUser({ name, before, after }: Step): keyof typeof passwordUsers {
   const suffix = name.slice((after ?? before)?.frontEnd?.length ?? 0);
-  if (/^-(vm-)?backup-/.test(suffix)) return "the backups";
-  return suffix.startsWith("-database-") ? "the database" : "oneadmin";
-}
-
-const groups: Readonly<Record<string, readonly string[]>> = {
-  "the backups": ["backup", "vmBackup"],
-  "the database": ["database", "keyRotation"],
-  oneadmin: ["credentials", "keyRotation", "restore"],
-};
-
-function said(
-  step: Step,
-  grave: boolean,
-  texts: Readonly<Partial<Record<Operation, string>>>,
-): Sentence | undefined {
-  const text = texts[step.operation];
-  return text === undefined ? undefined : sentence("keys", text, [step], grave);
+  if (/^-(vm-)?backup-/.test(suffix)) return "backup";
+  return suffix.startsWith("-database-") ? "database" : "oneadmin";
 }

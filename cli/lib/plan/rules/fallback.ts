@@ -6,102 +6,103 @@ import { type FrontEndChange, objectName } from "../frontEndChange";
 import { type Sentence, type Sentences, sentence } from "../planItem";
 import { isKept, plainSentence } from "./auxiliaryResources";
 import { explained, isDown } from "./podRestart";
-import { because, changing, writtenArguments } from "./restartReasons";
+import { changing, hasChangedInputs, writtenArguments } from "./restartReasons";
 
-// Their users are objects with sentences of their own.
-const servants = [
+// Kinds that only support other objects, which have plan items of their own.
+const supportingKinds = [
   ...["ConfigMap", "Secret", "Job", "Pod", "Role", "RoleBinding", "ServiceAccount"],
   ...["PodDisruptionBudget", "PrivateKey", "RandomPassword"],
   ...["SelfSignedCert", "CertRequest", "LocallySignedCert"],
 ];
 
-// More than these share a sentence.
-const mostCreated = 2;
+// If more objects than this are created, they share one item.
+const maxCreatedItems = 2;
 
-/** Sentences for steps that no other sentence explains. */
+/** Describes the steps that no rule explains. */
 export function restSentences(change: FrontEndChange, rest: readonly Step[]): Sentences {
-  const isQuiet = (step: Step): boolean =>
-    servants.includes(step.kind) || ["create", "update"].includes(step.operation);
-  // They come with the changed arguments, for which the restart has a sentence.
-  const isSaid = because(change) !== "" || change.releases?.[0] !== change.releases?.[1];
-  const left =
-    isSaid && isDown(change) ? rest.filter((step) => !isQuiet(step) && !isKept(step)) : rest;
-  const together = isSaid && !isDown(change) ? left.filter(isQuiet) : [];
-  const others = left.filter((step) => !together.includes(step));
-  const unknown = unknownSentence(others);
+  const isRoutine = (step: Step): boolean =>
+    supportingKinds.includes(step.kind) || ["create", "update"].includes(step.operation);
+  // Routine steps follow from a changed input or release, which the restart item already names.
+  const hasReason = hasChangedInputs(change) || change.releases?.[0] !== change.releases?.[1];
+  const remaining =
+    hasReason && isDown(change) ? rest.filter((step) => !isRoutine(step) && !isKept(step)) : rest;
+  const grouped = hasReason && !isDown(change) ? remaining.filter(isRoutine) : [];
+  const others = remaining.filter((step) => !grouped.includes(step));
+  const unknown = describeUnknownValues(others);
   const plain = others.filter((step) => !unknown?.about.includes(step));
-  const isSame = ({ operation, changes }: Step): boolean =>
+  const isUnchanged = ({ operation, changes }: Step): boolean =>
     operation === "update" && changes.length === 0;
   const created = plain.filter(({ operation }) => operation === "create");
-  const missing = created.length > mostCreated ? created : [];
-  const different = plain.filter((step) => !isSame(step) && !missing.includes(step));
+  const missing = created.length > maxCreatedItems ? created : [];
+  const changed = plain.filter((step) => !isUnchanged(step) && !missing.includes(step));
   return [
-    togetherSentence(change, together),
-    missingSentence(missing),
+    describeGroup(change, grouped),
+    describeMissing(missing),
     unknown,
-    ...plain.filter(isSame).map(againSentence),
-    labelSentence(different.filter(isLabelled)),
-    ...different.filter((step) => !isLabelled(step)).map(plainSentence),
+    ...plain.filter(isUnchanged).map(describeReapplied),
+    describeMetadata(changed.filter(isMetadataOnly)),
+    ...changed.filter((step) => !isMetadataOnly(step)).map(plainSentence),
   ];
 }
 
-/** Sentence about arguments that change nothing. */
+/** Describes input changes that have no effect on the cluster. */
 export function idleSentence(change: FrontEndChange): Sentence | undefined {
   const names = writtenArguments(change);
   const text = `Nothing in the cluster changes, although ${changing(names)}.`;
-  return names.length === 0 ? undefined : sentence("object", text, change.steps);
+  return names.length === 0 ? undefined : sentence("NoEffect", text, change.steps);
 }
 
-function togetherSentence(change: FrontEndChange, steps: readonly Step[]) {
+function describeGroup(change: FrontEndChange, steps: readonly Step[]) {
   if (steps.length === 0) return undefined;
-  // A patch has the name of its object.
+  // A patch has the same name as its object.
   const names = [...new Set(steps.map((step) => `${step.kind} ${objectName(step)}`))];
   const verb = names.length === 1 ? "changes" : "change";
   const text = explained(change, `only ${enumeratedBriefly(names)} ${verb}`);
-  return sentence("object", text, steps);
+  return sentence("ResourcesChanged", text, steps);
 }
 
-/** One sentence for what the last update didn't get to, or a newer release has. */
-function missingSentence(steps: readonly Step[]): Sentence | undefined {
+/** Describes objects that an interrupted update didn't create, or that a newer release adds. */
+function describeMissing(steps: readonly Step[]): Sentence | undefined {
   if (steps.length === 0) return undefined;
   const names = steps.map((step) => `${step.kind} ${objectName(step)}`);
-  const text = `${steps.length} objects are missing so far, and are created: ${enumeratedBriefly(names)}.`;
-  return sentence("object", text, steps);
+  const text = `${steps.length} missing objects are created: ${enumeratedBriefly(names)}.`;
+  return sentence("ResourcesChanged", text, steps);
 }
 
-/** One sentence for all fields whose new value is only known after the update. */
-function unknownSentence(steps: readonly Step[]): Sentence | undefined {
-  const fieldsOf = ({ changes, kind, name }: Step): string[] =>
+/** Describes the fields whose new value is unknown until the update runs. */
+function describeUnknownValues(steps: readonly Step[]): Sentence | undefined {
+  const listUnknownFields = ({ changes, kind, name }: Step): string[] =>
     changes
       .filter(({ before, after }) => isMade(after) && !isMade(before))
       .map(({ path }) => `${path} of ${kind} ${name}`);
-  const fields = steps.flatMap(fieldsOf);
+  const fields = steps.flatMap(listUnknownFields);
   if (fields.length === 0) return undefined;
-  const about = steps.filter((step) => fieldsOf(step).length > 0);
-  return sentence("unknown", `Only the update knows the value of ${enumerated(fields)}.`, about);
+  const affected = steps.filter((step) => listUnknownFields(step).length > 0);
+  const text = `The value of ${enumerated(fields)} is unknown until the update runs.`;
+  return sentence("UnknownValue", text, affected);
 }
 
-/** Sentence about an object that the provider writes again, though the program declares the same. */
-function againSentence(step: Step): Sentence {
-  const text = `${step.kind} ${objectName(step)} is written again, with the same settings.`;
-  return sentence("object", text, [step]);
+/** Describes an object that the provider updates although its inputs are unchanged. */
+function describeReapplied(step: Step): Sentence {
+  const text = `${step.kind} ${objectName(step)} is reapplied with unchanged settings.`;
+  return sentence("ResourceChanged", text, [step]);
 }
 
-/** True if only labels and annotations of an object change. */
-function isLabelled({ operation, changes }: Step): boolean {
+function isMetadataOnly({ operation, changes }: Step): boolean {
   const fields = ["metadata.labels", "metadata.annotations"];
   return (
-    operation === "update" && changes.every(({ path }) => fields.some((one) => isBelow(path, one)))
+    operation === "update" &&
+    changes.every(({ path }) => fields.some((field) => isBelow(path, field)))
   );
 }
 
-/** One sentence for all objects whose labels and annotations are the only change. */
-function labelSentence(steps: readonly Step[]): Sentence | undefined {
+/** Describes the objects in which only labels and annotations change. */
+function describeMetadata(steps: readonly Step[]): Sentence | undefined {
   if (steps.length === 0) return undefined;
   const keys = steps.flatMap(({ changes }) =>
     changes.map(({ path }) => path.replace(/^metadata\./, "")),
   );
-  const objects = steps.length === 1 ? "one object" : `${steps.length} objects`;
-  const text = `Nothing but ${[...new Set(keys)].sort().join(", ")} of ${objects} changes, in place.`;
-  return sentence("object", text, steps);
+  const objects = steps.length === 1 ? "1 object" : `${steps.length} objects`;
+  const text = `Only metadata of ${objects} is updated in place (${[...new Set(keys)].sort().join(", ")}).`;
+  return sentence("ResourceChanged", text, steps);
 }

@@ -2,153 +2,160 @@ import type { Step } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
 import { type Rule, type Sentence, sentence } from "../planItem";
 import { explained } from "./podRestart";
-import { because, changedArguments } from "./restartReasons";
+import { changedArguments, hasChangedInputs } from "./restartReasons";
 
-/** What happens, and details of it. */
-type Words = readonly [head: string, ...details: string[]];
+type Description = readonly [summary: string, ...details: string[]];
 
-/** A part of the front-end that has objects of its own. */
+/** An optional part of the front-end that has dedicated objects. */
 interface Feature {
-  /** Arguments that it depends on. */
+  /** The input groups that configure the feature. */
   readonly groups: readonly string[];
-  /** Those that explain it, if others among them don't. */
+  /** The inputs to name as the reason for a change. Default: `groups`. */
   readonly reasons?: readonly string[];
-  /** The objects, by the end of their names. */
+  /** Matches the name suffixes of the feature's objects. */
   readonly objects: RegExp;
-  readonly begins: Words;
-  readonly ends: Words;
-  /** By a changed argument, with "+" if only objects are created for it, and "-" if some are deleted; "" is for all others. */
-  readonly changes: Readonly<Record<string, Words>>;
-  /** Users lose something when it begins or ends. */
-  readonly loss?: "begins" | "ends";
+  readonly enabled: Description;
+  readonly disabled: Description;
+  /** By changed input. A key ending in "+" applies if objects are only created, "-" if any are deleted; "" is the fallback. */
+  readonly changes: Readonly<Record<string, Description>>;
+  /** The transition that is destructive, if any. */
+  readonly loss?: "enabled" | "disabled";
 }
+
+const backupsKept = "existing backups are kept";
+const copiesKept = "existing copies are kept";
 
 const features: readonly Feature[] = [
   {
     groups: ["backup"],
     objects: /^-(backup(-(copy|verify|datastores|watchdog|result|password.*))?|copy-result)$/,
-    begins: ["the front-end is backed up from now on"],
-    ends: ["the front-end is no longer backed up", "its backups stay"],
+    enabled: ["front-end backups are enabled"],
+    disabled: ["front-end backups are disabled", backupsKept],
     changes: {
-      "backup.include+": ["images and files are backed up from now on"],
-      "backup.include-": ["images and files are no longer backed up", "their backups stay"],
-      "backup.copy+": ["backups are copied to a second place from now on"],
-      "backup.copy-": ["backups are no longer copied to a second place", "copies stay"],
-      "backup.repository": ["the next backups go to another place", "older ones stay"],
-      "backup.schedule": ["the front-end is backed up at other times"],
-      "": ["the next backups follow the new settings"],
+      "backup.include+": ["backups now include images and files"],
+      "backup.include-": ["backups no longer include images and files", backupsKept],
+      "backup.copy+": ["backups are now copied to a secondary repository"],
+      "backup.copy-": ["backups are no longer copied to a secondary repository", copiesKept],
+      "backup.repository": ["new backups go to a different repository", backupsKept],
+      "backup.schedule": ["front-end backups run on a new schedule"],
+      "": ["future backups use the new settings"],
     },
-    loss: "ends",
+    loss: "disabled",
   },
   {
     groups: ["vmBackup"],
     objects: /^-(vm-(backup|trial).*|copy-result)$/,
-    begins: ["virtual machines are backed up from now on"],
-    ends: ["virtual machines are no longer backed up", "their backups stay"],
+    enabled: ["VM backups are enabled"],
+    disabled: ["VM backups are disabled", backupsKept],
     changes: {
-      "vmBackup.copy+": ["backups of machines are copied to a second place from now on"],
-      "vmBackup.copy-": ["backups of machines are no longer copied", "copies stay"],
-      "vmBackup.trial+": ["backups of virtual machines are tried out from now on"],
-      "vmBackup.trial-": ["backups of virtual machines are no longer tried out"],
-      "vmBackup.repository": [
-        "the next backups of virtual machines go to another place",
-        "older ones stay",
-      ],
-      "": ["the next backups of virtual machines follow the new settings"],
+      "vmBackup.copy+": ["VM backups are now copied to a secondary repository"],
+      "vmBackup.copy-": ["VM backups are no longer copied to a secondary repository", copiesKept],
+      "vmBackup.trial+": ["restore tests of VM backups are enabled"],
+      "vmBackup.trial-": ["restore tests of VM backups are disabled"],
+      "vmBackup.repository": ["new VM backups go to a different repository", backupsKept],
+      "": ["future VM backups use the new settings"],
     },
-    loss: "ends",
+    loss: "disabled",
   },
   {
     groups: ["restore"],
     objects: /^-restore/,
-    begins: ["the front-end starts from the backup, with its users, password and keys"],
-    ends: ["the front-end no longer names the backup that it came from"],
+    enabled: ["the front-end is restored from the backup, including users, password and keys"],
+    disabled: ["the front-end no longer references the backup that it was restored from"],
     changes: {
-      "": ["the front-end starts from another backup, with its users, password and keys"],
+      "": ["the front-end is restored from another backup, including users, password and keys"],
     },
-    loss: "begins",
+    loss: "enabled",
   },
   {
     groups: ["metrics"],
     objects: /^-(metrics|alerts|dashboard)$/,
-    begins: ["Prometheus gets metrics, alerts and a dashboard"],
-    ends: ["Prometheus gets no more metrics"],
-    changes: { "": ["Prometheus gets other alerts or dashboards"] },
+    enabled: ["Prometheus metrics, alerts and a dashboard are enabled"],
+    disabled: ["Prometheus metrics are disabled"],
+    changes: { "": ["Prometheus alerts or dashboards are updated"] },
   },
   {
     groups: ["showback"],
     reasons: ["showback.enabled", "showback.schedule"],
     objects: /^-showback$/,
-    begins: ["the costs of virtual machines are calculated from now on"],
-    ends: ["the costs of virtual machines are no longer calculated"],
-    changes: {
-      "showback.schedule": ["the costs of virtual machines are calculated at other times"],
-    },
+    enabled: ["showback (VM cost calculation) is enabled"],
+    disabled: ["showback (VM cost calculation) is disabled"],
+    changes: { "showback.schedule": ["showback (VM cost calculation) runs on a new schedule"] },
   },
   {
     groups: ["publicUrl", "ingress", "gateway"],
     objects: /^(-fireedge|-ingress-tls)?$/,
-    begins: ["people can open Sunstone at `publicUrl`"],
-    ends: ["people can no longer open Sunstone at `publicUrl`"],
-    changes: { "": ["the way from `publicUrl` to Sunstone changes"] },
-    loss: "ends",
+    enabled: ["Sunstone becomes available at `publicUrl`"],
+    disabled: ["Sunstone is no longer available at `publicUrl`"],
+    changes: { "": ["the route from `publicUrl` to Sunstone is updated"] },
+    loss: "disabled",
   },
   {
     groups: ["startTimeoutSeconds"],
     objects: /^-(start|trial)$/,
-    begins: ["`up` waits for the pods"],
-    ends: ["`up` no longer waits for the pods"],
-    changes: { "": ["the time limit for the start of the pods changes"] },
+    enabled: ["`up` waits for the pods"],
+    disabled: ["`up` no longer waits for the pods"],
+    changes: { "": ["the pod startup timeout is updated"] },
   },
 ];
 
-const ownKinds = ["OpenNebula", "StatefulSet", "Service", "NetworkPolicy", "PersistentVolumeClaim"];
+const coreKinds = [
+  "OpenNebula",
+  "StatefulSet",
+  "Service",
+  "NetworkPolicy",
+  "PersistentVolumeClaim",
+];
 
-/** Sentences about parts of the front-end that are switched on or off, or get other settings. */
-export const featuresRule: Rule = (change) => features.map((one) => featureSentence(change, one));
+/** Reports features that are enabled, disabled or reconfigured. */
+export const featuresRule: Rule = (change) =>
+  features.map((feature) => describeFeature(change, feature));
 
-function featureSentence(change: FrontEndChange, feature: Feature): Sentence | undefined {
-  const about = stepsOf(change, feature);
-  if (about.length === 0 || because(change, ...feature.groups) === "") return undefined;
-  // A feature that stays may get further objects, and lose them.
-  const isWhole = changedArguments(change).some((name) =>
+function describeFeature(change: FrontEndChange, feature: Feature): Sentence | undefined {
+  const steps = findFeatureSteps(change, feature);
+  if (steps.length === 0 || !hasChangedInputs(change, ...feature.groups)) return undefined;
+  // A feature that stays enabled can also gain and lose objects.
+  const isToggled = changedArguments(change).some((name) =>
     feature.groups.some((group) => name === group || name === `${group}.enabled`),
   );
-  const isAll = (phase: Step["operation"]): boolean =>
-    isWhole && about.every(({ operation }) => operation === phase);
-  const words = isAll("create")
-    ? feature.begins
+  const isAll = (expected: Step["operation"]): boolean =>
+    isToggled && steps.every(({ operation }) => operation === expected);
+  const description = isAll("create")
+    ? feature.enabled
     : isAll("delete")
-      ? feature.ends
-      : changesOf(change, feature, about);
-  if (words === undefined) return undefined;
-  const [head, ...details] = words;
-  const isEnd = Object.entries(feature.changes).some(
-    ([name, some]) => some === words && name.endsWith("-"),
+      ? feature.disabled
+      : findChangeDescription(change, feature, steps);
+  if (description === undefined) return undefined;
+  const [summary, ...details] = description;
+  const isPartDisabled = Object.entries(feature.changes).some(
+    ([name, candidate]) => candidate === description && name.endsWith("-"),
   );
-  const isLoss = (feature.loss !== undefined && words === feature[feature.loss]) || isEnd;
-  const whole = explained(change, head, details, ...(feature.reasons ?? feature.groups));
-  return { ...sentence(isLoss ? "loss" : "object", whole, about, isLoss), clause: head };
+  const isLoss =
+    (feature.loss !== undefined && description === feature[feature.loss]) || isPartDisabled;
+  const text = explained(change, summary, details, ...(feature.reasons ?? feature.groups));
+  const lossCode = description === feature.enabled ? "BackupRestored" : "FeatureDisabled";
+  const item = sentence(isLoss ? lossCode : "FeatureChanged", text, steps, isLoss);
+  return { ...item, restartNote: summary };
 }
 
-function changesOf(
+function findChangeDescription(
   change: FrontEndChange,
   { changes }: Feature,
-  about: readonly Step[],
-): Words | undefined {
-  const has = (phase: Step["operation"]): boolean =>
-    about.some(({ operation }) => operation === phase);
+  steps: readonly Step[],
+): Description | undefined {
+  const has = (expected: Step["operation"]): boolean =>
+    steps.some(({ operation }) => operation === expected);
   const sign = has("delete") ? "-" : has("create") ? "+" : "";
   const names = changedArguments(change).flatMap((name) => [name, name + sign]);
   return changes[Object.keys(changes).find((name) => names.includes(name)) ?? ""];
 }
 
-function stepsOf({ name, steps }: FrontEndChange, { objects }: Feature): Step[] {
+function findFeatureSteps({ name, steps }: FrontEndChange, { objects }: Feature): Step[] {
   return steps.filter((step) => {
-    const end = step.name.slice(name.length);
-    // The front-end's own objects have sentences about addresses and data.
-    const isOwn = end === "" && ownKinds.includes(step.kind);
+    const suffix = step.name.slice(name.length);
+    // The network and storage rules cover the front-end's core objects.
+    const isCore = suffix === "" && coreKinds.includes(step.kind);
     const isVolume = step.kind === "PersistentVolumeClaim" && step.operation !== "create";
-    return !isOwn && !isVolume && step.name.startsWith(name) && objects.test(end);
+    return !isCore && !isVolume && step.name.startsWith(name) && objects.test(suffix);
   });
 }

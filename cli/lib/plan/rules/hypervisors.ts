@@ -4,139 +4,134 @@ import { jsonIn, objectsAt, textAt, valueAt } from "../../util/json";
 import { enumerated, enumeratedBriefly } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
-import { composed, type Rule, type Sentence, sentence } from "../planItem";
-import { calm, explained, isRestarting } from "./podRestart";
+import { type Rule, type Sentence, sentence } from "../planItem";
+import { explained, isRestarting } from "./podRestart";
 import { prospectClauses, recoverySteps } from "./recovery";
-import { argumentsOf, because } from "./restartReasons";
+import { argumentsOf, hasChangedInputs } from "./restartReasons";
 
-const plan = "data[hypervisors.json]";
+const configPath = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";
 
-/** The Job that enrols hypervisors, its plan, and the key for monitoring data. */
-interface Enrolment {
-  readonly job: Step;
-  readonly config: Step | undefined;
-  readonly key: Step | undefined;
-}
-
-const jobWords = {
+const enrollmentTexts = {
   create: {
-    text: "A Job enrols hypervisors as soon as the front-end is up.",
-    clause: "a Job then enrols hypervisors",
+    text: "A Job enrolls the hypervisors once the front-end is ready.",
+    restartNote: "a Job then enrolls the hypervisors",
   },
   delete: {
-    text: "Hypervisors are no longer enrolled by a Job; OpenNebula keeps its hosts.",
-    clause: "OpenNebula keeps its hosts, which no Job enrols any more",
+    text: "The enrollment Job is removed. Existing hosts remain in OpenNebula.",
+    restartNote: "the enrollment Job is removed, and existing hosts remain in OpenNebula",
   },
-} as const;
+};
 
-// Without `hypervisors`, the Job only visits the hosts that somebody has added to OpenNebula.
-const visitWords = {
+// Without the `hypervisors` input, the Job only updates hosts that were added to OpenNebula manually.
+const syncTexts = {
   create: {
-    text: "A Job brings the front-end's address and settings to hypervisors that OpenNebula has, as soon as it is up.",
-    clause: "hypervisors that OpenNebula has then get its address and settings",
+    text: "Once the front-end is ready, a Job sends its address and settings to the existing hypervisors.",
+    restartNote: "existing hypervisors then receive the front-end's address and settings",
   },
   delete: {
-    text: "Hypervisors keep the settings that they have, and `up` brings them no others.",
-    clause: "hypervisors keep the settings that they have",
+    text: "Hypervisors keep their current settings, and `up` no longer updates them.",
+    restartNote: "hypervisors keep their current settings",
   },
-} as const;
+};
 
-/** Sentences about hypervisors. */
+/** Reports changes to the hosts, and to what the enrollment Job installs on them. */
 export const hypervisorsRule: Rule = (change) => {
   const job = stepAt(change, "Job", "-hypervisors");
   const config = stepAt(change, "ConfigMap", "-hypervisors");
   const key = stepAt(change, "Secret", "-monitor-key");
   if (job === undefined || !change.exists) return [];
-  const about = [job, config, key].filter((step) => step !== undefined);
-  const say = (text: string, clause: string): Sentence => ({
-    ...sentence("hypervisors", text, about),
-    clause,
-  });
+  const steps = [job, config, key].filter((step) => step !== undefined);
   if (job.operation === "create" || job.operation === "delete") {
-    return [jobSentence(change, job.operation, about)];
+    return [describeJob(change, job.operation, steps)];
   }
-  const things = receivedThings({ job, config, key });
-  const received = enumerated(things);
-  const updates = updatesWords(config);
-  const said = [
-    hostSentence(change, config, about),
-    received === ""
-      ? undefined
-      : say(
-          explained(change, `hypervisors get ${received}`, [], ...causesOf(change, things)),
-          `hypervisors then get ${received}`,
-        ),
-    updates && say(`${updates.head}.`, updates.clause),
+  const updates = listHostUpdates(job, config, key);
+  const received = enumerated(updates.map(({ label }) => label));
+  // Names only the inputs that can cause these updates, or all changed inputs if none of those changed.
+  const related = updates.flatMap(({ inputs }) => inputs);
+  const reasons = hasChangedInputs(change, ...related) ? related : [];
+  const updateText = explained(change, `hypervisors receive ${received}`, [], ...reasons);
+  const items = [
+    describeHosts(change, config, steps),
+    updates.length > 0 && {
+      ...sentence("HypervisorsUpdated", updateText, steps),
+      restartNote: `hypervisors then receive ${received}`,
+    },
+    describeHostUpgrade(config, steps),
   ];
-  // The Job also runs again after each restart. That is no news.
-  if (isRestarting(change) || said.some((one) => one !== undefined)) return said;
-  // Before the update, an address that only the update knows counts as another one.
-  const isOpen = job.changes.length > 0 && job.changes.every(({ after }) => isMade(after));
-  const verb = isOpen ? "may run" : "runs";
-  const text = explained(change, `the Job that enrols hypervisors ${verb} again`);
-  return [sentence(isOpen ? "unknown" : "hypervisors", text, about)];
+  // The Job also reruns after every restart, which needs no item.
+  if (isRestarting(change) || items.some(Boolean)) return items;
+  // A preview treats an address that is still unknown as changed.
+  const isUnknown = job.changes.length > 0 && job.changes.every(({ after }) => isMade(after));
+  const text = explained(
+    change,
+    `the hypervisor enrollment Job ${isUnknown ? "may run" : "runs"} again`,
+  );
+  return [sentence(isUnknown ? "UnknownValue" : "EnrollmentChanged", text, steps)];
 };
 
-/** Sentence about the Job that comes or goes, with all that it has. */
-function jobSentence(
+/** Describes the creation or deletion of the enrollment Job and its supporting objects. */
+function describeJob(
   change: FrontEndChange,
-  operation: keyof typeof jobWords,
-  about: readonly Step[],
+  operation: "create" | "delete",
+  steps: readonly Step[],
 ): Sentence {
-  const own = change.steps.filter(
+  const supporting = change.steps.filter(
     (step) => step.operation === operation && step.name.startsWith(`${change.name}-hypervisors`),
   );
-  const sides = argumentsOf(change) ?? [change.declared];
-  // Without any arguments, they aren't known.
-  const isListed = sides.some(
-    (side = {}) => Object.keys(side).length === 0 || side["hypervisors"] !== undefined,
+  // Empty inputs are unknown inputs.
+  const listsHosts = (argumentsOf(change) ?? [change.declared]).some(
+    (args = {}) => Object.keys(args).length === 0 || args["hypervisors"] !== undefined,
   );
-  const { text, clause } = (isListed ? jobWords : visitWords)[operation];
-  return { ...sentence("hypervisors", text, [...about, ...own]), clause };
+  const { text, restartNote } = (listsHosts ? enrollmentTexts : syncTexts)[operation];
+  return { ...sentence("EnrollmentChanged", text, [...steps, ...supporting]), restartNote };
 }
 
-/** Hosts that OpenNebula gets, loses and changes. */
-function hostSentence(
+/** Describes the hosts that are added, removed or updated. */
+function describeHosts(
   change: FrontEndChange,
   config: Step | undefined,
-  about: readonly Step[],
+  steps: readonly Step[],
 ): Sentence | undefined {
-  const { added, removed, changed } = hostChanges(config);
+  const { added, removed, changed } = listHostChanges(config);
   if (argumentsOf(change)?.[1]["hypervisors"] === undefined && removed.length > 0) {
-    const head = "OpenNebula keeps its hosts, and `up` no longer manages them";
-    return sentence("hypervisors", explained(change, head, [], "hypervisors"), about);
+    const summary = "`up` no longer manages the hosts";
+    const text = explained(change, summary, ["the hosts remain in OpenNebula"], "hypervisors");
+    return sentence("HostsChanged", text, steps);
   }
   const changes = [...changed].map(([host, fields]) => `${host} (${enumerated(fields)})`);
   const parts = [
-    ...(added.length > 0 ? [`gets ${hosts(added)}`] : []),
-    ...(removed.length > 0 ? [`loses ${hosts(removed)}`] : []),
-    ...(changes.length > 0 ? [`changes ${hosts(changes)}`] : []),
+    ...(added.length > 0 ? [`adds ${formatHosts(added)}`] : []),
+    ...(removed.length > 0 ? [`removes ${formatHosts(removed)}`] : []),
+    ...(changes.length > 0 ? [`updates ${formatHosts(changes)}`] : []),
   ];
   if (parts.length === 0) return undefined;
-  const head = `OpenNebula ${enumerated(parts)}${because(change, "hypervisors")}`;
-  const leaving = removed.length === 1 ? removed.join() : "one of them";
-  const clauses = [
-    ...(removed.length > 0 ? [`\`up\` fails while ${leaving} has virtual machines`] : []),
-    ...calm(change),
+  const isLoss = removed.length > 0;
+  const subject = removed.length === 1 ? removed.join() : "a removed host";
+  const details = [
+    ...(isLoss ? [`\`up\` fails while ${subject} has VMs`] : []),
     ...prospectClauses(change),
   ];
-  const isLoss = removed.length > 0;
-  const all = [...about, ...recoverySteps(change)];
-  return sentence(isLoss ? "loss" : "hypervisors", composed(head, clauses), all, isLoss);
+  const text = explained(change, `OpenNebula ${enumerated(parts)}`, details, "hypervisors");
+  return sentence(
+    isLoss ? "HostsRemoved" : "HostsChanged",
+    text,
+    [...steps, ...recoverySteps(change)],
+    isLoss,
+  );
 }
 
-function hosts(names: readonly string[]): string {
-  return `the host${names.length === 1 ? "" : "s"} ${enumeratedBriefly(names)}`;
+function formatHosts(names: readonly string[]): string {
+  return `host${names.length === 1 ? "" : "s"} ${enumeratedBriefly(names)}`;
 }
 
-function hostChanges(config: Step | undefined) {
+function listHostChanges(config: Step | undefined) {
   const added: string[] = [];
   const removed: string[] = [];
   const changed = new Map<string, string[]>();
-  for (const { path, before, after } of changesBelow(config, `${plan}.hosts`)) {
+  for (const { path, before, after } of changesBelow(config, `${configPath}.hosts`)) {
     const [, host = "", field = ""] =
-      /^\[([^\]]+)\](.*)$/.exec(path.slice(`${plan}.hosts`.length)) ?? [];
+      /^\[([^\]]+)\](.*)$/.exec(path.slice(`${configPath}.hosts`.length)) ?? [];
     if (host === "") continue;
     if (field !== "") {
       const name = field.slice(field.lastIndexOf(".") + 1);
@@ -147,59 +142,51 @@ function hostChanges(config: Step | undefined) {
   return { added, removed, changed };
 }
 
-/** Things that every hypervisor gets anew. */
-function receivedThings({ job, config, key }: Enrolment): string[] {
-  const hasKey = key?.operation === "create" || key?.operation === "replace";
-  const things = {
-    "their new drivers and settings": !hasKey && changesBelow(job, settingsDigest).length > 0,
-    "the list of valid keys": changesBelow(config, `${plan}.furtherKeys`).length > 0,
-    "the new address for monitoring data": changesBelow(config, `${plan}.monitor`).length > 0,
-    "a key for monitoring data": hasKey,
-  };
-  return Object.entries(things).flatMap(([thing, isNew]) => (isNew ? [thing] : []));
+/** Lists what the Job sends to every hypervisor, and the input groups that can cause each update. */
+function listHostUpdates(job: Step, config: Step | undefined, key: Step | undefined) {
+  const hasNewKey = key?.operation === "create" || key?.operation === "replace";
+  return [
+    !hasNewKey &&
+      changesBelow(job, settingsDigest).length > 0 && {
+        label: "new drivers and settings",
+        inputs: ["remotes", "tproxy", "settings", "encryptMonitoring"],
+      },
+    changesBelow(config, `${configPath}.furtherKeys`).length > 0 && {
+      label: "the list of authorized keys",
+      inputs: ["keyRotation", "credentials"],
+    },
+    changesBelow(config, `${configPath}.monitor`).length > 0 && {
+      label: "the new monitoring address",
+      inputs: ["expose", "hostname", "monitorAddress", "monitorPort", "namespace", "replicas"],
+    },
+    hasNewKey && {
+      label: "a monitoring encryption key",
+      inputs: ["encryptMonitoring", "keyRotation"],
+    },
+  ].filter((update) => update !== false);
 }
 
-// What else changes in the same update has nothing to do with these.
-const causes: Readonly<Record<string, readonly string[]>> = {
-  "their new drivers and settings": ["remotes", "tproxy", "settings", "encryptMonitoring"],
-  "the list of valid keys": ["keyRotation", "credentials"],
-  "a key for monitoring data": ["encryptMonitoring", "keyRotation"],
-  "the new address for monitoring data": [
-    ...["expose", "hostname", "monitorAddress", "monitorPort", "namespace", "replicas"],
-  ],
-};
-
-/** The groups of arguments that may be why hypervisors get these things; none if it may be any. */
-function causesOf(change: FrontEndChange, things: readonly string[]): readonly string[] {
-  const groups = things.flatMap((thing) => causes[thing] ?? []);
-  const isKnown = things.every((thing) => thing in causes) && because(change, ...groups) !== "";
-  return isKnown ? groups : [];
-}
-
-/** Words about hosts that get the packages of a newer version, because the Job may log in there as root. */
-function updatesWords(
+/** Describes the package upgrade of existing hosts, which the Job performs if it has root access. */
+function describeHostUpgrade(
   config: Step | undefined,
-): { readonly head: string; readonly clause: string } | undefined {
+  steps: readonly Step[],
+): Sentence | undefined {
   const [before, after] = textsAt(config, ["data", "hypervisors.json"]).map((text = "") =>
     jsonIn(text),
   );
-  const [old, now] = [before, after].map((one) => textAt(one, "login", "version"));
-  if (!old || !now || comparedVersions(old, now) >= 0) return undefined;
+  const [oldVersion, newVersion] = [before, after].map((json) => textAt(json, "login", "version"));
+  if (!oldVersion || !newVersion || comparedVersions(oldVersion, newVersion) >= 0) return undefined;
   const known = objectsAt(before, "hosts").map((host) => textAt(host, "name"));
   const names = objectsAt(after, "hosts").flatMap((host) => textAt(host, "name") ?? []);
   const [first, ...others] = names.filter((name) => known.includes(name));
   if (first === undefined) return undefined;
-  if (others.length === 0) {
-    return {
-      head: `${first} gets OpenNebula ${now}; its virtual machines run on`,
-      clause: `${first} then gets the same version`,
-    };
-  }
   const atOnce = Number(valueAt(after, "login", "updatesAtOnce") ?? 1);
-  const pace = atOnce === 1 ? "one after the other" : `${atOnce} at a time`;
-  const all = `${first} and ${others.length === 1 ? others.join() : `${others.length} others`}`;
-  return {
-    head: `${all} get OpenNebula ${now}, ${pace}; their virtual machines run on`,
-    clause: `${all} then get the same version, ${pace}`,
-  };
+  const rest = others.length === 1 ? others.join() : `${others.length} others`;
+  const [subject, pace] =
+    others.length === 0
+      ? [`Host ${first} is`, ""]
+      : [`Hosts ${first} and ${rest} are`, `, ${atOnce === 1 ? "one" : atOnce} at a time`];
+  const text = `${subject} upgraded to OpenNebula ${newVersion}${pace}. VMs keep running.`;
+  const restartNote = `${subject} then upgraded to the same version${pace}`;
+  return { ...sentence("HypervisorsUpdated", text, steps), restartNote };
 }

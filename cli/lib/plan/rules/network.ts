@@ -5,176 +5,173 @@ import { changesBelow, type FrontEndChange, objectName, textsAt } from "../front
 import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
 import { explained } from "./podRestart";
 
-/** Changes of the front-end's addresses, and of the clients that can connect to them. */
+/** Reports changes to the front-end's addresses, and to the clients that can connect. */
 export const networkRule: Rule = (change) =>
   change.steps.flatMap((step) => [
-    ...serviceSentences(change, step),
-    ...policySentences(change, step),
+    ...describeService(change, step),
+    ...describeNetworkPolicy(change, step),
   ]);
 
-function policySentences(change: FrontEndChange, policy: Step): Sentences {
-  // Others come and go with the database, measurements and Sunstone's own address.
+function describeNetworkPolicy(change: FrontEndChange, policy: Step): Sentences {
+  // The other policies follow the database, metrics and ingress features.
   const component = ["spec", "podSelector", "matchLabels", "app.kubernetes.io/component"];
-  const isOurs = policy.name === change.name && textsAt(policy, component).includes("front-end");
-  if (policy.kind !== "NetworkPolicy" || !isOurs) return [];
-  const say = (verb: string, outcome: string, ...reasons: readonly string[]): Sentence => {
-    const head = `the NetworkPolicy ${objectName(policy)} ${verb}`;
-    const text = explained(change, head, [outcome], "access", ...reasons);
-    return { ...sentence("address", text, [policy]), clause: outcome };
+  const isFrontEndPolicy =
+    policy.name === change.name && textsAt(policy, component).includes("front-end");
+  if (policy.kind !== "NetworkPolicy" || !isFrontEndPolicy) return [];
+  const describe = (verb: string, outcome: string, ...reasons: readonly string[]): Sentence => {
+    const summary = `NetworkPolicy ${objectName(policy)} ${verb}`;
+    const text = explained(change, summary, [outcome], "access", ...reasons);
+    return { ...sentence("NetworkPolicyChanged", text, [policy]), restartNote: outcome };
   };
   if (policy.operation === "create") {
-    const outcome = "where the cluster enforces it, only named clients can connect to the pods";
-    return [say("is created", outcome)];
+    const outcome =
+      "if the cluster enforces the policy, only the listed clients can connect to the pods";
+    return [describe("is created", outcome)];
   }
   if (policy.operation === "delete") {
-    return [say("is deleted", "every client can connect to the pods again, on every port")];
+    return [describe("is deleted", "any client can connect to any port of the pods again")];
   }
   const has = (rules: "ingress" | "egress"): boolean =>
     changesBelow(policy, `spec.${rules}`).length > 0;
-  const [clients, ports] = hasSamePeers(policy, "ingress", "from")
-    ? ["clients", "other ports of the pods"]
-    : ["other clients", "the pods"];
-  const places = hasSamePeers(policy, "egress", "to") ? "ports" : "addresses";
+  const ingress = hasSamePeers(policy, "ingress", "from") ? "ports" : "clients";
+  const egress = hasSamePeers(policy, "egress", "to") ? "ports" : "addresses";
   return [
     has("ingress") &&
-      say("changes", `${clients} can connect to ${ports} than before`, ...portReasons),
-    has("egress") && say("changes", `the pods can connect to other ${places} than before`),
+      describe("is updated", `the allowed ingress ${ingress} change`, ...portInputs),
+    has("egress") && describe("is updated", `the allowed egress ${egress} change`),
   ];
 }
 
-/** True if a policy's rules are about the same addresses and pods as before. */
+/** Returns true if a policy's rules select the same addresses and pods as before. */
 function hasSamePeers(policy: Step, rules: string, peers: string): boolean {
-  const [before, after] = [policy.before, policy.after].map((side) =>
-    JSON.stringify(objectsAt(side?.inputs, "spec", rules).map((rule) => rule[peers] ?? null)),
+  const [before, after] = [policy.before, policy.after].map((resource) =>
+    JSON.stringify(objectsAt(resource?.inputs, "spec", rules).map((rule) => rule[peers] ?? null)),
   );
   return before === after;
 }
 
-function serviceSentences(change: FrontEndChange, service: Step): Sentences {
-  // The headless Service only gives the pod its name.
+function describeService(change: FrontEndChange, service: Step): Sentences {
+  // The headless Service only provides the pod's DNS name.
   const isHeadless = textsAt(service, ["spec", "clusterIP"]).includes("None");
   const { kind, operation } = service;
   if (kind !== "Service" || (isHeadless && operation === "update")) return [];
-  const name = `The Service ${objectName(service)}`;
-  const lost = (text: string) => sentence("loss", `${name} ${text}`, [service], true);
-  // Services of databases, metrics and Sunstone's own address come and go with these.
-  const ends = ["", "-headless", "-udp"];
-  const isOwn = ends.some((end) => service.name === change.name + end);
+  const name = `Service ${objectName(service)}`;
+  // The other Services follow the database, metrics and ingress features.
+  const isCore = ["", "-headless", "-udp"].some((suffix) => service.name === change.name + suffix);
   if (operation === "create") {
-    return [isOwn && sentence("address", `${name} is created.`, [service])];
+    return [isCore && sentence("ServiceChanged", `${name} is created.`, [service])];
   }
-  if (operation === "delete") return [isOwn && lost("is deleted, and its address with it.")];
+  if (operation === "delete") {
+    const text = `${name} is deleted, and its address is released.`;
+    return [isCore && sentence("ServiceDeleted", text, [service], true)];
+  }
   if (operation === "replace") {
-    const why = service.replacedBy.join(", ");
-    const outcome = "its cluster IP changes, and a load balancer may give another address";
-    return [lost(`is deleted and created again (${why}): ${outcome}.`)];
+    const text = `${name} is deleted and recreated (${service.replacedBy.join(", ")}). Its cluster IP changes, and its load balancer address may change.`;
+    return [sentence("ServiceReplaced", text, [service], true)];
   }
-  return updateSentences(change, service);
+  return describeServiceUpdate(change, service);
 }
 
-// What decides on ports. The other roles always run.
-const portReasons = [
-  ...["fireedge", "oneflow", "onegate", "oneform", "oneks"].map((role) => `services.${role}`),
+// The inputs that determine the ports. The other services are always enabled.
+const portInputs = [
+  ...["fireedge", "oneflow", "onegate", "oneform", "oneks"].map((service) => `services.${service}`),
   ...["monitorPort", "expose"],
 ];
 
-/** What a Service does, and the arguments that may be why. */
-interface Deed {
-  readonly verb: string;
-  readonly groups: readonly string[];
-}
-
-function updateSentences(change: FrontEndChange, service: Step): Sentences {
+function describeServiceUpdate(change: FrontEndChange, service: Step): Sentences {
   const [, type = "ClusterIP"] = textsAt(service, ["spec", "type"]);
-  const isBalanced = changesBalancer(service) && type === "LoadBalancer";
-  const did = (verb: string | undefined, ...groups: readonly string[]): Deed[] =>
-    verb === undefined ? [] : [{ verb, groups }];
-  const deeds = [
-    ...did(typeChange(service), "expose"),
-    ...did(rangesChange(service), "access", "expose"),
-    ...did(senderChange(service), "expose"),
-    ...portChanges(service).flatMap((verb) => did(verb, ...portReasons)),
-    ...did(
-      isBalanced ? "gives its load balancer other settings" : undefined,
-      ...["annotations", "expose"],
-    ),
-  ];
-  if (deeds.length === 0) return [];
-  const verbs = enumerated(deeds.map(({ verb }) => verb));
-  const details = isBalanced ? ["the address may change"] : [];
-  const groups = deeds.flatMap((one) => one.groups);
-  const text = explained(change, `the Service ${objectName(service)} ${verbs}`, details, ...groups);
-  const isQuiet = isBalanced && deeds.length === 1;
-  const clause = isQuiet ? "the load balancer's address may change" : `its Service ${verbs}`;
-  return [{ ...sentence("address", text, [service]), clause }];
+  const isReconfigured = changesLoadBalancer(service) && type === "LoadBalancer";
+  // Each effect has the inputs that can cause it.
+  const effects = [
+    { text: formatTypeChange(service), inputs: ["expose"] },
+    { text: formatRangesChange(service), inputs: ["access", "expose"] },
+    { text: formatTrafficPolicyChange(service), inputs: ["expose"] },
+    ...formatPortChanges(service).map((text) => ({ text, inputs: portInputs })),
+    {
+      text: isReconfigured ? "reconfigures its load balancer" : "",
+      inputs: ["annotations", "expose"],
+    },
+  ].filter(({ text }) => text !== "");
+  if (effects.length === 0) return [];
+  const summary = `Service ${objectName(service)} ${enumerated(effects.map(({ text }) => text))}`;
+  const warning = "the load balancer address may change";
+  const reasons = effects.flatMap(({ inputs }) => inputs);
+  const text = explained(change, summary, isReconfigured ? [warning] : [], ...reasons);
+  const restartNote = isReconfigured && effects.length === 1 ? warning : summary;
+  return [{ ...sentence("ServiceChanged", text, [service]), restartNote }];
 }
 
-function senderChange(service: Step): string | undefined {
+function formatTrafficPolicyChange(service: Step): string {
   const [policy] = changesBelow(service, "spec.externalTrafficPolicy");
-  if (policy === undefined) return undefined;
+  if (policy === undefined) return "";
   return policy.after === "Local"
-    ? "shows the pods the addresses of clients"
-    : "shows the pods the addresses of nodes instead of those of clients";
+    ? "preserves client source IPs"
+    : "replaces client source IPs with node IPs";
 }
 
-function typeChange(service: Step): string | undefined {
+function formatTypeChange(service: Step): string {
   const [before = "ClusterIP", after = "ClusterIP"] = textsAt(service, ["spec", "type"]);
-  if (before === after) return undefined;
-  if (before === "LoadBalancer") return "gives up its load balancer's address";
+  if (before === after) return "";
+  if (before === "LoadBalancer") return "releases its load balancer address";
   return after === "LoadBalancer"
-    ? "gets an address from a load balancer"
+    ? "gets a load balancer address"
     : `changes from ${before} to ${after}`;
 }
 
-function rangesChange(service: Step): string | undefined {
+function formatRangesChange(service: Step): string {
   const [ranges] = changesBelow(service, "spec.loadBalancerSourceRanges");
-  if (ranges === undefined) return undefined;
-  const clients = ranges.after === undefined ? "every client" : `only ${listOf(ranges.after)}`;
-  return `lets in ${clients}`;
+  if (ranges === undefined) return "";
+  return ranges.after === undefined
+    ? "allows all clients"
+    : `allows only ${formatList(ranges.after)}`;
 }
 
-function listOf(ranges: Json): string {
+function formatList(ranges: Json): string {
   return Array.isArray(ranges) ? enumerated(ranges.map(String)) : quoted(ranges);
 }
 
-function changesBalancer(service: Step): boolean {
+function changesLoadBalancer(service: Step): boolean {
   const fields = ["metadata.annotations", "spec.loadBalancerIP", "spec.externalIPs"];
   return (
     fields
       .flatMap((field) => changesBelow(service, field).map(({ path }) => path))
-      // Load balancers don't read Pulumi's.
+      // Load balancers ignore Pulumi's annotations.
       .some((path) => !path.includes("[pulumi.com/"))
   );
 }
 
-/** What a Service does with its ports, such as "closes port 2616 (Sunstone)". UDP and TCP share a number. */
-function portChanges(service: Step): string[] {
+/** Describes a Service's port changes, such as "closes port 2616 (Sunstone)". UDP and TCP ports share a number. */
+function formatPortChanges(service: Step): string[] {
   const changes = changesBelow(service, "spec.ports")
-    // Target ports are in the sentences about TLS.
+    // The TLS rule covers target ports.
     .filter(({ path }) => !path.endsWith(".targetPort"))
     .map(({ path, before, after }) => {
       const name = /\[([^\]]+)\]/.exec(path)?.[1] ?? "";
-      const [old, now] = [numberOf(before), numberOf(after)];
-      if (path.endsWith("]") && before === undefined) return { verb: "opens", name, number: now };
-      if (path.endsWith("]") && after === undefined) return { verb: "closes", name, number: old };
+      const [oldPort, newPort] = [formatPortNumber(before), formatPortNumber(after)];
+      if (path.endsWith("]") && before === undefined)
+        return { verb: "opens", name, number: newPort };
+      if (path.endsWith("]") && after === undefined)
+        return { verb: "closes", name, number: oldPort };
       return { verb: "changes", name, number: "" };
     });
   return ["closes", "changes", "opens"].flatMap((verb) => {
-    const found = changes.filter((one) => one.verb === verb);
-    const numbers = [...new Set(found.map(({ number }) => number))].map((number) => {
-      const names = [...new Set(found.flatMap((one) => (one.number === number ? [one.name] : [])))];
+    const matching = changes.filter((port) => port.verb === verb);
+    const numbers = [...new Set(matching.map(({ number }) => number))].map((number) => {
+      const names = [
+        ...new Set(matching.flatMap((port) => (port.number === number ? [port.name] : []))),
+      ];
       if (number === "") return enumerated(names);
-      return names.length > 1 ? number : `${number} (${names.map(daemonName).join()})`;
+      return names.length > 1 ? number : `${number} (${names.map(getServiceLabel).join()})`;
     });
     return numbers.length === 0 ? [] : [`${verb} port ${enumerated(numbers)}`];
   });
 }
 
-function daemonName(port: string): string {
+function getServiceLabel(port: string): string {
   return port === "fireedge" ? "Sunstone" : port;
 }
 
-function numberOf(port: Json | undefined): string {
+function formatPortNumber(port: Json | undefined): string {
   const number = valueAt(port, "port");
   return typeof number === "number" ? String(number) : "";
 }

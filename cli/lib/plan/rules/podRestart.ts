@@ -1,39 +1,44 @@
 import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
-import { composed } from "../planItem";
-import { because } from "./restartReasons";
+import { type Explanation, formatSentences } from "../planItem";
+import { changing, findChangedInputs } from "./restartReasons";
 
-/** Field of a StatefulSet whose changes restart its pods. */
+/** The StatefulSet field whose changes restart the pods. */
 export const podTemplate = "spec.template";
 
-/** True if pods of the front-end are stopped. */
+/** Returns true if the update restarts the front-end pods. */
 export function isRestarting(change: FrontEndChange): boolean {
   const statefulSet = stepAt(change, "StatefulSet", "");
   if (statefulSet === undefined || !change.existed || !change.exists) return false;
   return statefulSet.operation !== "update" || changesBelow(statefulSet, podTemplate).length > 0;
 }
 
-/** True if the pod of the bundled database is stopped, without which no client gets an answer. */
+/** Returns true if the update restarts the bundled database, which every API call needs. */
 export function restartsDatabase(change: FrontEndChange): boolean {
   const server = stepAt(change, "StatefulSet", "-database");
   return server?.operation === "update" && changesBelow(server, podTemplate).length > 0;
 }
 
-/** True if clients get no answer for a while. */
+/** Returns true if the update causes downtime. */
 export function isDown(change: FrontEndChange): boolean {
   return isRestarting(change) || restartsDatabase(change);
 }
 
-/** "nothing restarts", if that is so. */
-export function calm(change: FrontEndChange): string[] {
-  return isDown(change) ? [] : ["nothing restarts"];
+/** Returns a note that no pods restart, if that is the case. */
+export function getNoRestartNote(change: FrontEndChange): string[] {
+  return isDown(change) ? [] : ["no pods restart"];
 }
 
-/** What happens because an argument of these groups changes, what that means, and that nothing restarts, if that is so. */
+/** Formats a summary, the changed inputs among `groups` (default: all) as its reason, and the details. */
 export function explained(
   change: FrontEndChange,
-  head: string,
+  summary: string,
   details: readonly string[] = [],
   ...groups: readonly string[]
-): string {
-  return composed(`${head}${because(change, ...groups)}`, [...details, ...calm(change)]);
+): Explanation {
+  const inputs = findChangedInputs(change, ...groups);
+  const reason = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
+  return {
+    text: formatSentences(summary + reason, ...details, ...getNoRestartNote(change)),
+    inputs,
+  };
 }

@@ -2,73 +2,84 @@ import { isObject, type JsonObject, objectsAt, textAt } from "../../util/json";
 import { enumeratedBriefly } from "../../util/text";
 import type { Step } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
-import { composed, listed, type Rule, sentence } from "../planItem";
-import { calm } from "./podRestart";
-import { argumentsOf, because } from "./restartReasons";
+import { formatSentences, type Rule, sentence } from "../planItem";
+import { getNoRestartNote } from "./podRestart";
+import { argumentsOf, changing, findChangedInputs } from "./restartReasons";
 
-/** What becomes of a hypervisor's virtual machines if it dies, as far as the arguments tell. */
-type Prospect = "elsewhere" | "unproven" | "alone" | "waiting";
+/** What happens to a hypervisor's VMs if the hypervisor fails, as far as the inputs show. */
+type FailoverMode = "automatic" | "unfenced" | "singleHost" | "disabled";
 
-const words: Readonly<Record<Prospect, (names: string, isOne: boolean) => string>> = {
-  elsewhere: (names) => `virtual machines on shared storage start elsewhere if ${names} dies`,
-  unproven: (names, isOne) =>
-    `virtual machines of ${names} wait until somebody has seen that ${isOne ? "it is" : "the host is"} off, since ${isOne ? "it has" : "these hosts have"} no \`powerControl\``,
-  alone: (names) => `no other hypervisor takes over if ${names} dies`,
-  waiting: () => "virtual machines of a dead hypervisor wait until it is back",
+const modeTexts: Readonly<Record<FailoverMode, (hosts: string, isOne: boolean) => string>> = {
+  automatic: (hosts) => `VMs on shared storage fail over if ${hosts} fails`,
+  unfenced: (hosts, isOne) =>
+    `${isOne ? "host" : "hosts"} ${hosts} ${isOne ? "has" : "have"} no \`powerControl\`, so VMs fail over only after you confirm that their host is powered off`,
+  singleHost: (hosts) => `there is no hypervisor to fail over to if ${hosts} fails`,
+  disabled: () => "VMs of a failed hypervisor stay down until the hypervisor is back",
 };
 
-/** Sentence about what becomes of virtual machines whose hypervisor dies. */
+/** Reports changes to VM failover. */
 export const recoveryRule: Rule = (change) => {
-  const about = recoverySteps(change);
+  const steps = recoverySteps(change);
   const [before, after] = argumentsOf(change) ?? [];
-  if (about.length === 0 || before === undefined || after === undefined) return [];
-  const [was, is] = [before, after].map((args) => args["recovery"] !== undefined);
-  // The sentence about these hosts says it.
-  const [former, present] = [before, after].map((args) => [...prospectsIn(args).keys()].sort());
-  if (was === is && former?.join() !== present?.join()) return [];
-  const clauses = prospectClauses(change);
-  const why = because(change, "hypervisors", "recovery");
-  const lead = was === is ? why.trim() : is ? "with `recovery`" : "without `recovery`";
-  const told = `${lead}, ${listed(clauses)}`;
-  const head =
-    clauses.length > 0 ? told : `only the pod that watches the hypervisors restarts${why}`;
-  const details = clauses.length > 0 ? calm(change) : [];
-  const isLoss = was === true && is === false;
-  const said = sentence(isLoss ? "loss" : "hypervisors", composed(head, details), about, isLoss);
-  return [clauses.length > 0 ? { ...said, clause: told } : said];
+  if (steps.length === 0 || before === undefined || after === undefined) return [];
+  const [wasEnabled, isEnabled] = [before, after].map((args) => args["recovery"] !== undefined);
+  const [oldHosts, newHosts] = [before, after].map((args) =>
+    [...getFailoverModes(args).keys()].sort(),
+  );
+  // The item about added and removed hosts covers this case.
+  if (wasEnabled === isEnabled && oldHosts?.join() !== newHosts?.join()) return [];
+  const isLoss = wasEnabled === true && isEnabled === false;
+  const code = isLoss ? "FeatureDisabled" : "FailoverChanged";
+  const [first, ...rest] = prospectClauses(change);
+  const inputs = findChangedInputs(change, "hypervisors", "recovery");
+  const reason = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
+  if (first === undefined) {
+    return [
+      sentence(
+        code,
+        `Only the pod that monitors the hypervisors restarts${reason}.`,
+        steps,
+        isLoss,
+      ),
+    ];
+  }
+  const toggled = `${isEnabled ? "with" : "without"} \`recovery\``;
+  const summary = `${wasEnabled === isEnabled ? reason.trim() : toggled}, ${first}`;
+  const text = formatSentences(summary, ...rest, ...getNoRestartNote(change));
+  const restartNote = formatSentences(summary, ...rest).slice(0, -1);
+  return [{ ...sentence(code, text, steps, isLoss), restartNote }];
 };
 
-/** Clauses about the hypervisors whose death has other consequences than before. */
+/** Describes the hypervisors whose failover mode changes. */
 export function prospectClauses(change: FrontEndChange): string[] {
-  const [before, after] = (argumentsOf(change) ?? []).map(prospectsIn);
+  const [before, after] = (argumentsOf(change) ?? []).map(getFailoverModes);
   if (before === undefined || after === undefined) return [];
-  const others = [...after].filter(([host, prospect]) => before.get(host) !== prospect);
-  // Without `recovery`, a new host is like the others.
-  const isNews = [...before.values(), ...after.values()].some((one) => one !== "waiting");
-  if (!isNews) return [];
-  return (Object.keys(words) as Prospect[]).flatMap((prospect) => {
-    const names = others.flatMap(([host, found]) => (found === prospect ? [host] : []));
+  const changed = [...after].filter(([host, mode]) => before.get(host) !== mode);
+  // Without `recovery`, a new host behaves like the existing ones.
+  if ([...before.values(), ...after.values()].every((mode) => mode === "disabled")) return [];
+  return Object.entries(modeTexts).flatMap(([mode, format]) => {
+    const names = changed.flatMap(([host, hostMode]) => (hostMode === mode ? [host] : []));
     if (names.length === 0) return [];
-    const isAll = prospect === "elsewhere" && names.length === after.size;
+    const isAll = mode === "automatic" && names.length === after.size;
     const list = enumeratedBriefly(names);
-    const text = prospect === "unproven" ? list : list.replace(/ and (?=[^ ]*$)/, " or ");
-    return [words[prospect](isAll ? "a hypervisor" : text, names.length === 1)];
+    const hosts = mode === "unfenced" ? list : list.replace(/ and (?=[^ ]*$)/, " or ");
+    return [format(isAll ? "a hypervisor" : hosts, names.length === 1)];
   });
 }
 
-function prospectsIn(args: JsonObject): ReadonlyMap<string, Prospect> {
+function getFailoverModes(args: JsonObject): ReadonlyMap<string, FailoverMode> {
   const recovery = args["recovery"];
   const hosts = objectsAt(args, "hypervisors");
-  const prospectOf = (host: JsonObject): Prospect => {
-    if (!isObject(recovery)) return "waiting";
-    if (hosts.length === 1) return "alone";
-    const isProven = recovery["lease"] === true || host["powerControl"] !== undefined;
-    return isProven ? "elsewhere" : "unproven";
+  const getMode = (host: JsonObject): FailoverMode => {
+    if (!isObject(recovery)) return "disabled";
+    if (hosts.length === 1) return "singleHost";
+    const canFence = recovery["lease"] === true || host["powerControl"] !== undefined;
+    return canFence ? "automatic" : "unfenced";
   };
-  return new Map(hosts.map((host) => [textAt(host, "name") ?? "", prospectOf(host)]));
+  return new Map(hosts.map((host) => [textAt(host, "name") ?? "", getMode(host)]));
 }
 
-/** Steps for the pod that watches the hypervisors. */
+/** Returns the steps for the pod that monitors the hypervisors. */
 export function recoverySteps({ name, steps }: FrontEndChange): Step[] {
   return steps.filter((step) => step.name === `${name}-recovery`);
 }

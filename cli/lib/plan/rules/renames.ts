@@ -5,45 +5,47 @@ import { type FrontEndChange, objectName } from "../frontEndChange";
 import { type Sentence, sentence } from "../planItem";
 import { explained } from "./podRestart";
 
-/** One sentence for all resources that have another name, or other parents, by aliases. */
+/** Describes the resources that an alias renames or moves to another parent. */
 export function renameSentence(steps: readonly Step[]): Sentence | undefined {
-  const kept = steps.filter(
-    (step) => isRenamed(step) && !hasOtherType(step) && step.operation !== "replace",
+  const renamed = steps.filter(
+    (step) => isRenamed(step) && !switchesPatchType(step) && step.operation !== "replace",
   );
-  if (kept.length === 0) return undefined;
-  const hasOtherName = ({ before, name }: Step): boolean => before?.name !== name;
-  const verb = kept.some(hasOtherName) ? "Renamed" : "Moved";
-  // The component first: the others follow it.
-  const depth = ({ after }: Step): number => after?.key.split("$").length ?? 0;
-  const names = [...kept]
-    .sort((a, b) => depth(a) - depth(b))
+  if (renamed.length === 0) return undefined;
+  const hasNewName = ({ before, name }: Step): boolean => before?.name !== name;
+  const verb = renamed.some(hasNewName) ? "Renamed" : "Moved";
+  // List the component first, because its children follow from it.
+  const getDepth = ({ after }: Step): number => after?.key.split("$").length ?? 0;
+  const names = [...renamed]
+    .sort((a, b) => getDepth(a) - getDepth(b))
     .map((step) => {
       const { kind, name, before } = step;
-      return hasOtherName(step) ? `${kind} ${before?.name ?? ""} to ${name}` : `${kind} ${name}`;
+      return hasNewName(step) ? `${kind} ${before?.name ?? ""} to ${name}` : `${kind} ${name}`;
     });
-  const isAll = steps.every(({ operation }) => operation !== "replace");
-  const text = `${verb} by an alias, ${isAll ? "nothing is" : "and not"} replaced: ${enumeratedBriefly(names)}.`;
-  const about = kept.filter(({ operation }) => operation === "rename");
-  return sentence("object", text, about);
+  const hasNoReplacement = steps.every(({ operation }) => operation !== "replace");
+  const text = `${verb} by an alias${hasNoReplacement ? " (nothing is replaced)" : " and not replaced"}: ${enumeratedBriefly(names)}.`;
+  const renames = renamed.filter(({ operation }) => operation === "rename");
+  return sentence("ResourcesRenamed", text, renames);
 }
 
-/** Sentence about volumes that `destroy` leaves from now on, or no longer leaves. */
+/** Describes a change in whether `destroy` retains the volumes. */
 export function retentionSentence(change: FrontEndChange): Sentence | undefined {
-  const steps = change.steps.filter(hasOtherType);
-  const claims = steps.filter(({ kind }) => kind === "PersistentVolumeClaim");
-  if (claims.length === 0) return undefined;
-  const isLeft = claims.some(({ type }) => type.endsWith("Patch"));
-  const names = claims.map(objectName).sort();
-  const volumes = `the ${names.length === 1 ? "volume" : "volumes"} ${enumerated(names)}`;
-  const deed = isLeft ? `leaves ${volumes}` : `deletes ${volumes} with all data`;
-  const text = explained(change, `from now on, \`destroy\` ${deed}`, [], "storage");
+  const steps = change.steps.filter(switchesPatchType);
+  const pvcs = steps.filter(({ kind }) => kind === "PersistentVolumeClaim");
+  if (pvcs.length === 0) return undefined;
+  const isRetained = pvcs.some(({ type }) => type.endsWith("Patch"));
+  const names = pvcs.map(objectName).sort();
+  const volumes = `${names.length === 1 ? "PVC" : "PVCs"} ${enumerated(names)}`;
+  const action = isRetained ? `retains ${volumes}` : `deletes ${volumes} with all data`;
+  const text = explained(change, `\`destroy\` now ${action}`, [], "storage");
   const others = change.steps.filter(({ name }) => name === `${change.name}-namespace-exists`);
-  return sentence("data", text, [...steps, ...others], !isLeft);
+  return sentence("RetentionChanged", text, [...steps, ...others], !isRetained);
 }
 
-/** True if the object stays, and another type of resource manages it: a patch leaves it at `destroy`. */
-function hasOtherType({ before, after }: Step): boolean {
+/**
+ * Returns true if an object switches between a regular resource and a patch. `destroy` doesn't delete a patched object.
+ */
+function switchesPatchType({ before, after }: Step): boolean {
   if (before === undefined || after === undefined || before.type === after.type) return false;
-  const [former, present] = [before, after].map(({ type }) => type.replace(/Patch$/, ""));
-  return former === present;
+  const [oldType, newType] = [before, after].map(({ type }) => type.replace(/Patch$/, ""));
+  return oldType === newType;
 }

@@ -4,59 +4,71 @@ import { valueAt } from "../../util/json";
 import { enumerated } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
-import { type Restart, restartSentence, type Rule, type Sentence, sentence } from "../planItem";
+import { createRestartItem, type Restart, type Rule, type Sentence, sentence } from "../planItem";
 import { placeholderSteps, testSteps } from "./auxiliaryResources";
 import { passwordField } from "./credentials";
 import { isRestarting, podTemplate } from "./podRestart";
-import { argumentsOf, because, causeOf } from "./restartReasons";
+import {
+  argumentsOf,
+  causeOf,
+  changing,
+  findChangedInputs,
+  type RestartReason,
+} from "./restartReasons";
 
-// Typical time from the deletion of a pod until its successor is ready. The image is there already, by the test pod.
-const restartSeconds = 20;
+// Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
+const defaultRestartSeconds = 20;
 
-/** Sentences about a restart of the pod, with its cause. */
+/** Reports a restart of the front-end pods, and its reason. */
 export const restartRule: Rule = (change) => {
   const statefulSet = stepAt(change, "StatefulSet", "");
   if (statefulSet === undefined) return [];
-  const about = [statefulSet, ...followers(change)];
-  if (statefulSet.operation !== "update") return [replacedSentence(statefulSet, about)];
+  const steps = [statefulSet, ...findDependentSteps(change)];
+  if (statefulSet.operation !== "update") return [describeReplacement(statefulSet, steps)];
   const changes = changesBelow(statefulSet, podTemplate);
-  const cause = changes.length === 0 ? undefined : causeOf(change, changes);
-  const words = versionWords(change);
-  const isGrave = cause !== undefined && words !== "";
-  const members = membersRestart(change, statefulSet, cause);
-  const away = awayIn(change);
-  if (members !== undefined) return [restartSentence({ ...members, away }, about, isGrave)];
-  if (cause === undefined) {
-    return [sentence("object", "The StatefulSet changes without a restart of the pod.", about)];
+  const reason = changes.length === 0 ? undefined : causeOf(change, changes);
+  const version = formatVersionChange(change);
+  const isUpgrade = reason !== undefined && version !== "";
+  const services = listAffectedServices(change);
+  const replicas = forecastReplicaRestart(change, statefulSet, reason);
+  if (replicas !== undefined) {
+    return [createRestartItem({ ...replicas, code: "ReplicaRestart", services }, steps, isUpgrade)];
   }
-  const seconds = Math.max(Math.ceil((change.restartSeconds ?? restartSeconds) / 10), 1) * 10;
-  const restart = {
-    head: `the front-end restarts${words} because ${cause}`,
-    ...{ away, seconds, time: `${seconds} s` },
-    ...databaseWords(change),
+  if (reason === undefined) {
+    return [
+      sentence("ResourceChanged", "The StatefulSet is updated without a pod restart.", steps),
+    ];
+  }
+  const seconds =
+    Math.max(Math.ceil((change.restartSeconds ?? defaultRestartSeconds) / 10), 1) * 10;
+  const restart: Restart = {
+    code: isUpgrade ? "FrontEndUpgrade" : "FrontEndRestart",
+    head: `the front-end restarts${version} because ${reason.text}`,
+    ...{ inputs: reason.inputs, services, seconds, time: `${seconds} s` },
+    ...describeDatabaseUpgrade(change),
   };
-  return [restartSentence(restart, about, isGrave)];
+  return [createRestartItem(restart, steps, isUpgrade)];
 };
 
-/** What people and machines connect to, without what is switched off before or afterwards. */
-function awayIn(change: FrontEndChange): string[] {
-  // After an interrupted update, no argument changes any more.
-  const sides = argumentsOf(change) ?? [change.declared];
-  const isOff = (service: string): boolean =>
-    sides.some((side) => valueAt(side, "services", service, "enabled") === false);
-  const optional = { Sunstone: isOff("fireedge"), OneGate: isOff("onegate") };
-  const running = Object.entries(optional).flatMap(([name, off]) => (off ? [] : [name]));
+/** Lists the client-facing services that are enabled both before and after the update. */
+function listAffectedServices(change: FrontEndChange): string[] {
+  // After an interrupted update, the component's inputs no longer differ.
+  const inputs = argumentsOf(change) ?? [change.declared];
+  const isDisabled = (service: string): boolean =>
+    inputs.some((args) => valueAt(args, "services", service, "enabled") === false);
+  const optional = { Sunstone: isDisabled("fireedge"), OneGate: isDisabled("onegate") };
+  const running = Object.entries(optional).flatMap(([name, disabled]) => (disabled ? [] : [name]));
   return ["API", ...running, "SSH"];
 }
 
 /**
- * Steps that go with the pod and need no sentence of their own: the pods that try its image and keep its place behind
- * the Service, the Job that waits for it, the headless Service, and showback unless its time changes.
+ * Returns the steps that follow from a pod change and need no item: the preflight and placeholder pods, the startup
+ * Job, the headless Service, and the showback CronJob unless its schedule changes.
  */
-function followers(change: FrontEndChange): Step[] {
+function findDependentSteps(change: FrontEndChange): Step[] {
   const headless = stepAt(change, "Service", "-headless");
   const showback = stepAt(change, "CronJob", "-showback");
-  const isFollower =
+  const isDependent =
     showback?.before !== undefined &&
     showback.after !== undefined &&
     changesBelow(showback, "spec.schedule").length === 0;
@@ -64,107 +76,114 @@ function followers(change: FrontEndChange): Step[] {
     ...testSteps(change),
     stepAt(change, "Job", "-start"),
     headless?.operation === "update" ? headless : undefined,
-    isFollower ? showback : undefined,
+    isDependent ? showback : undefined,
     ...placeholderSteps(change),
   ];
   return steps.filter((step) => step !== undefined);
 }
 
-function replacedSentence({ name, replacedBy, isMoved }: Step, about: readonly Step[]): Sentence {
-  const why = replacedBy.length === 0 ? "" : ` (${replacedBy.join(", ")})`;
+function describeReplacement(
+  { name, replacedBy, isMoved }: Step,
+  steps: readonly Step[],
+): Sentence {
+  const reason = replacedBy.length === 0 ? "" : ` (${replacedBy.join(", ")})`;
   const text = isMoved
-    ? `The StatefulSet ${name} is created where its provider connects now, and then deleted in its former place${why}: clients have to use its new address.`
-    : `The StatefulSet ${name} is deleted and created again${why}: the API doesn't answer from the deletion until the new pod is ready.`;
-  return sentence("loss", text, about, true);
+    ? `StatefulSet ${name} is created in the provider's new cluster and then deleted from the old one${reason}. Clients must use the new address.`
+    : `StatefulSet ${name} is deleted and recreated${reason}. The API is down until the new pod is ready.`;
+  return sentence("StatefulSetReplaced", text, steps, true);
 }
 
 /**
- * Restart of a front-end of several pods; undefined if it has one before and after, or if none restarts. Times are typical
- * for two cores, from the last answered call to the next one.
+ * Forecasts the restart of a replicated front-end. Returns undefined if there is one replica before and after, or if no
+ * pod restarts. The times are typical for two CPU cores, measured between successful API calls.
  */
-function membersRestart(
+function forecastReplicaRestart(
   change: FrontEndChange,
   statefulSet: Step,
-  cause: string | undefined,
-): Omit<Restart, "away"> | undefined {
-  const [before = 1, after = 1] = [statefulSet.before, statefulSet.after].map((side) =>
-    Math.max(Number(valueAt(side?.inputs, "spec", "replicas") ?? 1), 1),
+  reason: RestartReason | undefined,
+): Omit<Restart, "code" | "services"> | undefined {
+  const [before = 1, after = 1] = [statefulSet.before, statefulSet.after].map((resource) =>
+    Math.max(Number(valueAt(resource?.inputs, "spec", "replicas") ?? 1), 1),
   );
   if (before === 1 && after === 1) return undefined;
-  const resized = (head: string, seconds: number, clause: string) => ({
-    head: `the front-end ${head}${because(change, "replicas")}`,
-    ...{ time: `${seconds} s`, seconds, work: [], clauses: [clause] },
-  });
-  if (before === 1) {
-    const clause = "the new pods copy the first one's database";
-    return resized(`grows from one pod to ${after}`, 45, clause);
-  }
-  if (after === 1) {
-    const clause = "the volumes of the others stay if they are retained";
-    return resized(`goes back from ${before} pods to the first one`, 30, clause);
-  }
-  if (cause === undefined) return undefined;
-  const together = clusterWideChanges(change, statefulSet);
-  if (together.length === 0 && before === after) {
+  if (before === 1 || after === 1) {
+    const inputs = findChangedInputs(change, "replicas");
+    const because = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
+    const [direction, seconds, note] =
+      before === 1
+        ? [`up from 1 to ${after} replicas`, 45, "the new pods copy the first pod's database"]
+        : [
+            `down from ${before} replicas to the first pod`,
+            30,
+            "the other pods' volumes remain if they are retained",
+          ];
     return {
-      head: `the ${after} pods restart one after the other because ${cause}`,
-      time: "5 s when another pod takes the lead, twice at most",
-      ...{ seconds: 5, work: [], clauses: [] },
+      head: `the front-end scales ${direction}${because}`,
+      ...{ inputs, time: `${seconds} s`, seconds, work: [], notes: [note] },
+    };
+  }
+  if (reason === undefined) return undefined;
+  const { text, inputs } = reason;
+  const blockers = listRollingUpdateBlockers(change, statefulSet);
+  if (blockers.length === 0 && before === after) {
+    return {
+      head: `the ${after} pods restart one at a time because ${text}`,
+      time: "5 s per leader election, at most twice",
+      ...{ inputs, seconds: 5, work: [], notes: [] },
     };
   }
   return {
     head:
       before === after
-        ? `the ${after} pods restart together because ${cause}`
-        : `the front-end changes from ${before} pods to ${after}, which restart together, because ${cause}`,
-    ...{ time: "a minute", seconds: 60, work: ["an upgrade or a copy of the database"] },
-    clauses:
-      together.length === 0 ? [] : [`${enumerated(together)} can't be rolled out pod by pod`],
+        ? `the ${after} pods restart together because ${text}`
+        : `the front-end scales from ${before} to ${after} replicas, which restart together, because ${text}`,
+    ...{ inputs, time: "a minute", seconds: 60, work: ["upgrading or copying the database"] },
+    notes: blockers.length === 0 ? [] : [`a rolling update can't apply ${enumerated(blockers)}`],
   };
 }
 
-/** Changes that several pods can't make one after the other, since their databases have to change together. */
-function clusterWideChanges(change: FrontEndChange, statefulSet: Step): string[] {
+/** Lists the changes that rule out a rolling update, because all replicas' databases must change together. */
+function listRollingUpdateBlockers(change: FrontEndChange, statefulSet: Step): string[] {
   const touches = (part: string): boolean =>
     changesBelow(statefulSet, podTemplate).some(({ path }) => path.includes(part));
   const credentials = stepAt(change, "Secret", "-credentials");
   return [
-    ...(versionWords(change, 2) === "" ? [] : ["a new database schema"]),
-    ...(changesBelow(credentials, passwordField).length === 0 ? [] : ["oneadmin's password"]),
-    ...(touches("[OPENNEBULA_SERVERADMIN_GENERATION]") ? ["serveradmin's password"] : []),
+    ...(formatVersionChange(change, 2) === "" ? [] : ["a new database schema"]),
+    ...(changesBelow(credentials, passwordField).length === 0 ? [] : ["a new oneadmin password"]),
+    ...(touches("[OPENNEBULA_SERVERADMIN_GENERATION]") ? ["a new serveradmin password"] : []),
     ...(touches(`ontainers[${restoreContainerName}]`) ? ["a restored backup"] : []),
   ];
 }
 
-/** The version of OpenNebula, before and after. */
-function versionsOf(change: FrontEndChange): ReturnType<typeof textsAt> {
+/** Returns the OpenNebula version before and after the update. */
+function getVersions(change: FrontEndChange): ReturnType<typeof textsAt> {
   const label = ["metadata", "labels", "app.kubernetes.io/version"];
   return textsAt(stepAt(change, "StatefulSet", ""), label);
 }
 
-/** " with OpenNebula 7.5.0 instead of 7.4.0", if the first `parts` numbers differ, else nothing. */
-function versionWords(change: FrontEndChange, parts = 3): string {
-  const [before, after] = versionsOf(change);
-  const start = (version = ""): string => version.split(".", parts).join(".");
-  if (!before || !after || start(before) === start(after)) return "";
+/** Returns " with OpenNebula 7.5.0 instead of 7.4.0" if the first `parts` version components differ, otherwise "". */
+function formatVersionChange(change: FrontEndChange, parts = 3): string {
+  const [before, after] = getVersions(change);
+  const truncate = (version = ""): string => version.split(".", parts).join(".");
+  if (!before || !after || truncate(before) === truncate(after)) return "";
   return ` with OpenNebula ${after} instead of ${before}`;
 }
 
-/** What another version means for the database. */
-function databaseWords(change: FrontEndChange): Pick<Restart, "work" | "clauses"> {
-  const [before = "", after = ""] = versionsOf(change);
-  if (versionWords(change) === "") return { work: [], clauses: [] };
+/** Describes how a version change affects the database. */
+function describeDatabaseUpgrade(change: FrontEndChange): Pick<Restart, "work" | "notes"> {
+  const [before = "", after = ""] = getVersions(change);
+  if (formatVersionChange(change) === "") return { work: [], notes: [] };
   if (comparedVersions(before, after) > 0) {
-    return { work: [], clauses: ["the pod stops with an error if the database's schema is newer"] };
+    return { work: [], notes: ["the pod exits with an error if the database schema is newer"] };
   }
-  const dump = "going back needs the dump of the database that an upgrade leaves on the volume";
-  return { work: ["an upgrade of the database"], clauses: [dump] };
+  const note = "a rollback requires the database dump that the upgrade saves on the volume";
+  return { work: ["the database upgrade"], notes: [note] };
 }
 
-/** Sentence about another version of OpenNebula in a pod that doesn't restart. */
+/** Reports a version change that doesn't restart the pod. */
 export const versionRule: Rule = (change) => {
   const statefulSet = stepAt(change, "StatefulSet", "");
-  const words = versionWords(change);
-  if (!statefulSet || words === "" || isRestarting(change)) return [];
-  return [sentence("upgrade", `The next pod starts${words}.`, [statefulSet], true)];
+  const version = formatVersionChange(change);
+  if (!statefulSet || version === "" || isRestarting(change)) return [];
+  return [sentence("DeferredUpgrade", `The next pod starts${version}.`, [statefulSet], true)];
 };

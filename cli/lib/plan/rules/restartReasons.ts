@@ -7,39 +7,52 @@ import { isFingerprint } from "../compare/snapshot";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 
-/** Reason why a pod with these changes restarts, as the end of a sentence: "`timeZone` changes". */
-export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]): string {
-  const names = changedArguments(change).filter((name) => !outside.includes(groupOf(name)));
-  // Backups of machines are in the pod if they have a volume there.
-  const isInPod = changes.some(({ path }) => path.includes("vm-backup"));
-  // An interrupted update may have changed their number already, or never.
-  const isResized = changesBelow(stepAt(change, "StatefulSet", ""), "spec.replicas").length > 0;
-  const isMonitored = stepAt(change, "Secret", "-monitor-key") !== undefined;
-  const isIdle = (name: string): boolean =>
-    unlikely.test(name) ||
-    hasNoTrace(name, changes) ||
-    (groupOf(name) === "vmBackup" && !isInPod) ||
-    (name === "replicas" && !isResized) ||
-    (name === "keyRotation.monitorKeyGeneration" && !isMonitored);
-  const likely = names.filter((name) => !isIdle(name));
-  if (names.length > 0) return changing(likely.length > 0 ? likely : names);
-  const [before, after] = change.releases ?? [];
-  if (before !== after) return `opennebula-kubernetes goes from ${before ?? ""} to ${after ?? ""}`;
-  // A transform, or a release that this comparison doesn't know.
-  if (changes.every(isImage)) return "the image changes";
-  const parts = [...new Set(changes.map(partOf))];
-  return `its specification changes (${enumeratedBriefly(parts)})`;
+/** Why pods restart, as a clause such as "`timeZone` changes", and the inputs that the clause names. */
+export interface RestartReason {
+  readonly text: string;
+  readonly inputs: readonly string[];
 }
 
-// None of them is in the pod.
-const outside = ["hypervisors", "enrolment", "backup", "access", "ingress", "gateway"];
+/** Attributes changes of the pod template to the changed inputs, or else to the release or the changed fields. */
+export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]): RestartReason {
+  const names = changedArguments(change).filter((name) => !nonPodGroups.includes(getGroup(name)));
+  // VM backup settings affect the pod only if the pod mounts the backup volume.
+  const isInPod = changes.some(({ path }) => path.includes("vm-backup"));
+  // An interrupted update may or may not have changed the replica count already.
+  const isResized = changesBelow(stepAt(change, "StatefulSet", ""), "spec.replicas").length > 0;
+  const isMonitored = stepAt(change, "Secret", "-monitor-key") !== undefined;
+  const isUnlikely = (name: string): boolean =>
+    indirectInputs.test(name) ||
+    hasUnchangedPodFields(name, changes) ||
+    (getGroup(name) === "vmBackup" && !isInPod) ||
+    (name === "replicas" && !isResized) ||
+    (name === "keyRotation.monitorKeyGeneration" && !isMonitored);
+  const likely = names.filter((name) => !isUnlikely(name));
+  const inputs = likely.length > 0 ? likely : names;
+  return {
+    text: inputs.length > 0 ? changing(inputs) : formatOtherReason(change, changes),
+    inputs,
+  };
+}
 
-// They alone change nothing in the pod.
-const unlikely =
+function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange[]): string {
+  const [before, after] = change.releases ?? [];
+  if (before !== after)
+    return `opennebula-kubernetes changes from ${before ?? ""} to ${after ?? ""}`;
+  // The cause is a transform, or a release change that the comparison can't see.
+  if (changes.every(isImageChange)) return "the image changes";
+  return `the pod spec changes (${enumeratedBriefly([...new Set(changes.map(formatPodField))])})`;
+}
+
+// Input groups that never affect the pod.
+const nonPodGroups = ["hypervisors", "enrolment", "backup", "access", "ingress", "gateway"];
+
+// Inputs that don't affect the pod on their own.
+const indirectInputs =
   /^(storage\.(size|retain|storageClass|accessMode)|showback\.(enabled|schedule)|keyRotation\.(hostKey|backupPassword)Generations|expose\.loadBalancerSourceRanges|createNamespace|publicUrl|startTimeoutSeconds)$/;
 
-// Fields of the pod that these arguments decide on.
-const traces: Readonly<Record<string, RegExp>> = {
+// The pod fields that each input determines.
+const podFieldsByInput: Readonly<Record<string, RegExp>> = {
   "image.reference": /\.image$/,
   "image.pullPolicy": /\.imagePullPolicy$/,
   "image.pullSecrets": /\.imagePullSecrets\b/,
@@ -59,103 +72,110 @@ const traces: Readonly<Record<string, RegExp>> = {
   tls: /\[(certificate|tls)\]/,
 };
 
-/** True if the pod stays as it is there: an update that failed had written the argument, and not yet the pod. */
-function hasNoTrace(name: string, changes: readonly FieldChange[]): boolean {
-  const trace = traces[name] ?? traces[groupOf(name)];
-  return trace !== undefined && !changes.some(({ path }) => trace.test(path));
+/**
+ * Returns true if the input's pod fields are unchanged, as after a failed update that stored the input but not the pod.
+ */
+function hasUnchangedPodFields(name: string, changes: readonly FieldChange[]): boolean {
+  const pattern = podFieldsByInput[name] ?? podFieldsByInput[getGroup(name)];
+  return pattern !== undefined && !changes.some(({ path }) => pattern.test(path));
 }
 
-/** " because `backup.schedule` changes", if an argument at these places does, else nothing. */
-export function because(change: FrontEndChange, ...places: readonly string[]): string {
-  const names = changedArguments(change).filter(
-    (name) => places.length === 0 || places.includes(groupOf(name)) || places.includes(name),
+/** Returns the changed inputs that are, or belong to, one of `groups`; all changed inputs if no group is given. */
+export function findChangedInputs(change: FrontEndChange, ...groups: readonly string[]): string[] {
+  return changedArguments(change).filter(
+    (name) => groups.length === 0 || groups.includes(getGroup(name)) || groups.includes(name),
   );
-  return names.length === 0 ? "" : ` because ${changing(names)}`;
 }
 
-/** "`timeZone` changes". */
+export function hasChangedInputs(change: FrontEndChange, ...groups: readonly string[]): boolean {
+  return findChangedInputs(change, ...groups).length > 0;
+}
+
+/** Formats input names as a clause, such as "`timeZone` changes". */
 export function changing(names: readonly string[]): string {
-  const shown = names.map((name) => `\`${name}\``);
-  return `${enumeratedBriefly(shown)} ${names.length === 1 ? "changes" : "change"}`;
+  const quoted = names.map((name) => `\`${name}\``);
+  return `${enumeratedBriefly(quoted)} ${names.length === 1 ? "changes" : "change"}`;
 }
 
-function groupOf(name: string): string {
+function getGroup(name: string): string {
   return name.split(".")[0] ?? "";
 }
 
-/** The component's arguments, before and after; undefined if the comparison doesn't have them. */
+/** Returns the component's inputs before and after the update, or undefined if they are unknown. */
 export function argumentsOf(
   change: FrontEndChange,
 ): readonly [before: JsonObject, after: JsonObject] | undefined {
-  const { before, after } = componentOf(change) ?? {};
-  // A state without arguments says nothing about them.
+  const { before, after } = findComponentStep(change) ?? {};
+  // A state without inputs gives no information about them.
   const isKnown = before !== undefined && Object.keys(before.inputs).length > 0;
   return isKnown ? [before.inputs, after?.inputs ?? {}] : undefined;
 }
 
-/** Arguments of the component that differ in their effect, with their members, such as "expose.type". */
+/** Lists the inputs whose effective value changes, at most two levels deep, such as "expose.type". */
 export function changedArguments(change: FrontEndChange): string[] {
-  const felt = writtenChanges(change).filter(
-    ({ path, before, after }) => !isUsual(path, before) || !isUsual(path, after),
+  const effective = getInputChanges(change).filter(
+    ({ path, before, after }) => !isDefaultValue(path, before) || !isDefaultValue(path, after),
   );
-  return [...new Set([...felt.flatMap(argumentsIn), ...(change.open ?? [])])].sort();
+  return [...new Set([...effective.flatMap(listInputNames), ...(change.open ?? [])])].sort();
 }
 
-/** The same with those that somebody has written, or left out, with their default. */
+/** Lists the inputs that differ as written, including those that only switch between omitted and the default value. */
 export function writtenArguments(change: FrontEndChange): string[] {
-  return [...new Set(writtenChanges(change).flatMap(argumentsIn))].sort();
+  return [...new Set(getInputChanges(change).flatMap(listInputNames))].sort();
 }
 
-function writtenChanges(change: FrontEndChange): readonly FieldChange[] {
-  return (argumentsOf(change) && componentOf(change)?.changes) ?? [];
+function getInputChanges(change: FrontEndChange): readonly FieldChange[] {
+  return (argumentsOf(change) && findComponentStep(change)?.changes) ?? [];
 }
 
-/** True if everything is as it would be without this value. */
-function isUsual(path: string, value: Json | undefined): boolean {
+/** Returns true if the value has the same effect as omitting the input. */
+function isDefaultValue(path: string, value: Json | undefined): boolean {
   if (value === undefined) return true;
-  const place = path.replace(/\[[^\]]*\]/g, "");
-  // Other groups mean something by being there.
-  const isPlain = plainGroups.test(place) && isObject(value) && !isFingerprint(value);
-  if (!isPlain) return isDefault(place, value);
-  return Object.entries(value).every(([name, one]) => isUsual(`${place}.${name}`, one));
+  const fieldPath = path.replace(/\[[^\]]*\]/g, "");
+  // For other groups, mere presence has an effect.
+  const isPlain = plainGroups.test(fieldPath) && isObject(value) && !isFingerprint(value);
+  if (!isPlain) return isDefault(fieldPath, value);
+  return Object.entries(value).every(([name, member]) =>
+    isDefaultValue(`${fieldPath}.${name}`, member),
+  );
 }
 
 const plainGroups = /^(enrolment|expose|raft|scheduling|services(\.\w+)?|showback|storage)$/;
 
-function componentOf({ steps }: FrontEndChange): Step | undefined {
+function findComponentStep({ steps }: FrontEndChange): Step | undefined {
   return steps.find(({ type }) => type === componentType);
 }
 
-// Groups that switch something on by being there.
-const switches = [
+// Input groups whose presence enables a feature.
+const featureGroups = [
   ...["backup", "federation", "gateway", "ingress", "internetProxy", "metrics"],
   ...["recovery", "restore", "tproxy", "vmBackup"],
 ];
 
-function argumentsIn({ path, before, after }: FieldChange): string[] {
-  const [place = ""] = path.split(/[[ ]/);
-  const [name = "", member] = place.split(".");
+function listInputNames({ path, before, after }: FieldChange): string[] {
+  const [fieldPath = ""] = path.split(/[[ ]/);
+  const [name = "", member] = fieldPath.split(".");
   if (member !== undefined) return [`${name}.${member}`];
-  if (switches.includes(name)) return [name];
-  // A group that is new or goes is known by what is in it.
+  if (featureGroups.includes(name)) return [name];
+  // Name an added or removed group by its non-default members.
   const group = before ?? after;
-  const isGroup = isObject(group) && !isFingerprint(group) && place === path;
-  const isWhole = isGroup && (before === undefined || after === undefined);
-  const members = isWhole
-    ? Object.keys(group).filter((one) => !isUsual(`${name}.${one}`, group[one]))
+  const isGroup = isObject(group) && !isFingerprint(group) && fieldPath === path;
+  const isAddedOrRemoved = isGroup && (before === undefined || after === undefined);
+  const members = isAddedOrRemoved
+    ? Object.keys(group).filter((key) => !isDefaultValue(`${name}.${key}`, group[key]))
     : [];
-  return members.length === 0 ? [name] : members.map((one) => `${name}.${one}`);
+  return members.length === 0 ? [name] : members.map((key) => `${name}.${key}`);
 }
 
-/** True if a container gets another image. */
-export function isImage({ path }: FieldChange): boolean {
+function isImageChange({ path }: FieldChange): boolean {
   return /ontainers\[[^\]]+\]\.image$/.test(path);
 }
 
-/** The part of the pod that a field belongs to, such as "env of oned". */
-function partOf({ path }: FieldChange): string {
-  const place = path.replace(/^spec\.template\.(spec\.)?/, "");
-  const [, container = "", field = ""] = /^\w*[cC]ontainers\[([^\]]+)\]\.?(\w*)/.exec(place) ?? [];
-  if (container === "") return place;
+/** Names the part of the pod that a field belongs to, such as "env of oned". */
+function formatPodField({ path }: FieldChange): string {
+  const fieldPath = path.replace(/^spec\.template\.(spec\.)?/, "");
+  const [, container = "", field = ""] =
+    /^\w*[cC]ontainers\[([^\]]+)\]\.?(\w*)/.exec(fieldPath) ?? [];
+  if (container === "") return fieldPath;
   return field === "" ? container : `${field} of ${container}`;
 }

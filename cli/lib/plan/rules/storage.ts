@@ -4,178 +4,182 @@ import type { Json } from "../../util/json";
 import { quoted } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
-import { composed, type Rule, type Sentence, type Sentences, sentence } from "../planItem";
+import { type PlanItemCode, type Rule, type Sentence, type Sentences, sentence } from "../planItem";
 import { isKept } from "./auxiliaryResources";
-import { calm, explained, restartsDatabase } from "./podRestart";
-import { because } from "./restartReasons";
+import { explained, restartsDatabase } from "./podRestart";
 
-/** Changes of the volumes and the database. */
+/** Reports changes to the volumes and the database. */
 export const dataRule: Rule = (change) => {
   const statefulSet = stepAt(change, "StatefulSet", "");
   const data = stepAt(change, "PersistentVolumeClaim", claimSuffix.data);
   const datastores = stepAt(change, "PersistentVolumeClaim", claimSuffix.datastores);
   return [
     ...change.steps.flatMap((step) => {
-      // The sentence about the copy mentions a new claim.
-      const isOwn = step === data || (step === datastores && step.operation !== "create");
-      if (isOwn) return claimSentences(change, step);
+      // The item about copying the datastores covers their new PVC.
+      const isCore = step === data || (step === datastores && step.operation !== "create");
+      if (isCore) return describePvc(change, step);
       const isOther = step.kind === "PersistentVolumeClaim" && step.operation === "update";
-      return isOther ? sizeSentences(change, step) : [];
+      return isOther ? describeResize(change, step) : [];
     }),
-    ...(statefulSet ? volumeSentences(statefulSet) : []),
-    serverSentence(change),
+    ...(statefulSet ? describeVolumes(statefulSet) : []),
+    describeDatabaseRestart(change),
   ];
 };
 
-/** Sentence about the bundled database's own pod. */
-function serverSentence(change: FrontEndChange): Sentence | undefined {
+/** Describes a restart of the bundled database. */
+function describeDatabaseRestart(change: FrontEndChange): Sentence | undefined {
   const server = stepAt(change, "StatefulSet", "-database");
   if (server === undefined || !restartsDatabase(change)) return undefined;
   const text = explained(change, "the database restarts", [
-    "API and Sunstone answer with errors until it is back",
-    "virtual machines keep running",
+    "the API and Sunstone return errors until the database is back",
+    "VMs keep running",
   ]);
-  return { ...sentence("restart", text, [server]), clause: "the database restarts as well" };
+  return {
+    ...sentence("DatabaseRestart", text, [server]),
+    restartNote: "the database also restarts",
+  };
 }
 
-function volumeSentences(statefulSet: Step): Sentences {
-  const volume = (name: string): string => `spec.template.spec.volumes[${name}]`;
-  const claims = (name: string, outcome: string): Sentence[] =>
-    changesBelow(statefulSet, `${volume(name)}.persistentVolumeClaim.claimName`).map(
+function describeVolumes(statefulSet: Step): Sentences {
+  const getVolumePath = (name: string): string => `spec.template.spec.volumes[${name}]`;
+  const describeSwitch = (name: string, outcome: string): Sentence[] =>
+    changesBelow(statefulSet, `${getVolumePath(name)}.persistentVolumeClaim.claimName`).map(
       ({ before, after }) => {
-        const head = `The front-end changes from the volume ${quoted(before)} to ${quoted(after)}`;
-        const clause = `nothing is copied from the volume ${quoted(before)} to ${quoted(after)}`;
-        return { ...grave(statefulSet, `${head}${outcome}`), clause };
+        const volumes = `from PVC ${quoted(before)} to ${quoted(after)}`;
+        const item = warn(
+          "VolumeChanged",
+          statefulSet,
+          `The front-end switches ${volumes}${outcome}`,
+        );
+        return { ...item, restartNote: `no data is copied ${volumes}` };
       },
     );
-  const isCopied = changesBelow(statefulSet, volume("datastores")).some(
+  const isCopied = changesBelow(statefulSet, getVolumePath("datastores")).some(
     ({ before }) => before === undefined,
   );
   return [
     isCopied && {
-      ...grave(
+      ...warn(
+        "DatastoresMoved",
         statefulSet,
-        "Images and disks are copied from the data volume to one of their own before the front-end starts, which takes as long as that; those on the data volume are kept aside.",
+        "Images and disks are copied from the data volume to a dedicated volume, which delays the front-end's start. The originals are set aside on the data volume.",
       ),
-      clause: "images and disks get a volume of their own",
-      work: "a copy of all images and disks",
+      restartNote: "images and disks move to a dedicated volume",
+      work: "copying all images and disks",
     },
-    ...claims(
+    ...describeSwitch(
       "datastores",
-      " for images and disks: nothing is copied, so the new one must hold them already.",
+      " for images and disks. No data is copied, so the new volume must already contain them.",
     ),
-    ...claims(
+    ...describeSwitch(
       "data",
-      ": nothing is copied, so on an empty one it starts without users, hosts and images. The former volume stays as it is.",
+      ". No data is copied, so on an empty volume it starts without users, hosts or images. The old volume is left unchanged.",
     ),
-    databaseSentence(statefulSet),
+    describeDatabaseSwitch(statefulSet),
   ];
 }
 
-function grave(step: Step, text: string): Sentence {
-  return sentence("data", text, [step], true);
+/** Creates a destructive item for one step. */
+function warn(code: PlanItemCode, step: Step, text: string): Sentence {
+  return sentence(code, text, [step], true);
 }
 
-function claimSentences(change: FrontEndChange, claim: Step): Sentences {
-  const name = objectName(claim);
-  // The sentence about the volumes names both claims.
-  if (claim.operation === "delete" && isKept(claim) && hasOtherVolume(change)) return [];
-  const empty = grave(
-    claim,
-    `The front-end gets the claim ${name}: if there is no such claim yet, it starts on an empty volume, without users, hosts and images, unless one waits for the claim.`,
+function describePvc(change: FrontEndChange, pvc: Step): Sentences {
+  const name = objectName(pvc);
+  // The item about switching volumes names both PVCs.
+  if (pvc.operation === "delete" && isKept(pvc) && switchesDataVolume(change)) return [];
+  const created = warn(
+    "PvcCreated",
+    pvc,
+    `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`,
   );
-  if (claim.operation === "create") return [change.existed && empty];
-  if (claim.operation === "delete" && change.unusedClaims?.includes(name) === true) {
-    return [sentence("object", `The claim ${name} is deleted, which never got a volume.`, [claim])];
+  if (pvc.operation === "create") return [change.existed && created];
+  if (pvc.operation === "delete" && change.unusedClaims?.includes(name) === true) {
+    return [sentence("ResourceChanged", `PVC ${name}, which was never bound, is deleted.`, [pvc])];
   }
-  if (claim.operation === "delete") return [deleted(claim, name)];
-  const place = ["metadata.name", "metadata.namespace"];
-  if (claim.isMoved || claim.changes.some(({ path }) => place.includes(path))) {
-    return [empty, deleted(claim, textsAt(claim, ["metadata", "name"])[0] ?? name)];
+  if (pvc.operation === "delete") return [describePvcDeletion(pvc, name)];
+  const identityFields = ["metadata.name", "metadata.namespace"];
+  if (pvc.isMoved || pvc.changes.some(({ path }) => identityFields.includes(path))) {
+    return [created, describePvcDeletion(pvc, textsAt(pvc, ["metadata", "name"])[0] ?? name)];
   }
-  if (claim.operation === "replace") return [claimReplaced(claim, name)];
-  return sizeSentences(change, claim);
+  if (pvc.operation === "replace") return [describePvcReplacement(pvc, name)];
+  return describeResize(change, pvc);
 }
 
-function hasOtherVolume(change: FrontEndChange): boolean {
+function switchesDataVolume(change: FrontEndChange): boolean {
   const path = "spec.template.spec.volumes[data].persistentVolumeClaim.claimName";
   return changesBelow(stepAt(change, "StatefulSet", ""), path).length > 0;
 }
 
-function sizeSentences(change: FrontEndChange, claim: Step): Sentences {
-  const name = objectName(claim);
-  return changesBelow(claim, "spec.resources.requests.storage").map(({ before, after }) => {
+function describeResize(change: FrontEndChange, pvc: Step): Sentences {
+  const name = objectName(pvc);
+  return changesBelow(pvc, "spec.resources.requests.storage").map(({ before, after }) => {
     const [from, to] = [before, after].map((size) =>
       amountOf(typeof size === "string" ? size : ""),
     );
-    // Without numbers it isn't known which is larger, and one size may be written in two ways.
+    // Unparsable sizes can't be compared, and the same size can be written in different units.
     if (from === undefined || to === undefined || !(from < to || to < from)) return undefined;
-    return to < from
-      ? grave(
-          claim,
-          `The update will fail: the claim ${name} has ${quoted(before)}, and a volume can't shrink to ${quoted(after)}.`,
-        )
-      : sentence(
-          "data",
-          composed(
-            `the claim ${name} grows from ${sizeOf(before)} to ${sizeOf(after)}${because(change, groupOf(claim))}`,
-            [...calm(change), "its storage class has to allow that"],
-          ),
-          [claim],
-        );
+    if (to < from) {
+      const text = `The update will fail: PVC ${name} can't shrink from ${quoted(before)} to ${quoted(after)}.`;
+      return warn("UpdateRejected", pvc, text);
+    }
+    const summary = `PVC ${name} is expanded from ${formatSize(before)} to ${formatSize(after)}`;
+    const details = ["its StorageClass must allow volume expansion"];
+    return sentence("PvcExpanded", explained(change, summary, details, getInputGroup(pvc)), [pvc]);
   });
 }
 
-/** The argument that a claim belongs to. */
-function groupOf({ name }: Step): string {
+/** Returns the input group that configures a PVC. */
+function getInputGroup({ name }: Step): string {
   const [, user = ""] = /-(vm-backup|backup|database)(-\d+)?$/.exec(name) ?? [];
   return user === "" ? "storage" : user.replace("vm-backup", "vmBackup");
 }
 
-function sizeOf(value: Json | undefined): string {
+function formatSize(value: Json | undefined): string {
   return typeof value === "string" ? value : "another size";
 }
 
-function deleted(claim: Step, name: string): Sentence {
-  const text = isKept(claim)
-    ? `The stack no longer manages the claim ${name}, which stays in the cluster with all data.`
-    : `The claim ${name} is deleted, and database, keys and images with it.`;
-  return grave(claim, text);
+function describePvcDeletion(pvc: Step, name: string): Sentence {
+  const released = `The stack no longer manages PVC ${name}, which remains in the cluster with all data.`;
+  const deleted = `PVC ${name} is deleted, including the database, keys and images.`;
+  return isKept(pvc) ? warn("PvcReleased", pvc, released) : warn("PvcDeleted", pvc, deleted);
 }
 
-function claimReplaced(claim: Step, name: string): Sentence {
-  const fields = claim.replacedBy.join(", ");
-  const property = claim.name.endsWith(claimSuffix.datastores) ? "storage.datastores" : "storage";
-  const text = isKept(claim)
-    ? `The update will fail: ${fields} of the claim ${name} can't be changed on a claim that exists. Make a new claim, copy the data and name it in ${property}.existingClaim.`
-    : `The claim ${name} is replaced (${fields}), and all data is lost with the old one.`;
-  return grave(claim, text);
+function describePvcReplacement(pvc: Step, name: string): Sentence {
+  const fields = pvc.replacedBy.join(", ");
+  const property = pvc.name.endsWith(claimSuffix.datastores) ? "storage.datastores" : "storage";
+  const rejected = `The update will fail: ${fields} of PVC ${name} is immutable. Create a new PVC, copy the data to it and set ${property}.existingClaim.`;
+  const replaced = `PVC ${name} is replaced (${fields}), and all of its data is lost.`;
+  return isKept(pvc) ? warn("UpdateRejected", pvc, rejected) : warn("PvcReplaced", pvc, replaced);
 }
 
-function databaseSentence(statefulSet: Step): Sentence | undefined {
-  const variable = (name: string) =>
+function describeDatabaseSwitch(statefulSet: Step): Sentence | undefined {
+  const findEnvChanges = (name: string) =>
     changesBelow(
       statefulSet,
       `spec.template.spec.initContainers[prepare].env[OPENNEBULA_DB_${name}]`,
     );
-  const changes = ["BACKEND", "HOST", "PORT", "NAME"].flatMap(variable);
+  const changes = ["BACKEND", "HOST", "PORT", "NAME"].flatMap(findEnvChanges);
   if (changes.length === 0) return undefined;
-  const [backend] = variable("BACKEND");
-  const [host] = variable("HOST");
-  const sides = (["before", "after"] as const).map((end) =>
-    backend && backend[end] === undefined ? "SQLite" : quoted((host ?? backend)?.[end]),
+  const [backend] = findEnvChanges("BACKEND");
+  const [host] = findEnvChanges("HOST");
+  const backends = (["before", "after"] as const).map((side) =>
+    backend && backend[side] === undefined ? "SQLite" : quoted((host ?? backend)?.[side]),
   );
   const values = backend
-    ? [sides.join(" to ")]
+    ? [backends.join(" to ")]
     : changes.map(({ before, after }) => `${quoted(before)} to ${quoted(after)}`);
-  const isMoved = variable("MIGRATE_FROM").some(({ after }) => after !== undefined);
-  const outcome = isMoved
-    ? "what is in SQLite is moved there at the start, row by row, and its file is kept on the volume"
-    : "nothing is copied, the former one stays as it is";
-  const text = `The front-end changes to another database (${values.join(", ")}): ${outcome}.`;
-  const clause = isMoved
-    ? "SQLite's file is kept on the volume"
-    : "nothing is copied to the other database";
-  const work = isMoved ? { work: "the move from SQLite to the new database" } : {};
-  return { ...grave(statefulSet, text), clause, ...work };
+  const isMigrated = findEnvChanges("MIGRATE_FROM").some(({ after }) => after !== undefined);
+  const outcome = isMigrated
+    ? "The SQLite data is migrated row by row at startup, and the SQLite file is kept on the volume."
+    : "No data is copied, and the old database is left unchanged.";
+  const text = `The front-end switches to another database (${values.join(", ")}). ${outcome}`;
+  const item = warn("DatabaseChanged", statefulSet, text);
+  return isMigrated
+    ? {
+        ...item,
+        restartNote: "the SQLite file is kept on the volume",
+        work: "the SQLite migration",
+      }
+    : { ...item, restartNote: "no data is copied to the new database" };
 }

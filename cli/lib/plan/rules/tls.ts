@@ -5,20 +5,20 @@ import { changesBelow, type FrontEndChange, objectName } from "../frontEndChange
 import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
 import { explained, isDown } from "./podRestart";
 
-/** Sentences about TLS for clients, and its certificate. */
+/** Reports changes to client TLS and its certificate. */
 export const edgeRule: Rule = (change) => {
   const services = change.steps.filter(({ kind }) => kind === "Service");
-  return [...services.flatMap(protocolSentences), certificateSentence(change)];
+  return [...services.flatMap(describeProtocol), describeCertificate(change)];
 };
 
-/** True if a Service's target port terminates TLS. Earlier releases specified the port by name. */
+/** Returns true if a Service's target port terminates TLS. Earlier releases specified the port by name. */
 function isTlsPort(target: unknown): boolean {
   return portTable.some(
     ({ name, number, secures }) => secures !== undefined && (target === number || target === name),
   );
 }
 
-function protocolSentences(service: Step): Sentences {
+function describeProtocol(service: Step): Sentences {
   const changed = changesBelow(service, "spec.ports").filter(
     ({ path, before, after }) =>
       path.endsWith(".targetPort") && isTlsPort(before) !== isTlsPort(after),
@@ -27,75 +27,66 @@ function protocolSentences(service: Step): Sentences {
     const ports = changed
       .filter(({ after }) => isTlsPort(after) === hasTls)
       .map(({ path }) => /\[([^\]]+)\]/.exec(path)?.[1] ?? "");
-    const words = hasTls
-      ? "have to use TLS from then on; plain connections are refused"
-      : "connect without TLS from then on, and send passwords in clear";
-    const text = `Clients of the Service ${objectName(service)} ${words} (${enumerated(ports)}).`;
-    const clause = hasTls ? "clients have to use TLS" : `clients ${words}`;
-    return ports.length > 0 && { ...sentence("address", text, [service], true), clause };
+    const effect = hasTls
+      ? "must now use TLS, and unencrypted connections are rejected"
+      : "now connect without TLS and send passwords unencrypted";
+    const text = `Clients of Service ${objectName(service)} ${effect} (${enumerated(ports)}).`;
+    const restartNote = hasTls ? "clients must use TLS" : `clients ${effect}`;
+    return (
+      ports.length > 0 && { ...sentence("ClientTlsChanged", text, [service], true), restartNote }
+    );
   });
 }
 
-function certificateSentence(change: FrontEndChange): Sentence | undefined {
+function describeCertificate(change: FrontEndChange): Sentence | undefined {
   const { name, steps } = change;
-  const about = [
+  const related = [
     ...steps.filter((step) => step.kind === "Secret" && step.name === `${name}-tls`),
     ...steps.filter(({ kind }) =>
       /^(SelfSignedCert|CertRequest|LocallySignedCert|Certificate)$/.test(kind),
     ),
   ];
-  if (about.length === 0) return undefined;
-  // cert-manager's Certificate, or the component's own authority.
-  const isIssued = about.some((step) => step.kind === "Certificate" && step.operation === "create");
-  const authority = about.find(({ kind }) => kind === "SelfSignedCert")?.operation;
-  const isNew = authority === "replace" || (isIssued && authority === "delete");
-  const [text, ...details] = certificateWords(about, authority, isNew);
-  // Beside a restart, no connection stays.
-  const lasting = details.filter((detail) => detail !== staying);
-  const whole = explained(change, text, isDown(change) ? lasting : details, "tls");
+  if (related.length === 0) return undefined;
+  // The CA is either a cert-manager issuer or the component's self-signed CA.
+  const isIssued = related.some(
+    (step) => step.kind === "Certificate" && step.operation === "create",
+  );
+  const caOperation = related.find(({ kind }) => kind === "SelfSignedCert")?.operation;
+  const hasNewCa = caOperation === "replace" || (isIssued && caOperation === "delete");
+  const { summary, action, isRenewal } = classifyCertificateChange(related, caOperation, hasNewCa);
+  const details = action === undefined ? [] : [action];
+  if (isRenewal && !isDown(change)) details.push("open connections are unaffected");
+  const text = explained(change, summary, details, "tls");
   const keys = steps.filter((step) => step.kind === "PrivateKey" && isForTls(change, step));
-  const [meaning = text] = lasting;
-  return {
-    ...sentence("keys", whole, [...about, ...keys], isNew),
-    clause: meaning.replace(/^clients have/, "they have"),
-  };
+  const item = sentence("CertificateChanged", text, [...related, ...keys], hasNewCa);
+  return { ...item, restartNote: action ?? summary };
 }
 
-const staying = "connections stay";
-
-/** True if a key or a password is made for the certificate. */
+/** Returns true if a key belongs to the TLS certificate or its CA. */
 export function isForTls({ name }: FrontEndChange, step: Step): boolean {
   return [`${name}-tls`, `${name}-tls-ca`].includes(step.name);
 }
 
-/** What happens to the certificate, and what clients have to do. */
-function certificateWords(
-  about: readonly Step[],
-  authority: Step["operation"] | undefined,
-  isNew: boolean,
-): [string, ...string[]] {
-  if (isNew) {
-    return [
-      "another authority signs the TLS certificate",
-      "clients refuse it until they trust that authority",
-    ];
+/** Returns what happens to the certificate, and the action that clients must take. */
+function classifyCertificateChange(
+  steps: readonly Step[],
+  caOperation: Step["operation"] | undefined,
+  hasNewCa: boolean,
+): { summary: string; action?: string; isRenewal?: true } {
+  if (hasNewCa) {
+    const action = "clients reject the certificate until they trust the new CA";
+    return { summary: "a different CA signs the TLS certificate", action };
   }
-  if (authority === "create") {
-    return [
-      "the front-end gets a TLS certificate of its own authority",
-      "clients have to trust the output `caCertificate`",
-    ];
+  if (caOperation === "create") {
+    const action = "clients must trust the `caCertificate` output";
+    return { summary: "the front-end gets a TLS certificate from a self-signed CA", action };
   }
-  if (about.every(({ operation }) => operation === "create")) {
-    return [
-      "the front-end gets a TLS certificate from its issuer",
-      "clients have to trust that issuer",
-    ];
+  if (steps.every(({ operation }) => operation === "create")) {
+    const action = "clients must trust the issuer's CA";
+    return { summary: "the front-end gets a TLS certificate from the issuer", action };
   }
-  if (about.at(-1)?.operation !== "delete") {
-    return ["the TLS certificate is renewed", staying];
+  if (steps.at(-1)?.operation !== "delete") {
+    return { summary: "the TLS certificate is renewed", isRenewal: true };
   }
-  return authority === undefined
-    ? ["the TLS certificate is deleted"]
-    : ["the TLS certificate and its authority are deleted"];
+  return { summary: `the TLS certificate ${caOperation ? "and its CA are" : "is"} deleted` };
 }
