@@ -2,69 +2,69 @@ import type { Plugin } from "./plugins";
 
 /** An image in a bundle. */
 export interface BundledImage {
-  /** Name and tag in the registry of the other side, without host and path. */
+  /** Name and tag in the target registry, without host and path. */
   readonly name: string;
-  /** Argument of the component that names it. */
+  /** Property path of the input that references the image. */
   readonly setting: string;
-  /** Such as "linux/amd64". */
+  /** Platform of the image, such as "linux/amd64". */
   readonly platform: string;
 }
 
-/** Contents of a bundle. */
+/** Describes the contents of a bundle. `bundle --json` prints it. */
 export interface Contents {
   readonly stack: string;
-  /** Operating system and processor for which Node and Pulumi are, as `uname -sm` names them. */
+  /** OS and architecture of the bundled binaries, as `uname -sm` prints them. */
   readonly platform: string;
-  /** Version of Node with which the npm packages were installed. */
+  /** Node.js version with which the npm packages were installed. */
   readonly node: string;
   readonly pulumi: string;
   readonly plugins: readonly Plugin[];
   readonly images: readonly BundledImage[];
 }
 
-/** The contents for `install`: one thing a line, its kind first. */
+/** Formats the `contents` file that `install` reads: one entry per line, starting with its kind. */
 export function contentsList({ stack, platform, plugins, images }: Contents): string {
   const lines = [
     `stack ${stack}`,
     `platform ${platform}`,
     ...plugins.map(({ name, version }) => `plugin ${name} ${version}`),
-    ...images.map(({ name, setting, platform: nodes }) => `image ${name} ${setting} ${nodes}`),
+    ...images.map(
+      ({ name, setting, platform: imagePlatform }) => `image ${name} ${setting} ${imagePlatform}`,
+    ),
   ];
   return `${lines.join("\n")}\n`;
 }
 
-/** The README of a bundle. */
 export function readmeText(contents: Contents): string {
   const { stack, platform, node, pulumi, plugins, images } = contents;
   const rows = [
     ["the project, with npm packages", `installed with Node ${node}`, "project.tar.gz"],
     ["Pulumi", pulumi, "pulumi.tar.gz"],
-    ...plugins.map(({ name, version }) => [
-      `Pulumi's plugin ${name}`,
-      version,
-      pluginArchive(name),
+    ...plugins.map(({ name, version }) => [`Pulumi plugin ${name}`, version, pluginArchive(name)]),
+    ...images.map(({ name, platform: imagePlatform }) => [
+      `image ${name}`,
+      imagePlatform,
+      imageArchive(name),
     ]),
-    ...images.map(({ name, platform: nodes }) => [`image ${name}`, nodes, imageArchive(name)]),
   ];
-  return `# OpenNebula's front-end, for an installation without internet
+  return `# OpenNebula front-end for an air-gapped installation
 
-Made for the stack ${stack}. It installs on a machine with ${platform}, Node ${node.split(".")[0] ?? ""} or newer, and Docker:
+This bundle was created for the stack ${stack}. Install it on a ${platform} host with Node.js ${node.split(".")[0] ?? ""} or newer and Docker:
 
     bash install registry.example.net:5000/cloud
 
-Write the registry from which your cluster pulls images in its place. \`install\` checks every file, and says at the end what to do next.
+Replace the argument with the registry from which your cluster pulls images. \`install\` verifies all checksums and prints the next steps.
 
-| what | version | file |
+| Item | Version | File |
 | - | - | - |
 ${rows.map((row) => `| ${row.join(" | ")} |\n`).join("")}`;
 }
 
-/** File of a plugin. */
 export function pluginArchive(name: string): string {
   return `plugin-${name}.tar.gz`;
 }
 
-/** File of an image. Not every file system takes a colon. */
+/** Returns the file name of an image's archive. Some file systems don't allow colons. */
 export function imageArchive(name: string): string {
   return `${name.replace(":", "-")}.tar.gz`;
 }

@@ -5,27 +5,27 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/jso
 
 /** An image that pods of a stack use. */
 export interface UsedImage {
-  /** Reference in the pods. */
+  /** The reference in the pod specs. */
   readonly reference: string;
-  /** Argument of the component that names it. */
+  /** Property path of the input that references the image. */
   readonly setting: string;
-  /** Name and tag in the registry of the other side, without host and path. */
+  /** Name and tag in the target registry, without host and path. */
   readonly name: string;
-  /** Build of the image; undefined if it exists. */
+  /** How to build the image, or undefined if the stack uses an existing one. */
   readonly build: ImageBuild | undefined;
-  /** Nodes have it already, and don't ask a registry. */
+  /** Whether the pods use `imagePullPolicy: Never`, so that the image can't be pulled. */
   readonly isLocal: boolean;
 }
 
-/** The images of all pods in a stack. */
+/** Lists the images of all pod templates in a stack. */
 export function usedImages({ resources, images }: RehearsedStack): UsedImage[] {
   const found = new Map<string, UsedImage>();
-  for (const container of resources.flatMap(({ object = {} }) => containersOf(object))) {
+  for (const container of resources.flatMap(({ object = {} }) => listContainers(object))) {
     const reference = textAt(container, "image") ?? "";
     found.set(reference, {
       reference,
       setting: container["name"] === "server" ? "database.bundled.reference" : "image.reference",
-      name: nameOf(reference),
+      name: getBundleName(reference),
       build: images.find(({ name }) => name === reference),
       isLocal: container["imagePullPolicy"] === "Never",
     });
@@ -33,15 +33,15 @@ export function usedImages({ resources, images }: RehearsedStack): UsedImage[] {
   return [...found.values()];
 }
 
-function containersOf(object: JsonObject): JsonObject[] {
+function listContainers(object: JsonObject): JsonObject[] {
   const spec = objectAt(object, "spec");
   return [spec, objectAt(spec, "jobTemplate", "spec")]
     .map((owner) => objectAt(owner, "template", "spec"))
     .flatMap((pod) => [...objectsAt(pod, "initContainers"), ...objectsAt(pod, "containers")]);
 }
 
-/** The last part of a reference, with a tag in any case. */
-function nameOf(reference: string): string {
+/** Returns the last path segment of a reference with a tag, which is derived from the digest if there is none. */
+function getBundleName(reference: string): string {
   const [named = "", digest = ""] = reference.split("@");
   const { name, tag = digest.slice("sha256:".length).slice(0, 12) || "latest" } = nameAndTag(named);
   return `${name.split("/").at(-1) ?? ""}:${tag}`;

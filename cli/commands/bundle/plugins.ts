@@ -4,43 +4,45 @@ import { failureOf, type Place, type Pulumi } from "../../lib/pulumi/cli/runner"
 import { isObject, type Json, type JsonObject, objectAt, textAt } from "../../lib/util/json";
 import { findPlugin } from "../../lib/util/pulumiBinaries";
 
-/** A provider's plugin. */
+/** A Pulumi provider plugin. */
 export interface Plugin {
   readonly name: string;
   readonly version: string;
 }
 
-/** The plugins that a program's npm packages need. */
-export function neededPlugins(folder: string): Plugin[] {
-  const packages = Object.keys(objectAt(readPackage(folder), "dependencies"));
+/** Lists the provider plugins that a project's npm dependencies require. */
+export function neededPlugins(directory: string): Plugin[] {
+  const packages = Object.keys(objectAt(readPackage(directory), "dependencies"));
   return packages.flatMap((name) => {
-    const found = readPackage(join(folder, "node_modules", name));
+    const found = readPackage(join(directory, "node_modules", name));
     const plugin = objectAt(found, "pulumi");
-    // Docker's provider only builds images, and the bundle has them.
+    // The Docker provider only builds images, which the bundle already contains.
     if (plugin["resource"] !== true || name === "@pulumi/docker") return [];
     const version = textAt(plugin, "version") ?? textAt(found, "version") ?? "";
     return [{ name: textAt(plugin, "name") ?? name.split("/").at(-1) ?? "", version }];
   });
 }
 
-/** The executable of a plugin, which Pulumi downloads if need be. */
+/** Returns the path of a plugin's executable, and installs the plugin if it is missing. */
 export async function pluginFile(
   pulumi: Pulumi,
-  place: Place,
+  execOptions: Place,
   { name, version }: Plugin,
 ): Promise<string> {
   const found = findPlugin(name, version);
   if (found !== undefined) return found;
-  const result = await pulumi.ask(["plugin", "install", "resource", name, version], place);
+  const result = await pulumi.ask(["plugin", "install", "resource", name, version], execOptions);
   if (result.code !== 0) throw failureOf(result);
   const file = findPlugin(name, version);
-  if (file === undefined) throw new Error(`Pulumi installed no plugin ${name} ${version}.`);
+  if (file === undefined) {
+    throw new Error(`The plugin ${name} ${version} is missing after \`pulumi plugin install\`.`);
+  }
   return file;
 }
 
-function readPackage(folder: string): JsonObject {
-  const file = join(folder, "package.json");
-  if (!existsSync(file)) throw new Error(`There is no ${file}; run npm ci.`);
+function readPackage(directory: string): JsonObject {
+  const file = join(directory, "package.json");
+  if (!existsSync(file)) throw new Error(`${file} doesn't exist. Run npm ci.`);
   const content = JSON.parse(readFileSync(file, "utf8")) as Json;
   return isObject(content) ? content : {};
 }

@@ -20,21 +20,20 @@ import {
 import { type UsedImage, usedImages } from "./images";
 import { neededPlugins, type Plugin, pluginFile } from "./plugins";
 
-/** Contents of the new bundle, and its folder. */
+/** The source and destination of a bundle. */
 export interface Request {
-  /** The folder to fill. */
   readonly folder: string;
   readonly project: string;
   readonly stackName: string;
   readonly stack: RehearsedStack;
 }
 
-/** Fills a folder with all that an installation without internet needs. The sums come last. */
+/** Writes the bundle's files. SHA256SUMS comes last, so that it covers them all. */
 export async function writeBundle(
   { folder, project, stackName, stack }: Request,
   { pulumi, place }: Pick<Tools, "pulumi" | "place">,
   shell: Shell,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<Contents> {
   const plugins = new Map<Plugin, string>();
   for (const plugin of neededPlugins(project)) {
@@ -44,8 +43,8 @@ export async function writeBundle(
   if (version.code !== 0) throw failureOf(version);
 
   const images: BundledImage[] = [];
-  for (const image of usedImages(stack)) images.push(await saveImage(folder, image, shell, say));
-  say("Packs the project, Pulumi and its plugins.");
+  for (const image of usedImages(stack)) images.push(await saveImage(folder, image, shell, log));
+  log("Packing the project, Pulumi and its plugins.");
   await savePulumi(folder, plugins, shell);
   await saveProject(folder, project, shell);
 
@@ -68,16 +67,16 @@ async function saveImage(
   folder: string,
   { reference, name, setting, build, isLocal }: UsedImage,
   shell: Shell,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<BundledImage> {
   if (build !== undefined) {
-    await buildImage(build, shell, say);
+    await buildImage(build, shell, log);
   } else if (!isLocal) {
-    say(`Pulls the image ${reference}.`);
+    log(`Pulling the image ${reference}.`);
     await shell.output("docker", "pull", "--quiet", reference);
   }
-  say(`Packs the image ${reference}.`);
-  // Under a name of its own, since Docker forgets the name of an image that is known by its digest.
+  log(`Packing the image ${reference}.`);
+  // Tag the image first, because `docker save` drops the name of an image that is referenced by digest.
   const tag = `bundle/${name}`;
   await shell.output("docker", "tag", reference, tag);
   await shell.save(join(folder, imageArchive(name)), "docker", ["save", tag]);
@@ -87,7 +86,7 @@ async function saveImage(
   return { name, setting, platform };
 }
 
-/** Packs Pulumi's command, and the executables of its plugins. */
+/** Archives the Pulumi CLI and the plugins' executables. */
 async function savePulumi(
   folder: string,
   plugins: ReadonlyMap<Plugin, string>,
@@ -95,7 +94,7 @@ async function savePulumi(
 ): Promise<void> {
   const host = "pulumi-language-nodejs";
   const found = findExecutable(host);
-  if (found === undefined) throw new MissingPulumi(`there is no ${host} beside pulumi`);
+  if (found === undefined) throw new MissingPulumi(`${host} isn't installed next to pulumi`);
   const args = ["-chf-", "-C", dirname(found), "pulumi", host];
   await shell.save(join(folder, "pulumi.tar.gz"), "tar", args);
   for (const [{ name }, file] of plugins) {
@@ -104,11 +103,11 @@ async function savePulumi(
   }
 }
 
-/** Packs the files that git knows, as they are now, all stacks' files, and the npm packages. */
+/** Archives the working copies of tracked files, all stack configuration files, and node_modules. */
 async function saveProject(folder: string, project: string, shell: Shell): Promise<void> {
-  const known = await shell.output("git", "ls-files", "-z");
+  const tracked = await shell.output("git", "ls-files", "-z");
   const stacks = await shell.output("git", "ls-files", "-z", "--others", "Pulumi.*");
-  const files = [...known.split("\0"), ...stacks.split("\0")].filter(
+  const files = [...tracked.split("\0"), ...stacks.split("\0")].filter(
     (file) => file !== "" && existsSync(join(project, file)),
   );
   const list = [...files, "node_modules"].join("\0");

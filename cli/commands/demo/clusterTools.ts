@@ -1,14 +1,13 @@
 import type { Maker } from "../../lib/images/loadIntoCluster";
 
-/** How a command makes, lists and deletes a cluster on this machine. */
-interface Commands {
+/** Arguments with which a tool creates, lists and deletes a local cluster. */
+interface ToolCommands {
   readonly make: (name: string) => readonly string[];
   readonly list: readonly string[];
   readonly remove: (name: string) => readonly string[];
 }
 
-/** Commands that run a cluster on one machine. */
-export const makers: Readonly<Record<Maker, Commands>> = {
+export const makers: Readonly<Record<Maker, ToolCommands>> = {
   kind: {
     make: (name) => ["create", "cluster", "--name", name],
     list: ["get", "clusters"],

@@ -12,7 +12,7 @@ import { Api } from "../../lib/kubernetes/client";
 import { Shell } from "../../lib/pulumi/cli/subprocess";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { imageFor } from "../../lib/simulation/frontEndImage";
-import { errorText, Failure } from "../../lib/util/errors";
+import { errorText, UsageError } from "../../lib/util/errors";
 import { telling } from "../../lib/util/heartbeat";
 import { enumerated } from "../../lib/util/text";
 import { DemoFrontEnd, namespace } from "./frontEnd";
@@ -20,54 +20,56 @@ import { isWhole, MadeClusters, refuseUnfinished, removal } from "./localCluster
 
 const declaration = {
   verb: "demo",
-  does: `Shows OpenNebula with a hundred simulated hypervisors and some hundreds of virtual machines, in the cluster that
-kubectl uses. Without a cluster, it makes one with kind, k3d or minikube. All of it is in the namespace ${namespace}.`,
+  does: `Run OpenNebula with 100 simulated hosts and several hundred VMs, in the namespace ${namespace} of the current cluster.
+Without a cluster, the command creates one with kind, k3d or minikube.`,
   example: "",
   options: {
-    delete: flag("delete the demo, and the cluster if it was made for it"),
-    context: option("NAME", "context of the kubeconfig (default: the current one)"),
+    delete: flag("delete the demo, and the cluster if the demo created it"),
+    context: option("NAME", "kubeconfig context (default: the current one)"),
     image: imageOption,
     registry: option(
       "REGISTRY",
-      "push that image there; not needed for a cluster of kind, k3d, minikube or Docker Desktop",
+      "registry for a built image; not needed for kind, k3d, minikube or Docker Desktop",
     ),
-    opennebula: option("VERSION", "OpenNebula in the image (default: 7.4)"),
+    opennebula: option("VERSION", "OpenNebula version (default: 7.4)"),
   },
 } as const;
 
-/** Seconds until it gives up: the image may come over a slow line. */
-const patience = 900;
+/** Long enough to pull the image over a slow connection. */
+const startTimeoutSeconds = 900;
 
-/** Runs the verb `demo`. */
+/** Runs the `demo` command. */
 export async function demo(args: readonly string[], tools: Tools): Promise<Answer> {
-  const given = readArguments(declaration, args, tools.place.env);
-  if (given.help) return { text: usageOf(declaration), code: 0 };
-  const made = new MadeClusters(tools.place.env);
-  if (given.delete) return { text: await remove(given.context, made, tools), code: 0 };
-  const { image, registry, opennebula } = given;
+  const flags = readArguments(declaration, args, tools.place.env);
+  if (flags.help) return { text: usageOf(declaration), code: 0 };
+  const clusters = new MadeClusters(tools.place.env);
+  if (flags.delete) return { text: await deleteDemo(flags.context, clusters, tools), code: 0 };
+  const { image, registry, opennebula } = flags;
   const version = opennebula ?? "7.4";
   const problem = versionRule(version);
-  if (problem !== undefined) throw new Failure(`--opennebula: "${version}" ${problem}`);
-  const login = await clusterFor(given.context, made, tools);
-  const frontEnd = await open(login, tools);
+  if (problem !== undefined) {
+    throw new UsageError("InvalidVersion", `--opennebula: "${version}" ${problem}`);
+  }
+  const login = await ensureCluster(flags.context, clusters, tools);
+  const frontEnd = await connect(login, tools);
   await frontEnd.refuseOther({ version: opennebula, image });
   const password = await frontEnd.deploy(version, async () => {
     if (image !== undefined) return { image: { reference: image } };
-    // Who may not see the nodes can still try.
+    // Without permission to list nodes, try to deliver the image anyway.
     const nodes = await frontEnd.api.list("v1", "Node").catch(() => []);
     const { reference: _, ...args } = await imageFor(version, { login, nodes, registry }, tools);
     return args;
   });
-  const began = Date.now();
-  const pod = await frontEnd.started(patience);
+  const startedAt = Date.now();
+  const pod = await frontEnd.started(startTimeoutSeconds);
   const sunstone = await openSunstone(frontEnd.api, pod);
   tools.say(
     `\n${loginText(sunstone.address, password)}\n` +
-      `Ready after ${Math.round((Date.now() - began) / 1000)} s. Ctrl+C closes this connection to Sunstone; the same command opens it again.`,
+      `Ready after ${Math.round((Date.now() - startedAt) / 1000)} s. Press Ctrl+C to close the port-forward to Sunstone. Run this command again to reopen it.`,
   );
   frontEnd.fill().then(
     ({ hosts, machines }) => {
-      tools.say(`${hosts} hypervisors and ${machines} virtual machines are there.`);
+      tools.say(`Created ${hosts} simulated hosts and ${machines} VMs.`);
     },
     (error: unknown) => {
       tools.say(errorText(error));
@@ -75,35 +77,39 @@ export async function demo(args: readonly string[], tools: Tools): Promise<Answe
   );
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);
   sunstone.close();
-  return { text: `\nThe demo keeps running; ${commandName} demo --delete removes it.\n`, code: 0 };
+  return {
+    text: `\nThe demo keeps running. Delete it with ${commandName} demo --delete.\n`,
+    code: 0,
+  };
 }
 
-/** The cluster for the demo: the user's own, or else a new one. */
-async function clusterFor(
+/** Returns the user's cluster, or creates a local one if there is none. */
+async function ensureCluster(
   context: string | undefined,
-  made: MadeClusters,
+  clusters: MadeClusters,
   { place, say }: Tools,
 ): Promise<Login> {
-  const earlier = context === undefined ? made.existing : undefined;
-  if (earlier !== undefined) {
-    refuseUnfinished(earlier);
-    if (isWhole(earlier) && (await made.isThere(earlier))) return findLogin(earlier, place);
-    // It was stopped in the middle, or somebody has deleted the cluster.
-    await made.remove(earlier);
+  const previous = context === undefined ? clusters.existing : undefined;
+  if (previous !== undefined) {
+    refuseUnfinished(previous);
+    if (isWhole(previous) && (await clusters.isThere(previous))) return findLogin(previous, place);
+    // Its creation was interrupted, or the user has deleted the cluster.
+    await clusters.remove(previous);
   }
   try {
     return findLogin({ context }, place);
   } catch (error) {
-    const { maker } = made;
+    const { maker } = clusters;
     if (context !== undefined || !(error instanceof NoCluster)) throw error;
     if (maker === undefined) {
-      throw new Failure(
-        "There is no cluster yet. Install kind (https://kind.sigs.k8s.io), k3d or minikube: then this command makes one. Or start the Kubernetes of Docker Desktop, or name your cluster with --context.",
+      throw new UsageError(
+        "NoCluster",
+        "No cluster was found. Install kind (https://kind.sigs.k8s.io), k3d or minikube, with which this command creates one. Or enable Kubernetes in Docker Desktop, or select your cluster with --context.",
       );
     }
-    say(`There is no cluster yet: ${maker} makes one on this machine.`);
-    const cluster = await telling(made.make(maker), (seconds) => {
-      say(`  ${maker} has been at work for ${seconds} s; the first time, it fetches an image`);
+    say(`No cluster was found. Creating a local one with ${maker}.`);
+    const cluster = await telling(clusters.make(maker), (seconds) => {
+      say(`  ${maker} has been running for ${seconds} s (its first run downloads a node image)`);
     }).catch((failure: unknown) => explainClusterFailure(failure, place));
     return findLogin(cluster, place);
   }
@@ -116,10 +122,10 @@ async function explainClusterFailure(error: unknown, place: Tools["place"]): Pro
   throw new Error(`${errorText(error)}\n${problem}`, { cause: error });
 }
 
-async function open(
+async function connect(
   login: Login,
   { say }: Pick<Tools, "say">,
-  advice = "choose another cluster with --context",
+  hint = "choose another cluster with --context",
 ): Promise<DemoFrontEnd> {
   say(`${loginName(login)}, namespace ${namespace}`);
   const api = await Api.open(login);
@@ -127,29 +133,29 @@ async function open(
     await api.version();
   } catch (error) {
     throw new Error(
-      `${loginName(login)} doesn't answer (${errorText(error)}); start it, or ${advice}.`,
+      `${loginName(login)} is unreachable (${errorText(error)}). Start it, or ${hint}.`,
       { cause: error },
     );
   }
   return new DemoFrontEnd(api, say);
 }
 
-async function remove(
+async function deleteDemo(
   context: string | undefined,
-  made: MadeClusters,
+  clusters: MadeClusters,
   tools: Tools,
 ): Promise<string> {
-  const { existing } = made;
+  const { existing } = clusters;
   if (context !== undefined || existing === undefined) {
-    const frontEnd = await open(findLogin({ context }, tools.place), tools);
+    const frontEnd = await connect(findLogin({ context }, tools.place), tools);
     return (await frontEnd.remove(300))
-      ? "The demo is gone.\n"
+      ? "Deleted the demo.\n"
       : "There is no demo in this cluster.\n";
   }
   refuseUnfinished(existing);
-  if (isWhole(existing) && (await made.isThere(existing))) {
+  if (isWhole(existing) && (await clusters.isThere(existing))) {
     const command = shell`${[existing.maker, ...removal(existing)]}`;
-    const frontEnd = await open(
+    const frontEnd = await connect(
       findLogin(existing, tools.place),
       tools,
       `delete it with ${command}`,
@@ -157,10 +163,10 @@ async function remove(
     const others = await otherTenants(frontEnd.api, namespace);
     if (others.length > 0) {
       await frontEnd.remove(300);
-      return `The demo is gone. Its cluster stays, since others use it (${enumerated(others)}); ${command} deletes it.\n`;
+      return `Deleted the demo. Its cluster is kept, because other workloads use it (${enumerated(others)}). Delete the cluster with ${command}.\n`;
     }
     await frontEnd.refuseShared();
   }
-  await made.remove(existing);
-  return `The demo is gone, and the cluster that ${existing.maker} had made for it.\n`;
+  await clusters.remove(existing);
+  return `Deleted the demo and its ${existing.maker} cluster.\n`;
 }

@@ -9,16 +9,16 @@ import { releaseOf } from "../../lib/kubernetes/frontEndLabels";
 import { problemOf } from "../../lib/kubernetes/podStatus";
 import type { ImageArgs } from "../../lib/simulation/frontEndImage";
 import { newKeys, simulatedFrontEnd } from "../../lib/simulation/manifests";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
 import { enumeratedBriefly } from "../../lib/util/text";
 
-/** Namespace of all that the demo makes. */
+/** Namespace of all demo objects. */
 export const namespace = "opennebula-demo";
 const name = "opennebula";
 const label = "opennebula-kubernetes/demo";
 const pod: Address = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-const place: Address = {
+const namespaceRef: Address = {
   apiVersion: "v1",
   kind: "Namespace",
   name: namespace,
@@ -32,83 +32,85 @@ export class DemoFrontEnd {
     private readonly say: (text: string) => void,
   ) {}
 
-  /** Refuses a version or an image that the demo which is there doesn't have. */
+  /** Rejects a version or image that differs from the deployed demo's. */
   async refuseOther(wanted: ReturnType<typeof releaseOf>): Promise<void> {
     const found = await this.findSet();
-    const there = releaseOf(found);
-    const isOther = (["version", "image"] as const).some(
-      (key) => wanted[key] !== undefined && wanted[key] !== there[key],
+    const deployed = releaseOf(found);
+    const differs = (["version", "image"] as const).some(
+      (key) => wanted[key] !== undefined && wanted[key] !== deployed[key],
     );
-    if (found === undefined || !isOther) return;
-    throw new Failure(
-      `The demo is there already, with OpenNebula ${there.version ?? ""} in the image ${there.image ?? ""}; for another one, first run ${commandName} demo --delete.`,
+    if (found === undefined || !differs) return;
+    throw new UsageError(
+      "DemoExists",
+      `The demo already runs OpenNebula ${deployed.version ?? ""} from the image ${deployed.image ?? ""}. To change that, first run ${commandName} demo --delete.`,
     );
   }
 
-  /** Deploys it, unless it is there, and returns the password of oneadmin. */
+  /** Deploys the front-end unless it exists, and returns oneadmin's password. */
   async deploy(version: string, image: () => Promise<ImageArgs>): Promise<string> {
     const found = await this.findSet();
     if (found !== undefined) return passwordOf(this.api, found);
-    const chosen = await image();
+    const imageArgs = await image();
     const oneadminPassword = randomBytes(9).toString("base64url");
-    const off = { enabled: false };
+    const disabled = { enabled: false };
     const objects = await simulatedFrontEnd(name, {
       version,
       namespace,
-      ...chosen,
+      ...imageArgs,
       labels: { [label]: "yes" },
-      services: { hem: off, guacd: off, onegate: off },
+      services: { hem: disabled, guacd: disabled, onegate: disabled },
       credentials: { oneadminPassword, ...newKeys() },
     });
     for (const object of objects) await this.api.apply(object);
     return oneadminPassword;
   }
 
-  /** Waits until Sunstone answers, and prints the reason for waiting. */
+  /** Waits until oned and Sunstone have started, and prints what delays them. */
   async started(seconds: number): Promise<Address> {
-    const end = Date.now() + seconds * 1000;
-    // The kubelet tells the same failure in turns in two ways.
-    const told = new Set([""]);
-    while (Date.now() < end) {
-      // A busy API server misses an answer now and then.
+    const deadline = Date.now() + seconds * 1000;
+    // The kubelet alternates between two messages for one failure, so print each only once.
+    const printed = new Set([""]);
+    while (Date.now() < deadline) {
+      // A busy API server may time out. The next poll retries.
       const found = await this.api.find(pod).catch(() => undefined);
       if (hasStarted(found, "oned") && hasStarted(found, "fireedge")) return pod;
-      const reason = waitingFor(found);
-      if (!told.has(reason)) this.say(reason);
-      told.add(reason);
+      const reason = describeWaitReason(found);
+      if (!printed.has(reason)) this.say(reason);
+      printed.add(reason);
       await sleep(500);
     }
     const command = shell`kubectl describe pod -n ${namespace} ${pod.name}`;
-    throw new Error(`Sunstone isn't up after ${seconds} s; ${command} says why.`);
+    throw new Error(`Sunstone didn't start within ${seconds} s. Run ${command} to see why.`);
   }
 
-  /** Makes hypervisors, machines and what belongs to them, and returns how many. */
+  /** Creates the simulated hosts, VMs and related objects, and returns the host and VM counts. */
   async fill(): Promise<{ readonly hosts: string; readonly machines: string }> {
     const output = await this.api.output(pod, "oned", ["ruby", script]);
     const [hosts = "", machines = ""] = output.trim().split(" ");
     return { hosts, machines };
   }
 
-  /** Refuses to delete a namespace in which others have something by now. */
+  /** Rejects the deletion if the namespace has other workloads. */
   async refuseShared(): Promise<void> {
     const others = await foreignIn(this.api, namespace, [name]);
     if (others.length === 0) return;
-    throw new Failure(
-      `The demo's namespace ${namespace} also has ${enumeratedBriefly(others)}, which the demo didn't make; move that away first.`,
+    throw new UsageError(
+      "NamespaceShared",
+      `The namespace ${namespace} also has ${enumeratedBriefly(others)}, which the demo didn't create. Move or delete that first.`,
     );
   }
 
-  /** Deletes all of it, and waits until it is gone; false if there is none. */
+  /** Deletes the demo's namespace and waits until it has terminated. Returns false if there is no demo. */
   async remove(seconds: number): Promise<boolean> {
     if (!(await this.isThere())) return false;
     await this.refuseShared();
-    await this.api.remove(place);
-    const end = Date.now() + seconds * 1000;
-    while (Date.now() < end) {
-      if ((await this.api.find(place)) === undefined) return true;
+    await this.api.remove(namespaceRef);
+    const deadline = Date.now() + seconds * 1000;
+    while (Date.now() < deadline) {
+      if ((await this.api.find(namespaceRef)) === undefined) return true;
       await sleep(500);
     }
-    throw new Error(`The namespace ${namespace} is still being deleted after ${seconds} s.`);
+    throw new Error(`The namespace ${namespace} is still terminating after ${seconds} s.`);
   }
 
   private async findSet(): Promise<JsonObject | undefined> {
@@ -117,15 +119,19 @@ export class DemoFrontEnd {
   }
 
   private async isThere(): Promise<boolean> {
-    const found = await this.api.find(place);
+    const found = await this.api.find(namespaceRef);
     if (found === undefined) return false;
     if (valueAt(found, "metadata", "labels", label) === undefined) {
-      throw new Failure(
-        `The cluster has a namespace ${namespace} that this command didn't make; rename or delete it, or choose another cluster with --context.`,
+      throw new UsageError(
+        "NamespaceNotManaged",
+        `The namespace ${namespace} already exists, and the demo didn't create it. Delete it, or choose another cluster with --context.`,
       );
     }
     if (textAt(found, "status", "phase") === "Terminating") {
-      throw new Failure(`The last demo is still being deleted; try again in some seconds.`);
+      throw new UsageError(
+        "NamespaceTerminating",
+        "The previous demo is still terminating. Try again in a few seconds.",
+      );
     }
     return true;
   }
@@ -133,12 +139,12 @@ export class DemoFrontEnd {
 
 function hasStarted(found: JsonObject | undefined, container: string): boolean {
   const states = objectsAt(found, "status", "containerStatuses");
-  return states.find((one) => one["name"] === container)?.["started"] === true;
+  return states.find((status) => status["name"] === container)?.["started"] === true;
 }
 
-/** Reason why a pod doesn't run yet, in a sentence; "" if it only takes its time. */
-function waitingFor(found: JsonObject | undefined): string {
+/** Returns why a pod isn't running yet, or "" if it is starting normally. */
+function describeWaitReason(found: JsonObject | undefined): string {
   const problem = problemOf(found);
   if (problem?.container !== undefined) return `${problem.container}: ${problem.text}`;
-  return problem?.state === "unplaced" ? `The pod waits: ${problem.text}` : "";
+  return problem?.state === "unplaced" ? `The pod is pending: ${problem.text}` : "";
 }

@@ -12,66 +12,66 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { Maker } from "../../lib/images/loadIntoCluster";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import { findExecutable } from "../../lib/util/pulumiBinaries";
 import { allMakers, makers } from "./clusterTools";
 
-/** A cluster that this command has made. */
+/** A local cluster that `demo` created. */
 export interface MadeCluster {
   readonly maker: Maker;
-  /** Its name has a number that nobody else gives, so a cluster of that name is this one. */
+  /** The name has a random suffix, so it can't match one of the user's clusters. */
   readonly name: string;
-  /** Its own kubeconfig, since the user's stays as it is. Empty until the cluster is made. */
+  /** Path of a dedicated kubeconfig, which leaves the user's unchanged. The file is empty until the cluster exists. */
   readonly kubeconfig: string;
 }
 
-/** The clusters that this command has made, each with a file that says so. */
+/** Creates and deletes the demo's clusters. Each cluster's kubeconfig file records that it exists. */
 export class MadeClusters {
   constructor(private readonly env: NodeJS.ProcessEnv) {}
 
-  /** The cluster that an earlier demo made, or began to make. */
+  /** The cluster that an earlier `demo` created, or began to create. */
   get existing(): MadeCluster | undefined {
     const names = existsSync(this.folder) ? readdirSync(this.folder) : [];
     const found = names.flatMap((file) => {
-      const [, maker, number = ""] = /^demo-([a-z0-9]+?)(-[0-9a-f]{8})?\.yaml$/.exec(file) ?? [];
-      const known = allMakers.find((one) => one === maker);
-      return known === undefined ? [] : [this.cluster(known, number)];
+      const [, maker, suffix = ""] = /^demo-([a-z0-9]+?)(-[0-9a-f]{8})?\.yaml$/.exec(file) ?? [];
+      const tool = allMakers.find((candidate) => candidate === maker);
+      return tool === undefined ? [] : [this.cluster(tool, suffix)];
     });
     return found[0];
   }
 
-  /** The command that could make one; undefined if none is installed. */
+  /** The first installed tool that can create a cluster. */
   get maker(): Maker | undefined {
-    return allMakers.find((one) => findExecutable(one) !== undefined);
+    return allMakers.find((candidate) => findExecutable(candidate) !== undefined);
   }
 
   async make(maker: Maker): Promise<MadeCluster> {
-    const made = this.cluster(maker, `-${randomBytes(4).toString("hex")}`);
+    const cluster = this.cluster(maker, `-${randomBytes(4).toString("hex")}`);
     mkdirSync(this.folder, { recursive: true, mode: 0o700 });
-    // Written first: after a kill, the next command knows what to delete.
-    writeFileSync(made.kubeconfig, "", { mode: 0o600 });
-    writeFileSync(noteOf(made), String(process.pid));
+    // Written first, so that the next run can clean up after a kill.
+    writeFileSync(cluster.kubeconfig, "", { mode: 0o600 });
+    writeFileSync(getPidFile(cluster), String(process.pid));
     try {
-      await this.run(made, makers[maker].make(made.name));
+      await this.run(cluster, makers[maker].make(cluster.name));
     } catch (error) {
-      await this.remove(made).catch(() => undefined);
+      await this.remove(cluster).catch(() => undefined);
       throw error;
     } finally {
-      rmSync(noteOf(made), { force: true });
+      rmSync(getPidFile(cluster), { force: true });
     }
-    return made;
+    return cluster;
   }
 
-  /** True if a cluster is still there; its user may have deleted it. */
-  async isThere(made: MadeCluster): Promise<boolean> {
-    const names = await this.run(made, makers[made.maker].list);
-    return names.split(/[\s",]+/).includes(made.name);
+  /** Returns true if the cluster still exists. The user may have deleted it. */
+  async isThere(cluster: MadeCluster): Promise<boolean> {
+    const names = await this.run(cluster, makers[cluster.maker].list);
+    return names.split(/[\s",]+/).includes(cluster.name);
   }
 
-  /** Deletes a cluster, if it is still there. */
-  async remove(made: MadeCluster): Promise<void> {
-    if (await this.isThere(made)) await this.run(made, removal(made));
-    rmSync(made.kubeconfig, { force: true });
+  /** Deletes a cluster if it exists, and its kubeconfig. */
+  async remove(cluster: MadeCluster): Promise<void> {
+    if (await this.isThere(cluster)) await this.run(cluster, removal(cluster));
+    rmSync(cluster.kubeconfig, { force: true });
   }
 
   private get folder(): string {
@@ -79,44 +79,47 @@ export class MadeClusters {
     return join(XDG_CONFIG_HOME || join(HOME ?? homedir(), ".config"), "opennebula-kubernetes");
   }
 
-  private cluster(maker: Maker, number: string): MadeCluster {
-    const kubeconfig = join(this.folder, `demo-${maker}${number}.yaml`);
-    return { maker, name: `opennebula-demo${number}`, kubeconfig };
+  private cluster(maker: Maker, suffix: string): MadeCluster {
+    const kubeconfig = join(this.folder, `demo-${maker}${suffix}.yaml`);
+    return { maker, name: `opennebula-demo${suffix}`, kubeconfig };
   }
 
-  // All these commands write the cluster into the file that KUBECONFIG names.
+  // All three tools write the new context to the file in KUBECONFIG.
   private run({ maker, kubeconfig }: MadeCluster, args: readonly string[]): Promise<string> {
     const env = { ...this.env, KUBECONFIG: kubeconfig };
     return new Promise((resolve, reject) => {
       execFile(findExecutable(maker) ?? maker, args, { env }, (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
-        else if (error.code === "ENOENT") reject(new Error(missing(maker)));
-        else reject(new Error(`${maker} can't do it: ${reasonIn(stderr) || error.message}`));
+        else if (error.code === "ENOENT") reject(new Error(describeMissingTool(maker)));
+        else reject(new Error(`${maker} failed: ${extractFailureReason(stderr) || error.message}`));
       });
     });
   }
 }
 
-function missing(maker: Maker): string {
-  return `${maker} has made a cluster for the demo, and there is no ${maker} command any more; install it again, or choose another cluster with --context.`;
+function describeMissingTool(maker: Maker): string {
+  return `The demo's cluster was created with ${maker}, which is no longer on PATH. Install it again, or choose another cluster with --context.`;
 }
 
-/** The file with the number of the process that makes a cluster. */
-function noteOf({ kubeconfig }: MadeCluster): string {
+/** Returns the file with the PID of the process that is creating the cluster. */
+function getPidFile({ kubeconfig }: MadeCluster): string {
   return `${kubeconfig}.process`;
 }
 
-/** Refuses to touch a cluster that a command in another terminal is making. */
-export function refuseUnfinished(made: MadeCluster): void {
-  const note = noteOf(made);
-  // After a restart of the machine, another process may have the number.
-  const isNew = existsSync(note) && Date.now() - statSync(note).mtimeMs < 900_000;
-  if (isNew && runs(Number(readFileSync(note, "utf8")))) {
-    throw new Failure("Another `demo` is making its cluster; try again when that has ended.");
+/** Rejects if another `demo` process is still creating the cluster. */
+export function refuseUnfinished(cluster: MadeCluster): void {
+  const pidFile = getPidFile(cluster);
+  // Ignore an old file, because PIDs are reused after a reboot.
+  const isRecent = existsSync(pidFile) && Date.now() - statSync(pidFile).mtimeMs < 900_000;
+  if (isRecent && isRunning(Number(readFileSync(pidFile, "utf8")))) {
+    throw new UsageError(
+      "DemoInProgress",
+      "Another `demo` is creating its cluster. Try again when it has finished.",
+    );
   }
 }
 
-function runs(pid: number): boolean {
+function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch {
@@ -124,18 +127,17 @@ function runs(pid: number): boolean {
   }
 }
 
-/** True once the command that makes a cluster has written how to log in. */
+/** Returns true once the tool has written the cluster's kubeconfig. */
 export function isWhole({ kubeconfig }: MadeCluster): boolean {
   return readFileSync(kubeconfig, "utf8").trim() !== "";
 }
 
-/** The words that delete a cluster. */
 export function removal({ maker, name }: MadeCluster): readonly string[] {
   return makers[maker].remove(name);
 }
 
-/** The last line of what a command says of its failure, without the advice and the box with which minikube ends. */
-function reasonIn(text: string): string {
+/** Returns the last line of a tool's error output, ignoring the hints and the box that minikube appends. */
+function extractFailureReason(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
   return lines.filter((line) => /^[^*│╭╰]/.test(line)).at(-1) ?? "";
 }

@@ -8,7 +8,7 @@ import type { Plan } from "./plan";
 import { StackSettings } from "./settings";
 import type { FirstVm } from "./vm/firstVm";
 
-/** What the steps have found or made so far. */
+/** State that the steps of `quickstart` share. */
 export class Work {
   private stack: StackSettings | undefined;
   private found: OwnCluster | undefined;
@@ -28,7 +28,7 @@ export class Work {
   }
 
   get cluster(): OwnCluster {
-    if (this.found === undefined) throw new Error("there is no cluster yet");
+    if (this.found === undefined) throw new Error("the cluster hasn't been installed yet");
     return this.found;
   }
 
@@ -37,7 +37,7 @@ export class Work {
   }
 
   get vm(): FirstVm {
-    if (this.started === undefined) throw new Error("there is no VM yet");
+    if (this.started === undefined) throw new Error("the VM hasn't been created yet");
     return this.started;
   }
 
@@ -49,20 +49,19 @@ export class Work {
     return this.cluster.api;
   }
 
-  /** The settings of the stack, which is made if there is none. */
+  /** Returns the stack's settings. Creates the stack if it doesn't exist. */
   async settings(): Promise<StackSettings> {
     const { wishes, tools, cluster } = this;
     this.stack ??= await StackSettings.open(wishes.stack, cluster, tools);
     return this.stack;
   }
 
-  /** An object that is called as the front-end. */
+  /** Returns a reference to the object of a kind that has the front-end's name. */
   async object(apiVersion: string, kind: string): Promise<Address> {
     const { name, namespace } = await this.settings();
     return { apiVersion, kind, name, namespace };
   }
 
-  /** The pod of the front-end. */
   async pod(): Promise<Address> {
     const { name, namespace } = await this.settings();
     return { apiVersion: "v1", kind: "Pod", name: podName(name), namespace };

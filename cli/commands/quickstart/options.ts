@@ -1,7 +1,7 @@
-/** What the user has asked for. */
+/** Parsed options of `quickstart`. */
 export interface Wishes {
   readonly stack: string;
-  /** File with the disk of the virtual machine; undefined for one of the marketplace. */
+  /** Path of the VM's disk image, or undefined to download one from the marketplace. */
   readonly disk: string | undefined;
   readonly image: string | undefined;
   readonly registry: string | undefined;

@@ -7,7 +7,7 @@ import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { nodeAddress } from "../../lib/kubernetes/localNode";
 import type { Tools } from "../../lib/pulumi/commandContext";
 import { chooseDelivery } from "../../lib/simulation/frontEndImage";
-import { errorText, Failure, UsageError } from "../../lib/util/errors";
+import { errorText, UsageError } from "../../lib/util/errors";
 import { type JsonObject, textAt } from "../../lib/util/json";
 import { findCluster, type OwnCluster } from "./cluster";
 import { needsImage, selectRecipient } from "./frontEndImage";
@@ -62,8 +62,8 @@ interface Facts extends Omit<Plan, "text" | "sshPorts"> {
 const prefix = "opennebula-kubernetes";
 
 /** Inspects this host without changing it. Rejects with all problems that would make a later step fail. */
-export async function planFor(wishes: Wishes, host: Host, tools: Tools): Promise<Plan> {
-  const facts = await gatherFacts(wishes, host, tools);
+export async function planFor(options: Wishes, host: Host, tools: Tools): Promise<Plan> {
+  const facts = await gatherFacts(options, host, tools);
   const { config, cluster, address } = facts;
   const ssh = await inspectSshServer(host, {
     user: textAt(config, `${prefix}:enrolment`, "login", "user") ?? "root",
@@ -71,21 +71,24 @@ export async function planFor(wishes: Wishes, host: Host, tools: Tools): Promise
     podRange: findPodRange(cluster),
   });
   const problems = [
-    ...checkOptions(wishes, textAt(config, `${prefix}:name`) ?? wishes.stack),
+    ...checkOptions(options, textAt(config, `${prefix}:name`) ?? options.stack),
     ...(await checkPlatform(facts)),
     ...ssh.problems,
     ...(await checkImage(facts)),
   ];
   if (problems.length > 0) {
-    throw new Failure(`Nothing was changed. Fix this, then try again:\n${formatList(problems)}`);
+    throw new UsageError(
+      "PreflightFailed",
+      `Nothing was changed. Fix this, then try again:\n${formatList(problems)}`,
+    );
   }
-  // If its own k3s is down, the cluster's ID is unknown until k3s is back.
+  // While the managed k3s is down, the cluster ID is unknown, so ownership is checked later.
   if (cluster !== undefined || !facts.hasOwnK3s) {
-    await StackSettings.checkOwnership(wishes.stack, cluster, tools);
+    await StackSettings.checkOwnership(options.stack, cluster, tools);
   }
   const warnings = [...(await listHostWarnings(facts)), ...(await listDownloadWarnings(facts))];
   const text =
-    describe(facts) + (warnings.length > 0 ? `\nWarnings:\n${formatList(warnings)}` : "");
+    formatPlan(facts) + (warnings.length > 0 ? `\nWarnings:\n${formatList(warnings)}` : "");
   return { ...facts, text, sshPorts: ssh.ports };
 }
 
@@ -96,16 +99,17 @@ function findPodRange(cluster: OwnCluster | undefined): string {
   return range.includes(".") ? range : "0.0.0.0/0";
 }
 
-async function gatherFacts(wishes: Wishes, host: Host, { place }: Tools): Promise<Facts> {
+async function gatherFacts(options: Wishes, host: Host, { place }: Tools): Promise<Facts> {
   const system =
     process.platform === "linux" ? knownSystem(host.read("/etc/os-release")) : undefined;
   const architecture = machine();
   if (system === undefined || (architecture !== "x86_64" && architecture !== "aarch64")) {
-    throw new Failure(
+    throw new UsageError(
+      "UnsupportedPlatform",
       "`quickstart` needs Debian 12 or 13, or Ubuntu 24.04 or 26.04, on x86_64 or aarch64. `demo` shows OpenNebula on any computer with Docker.",
     );
   }
-  const config = writtenSettings(place.folder, wishes.stack);
+  const config = writtenSettings(place.folder, options.stack);
   await host.checkRootAccess();
   const cluster = await findCluster(place).catch(async (error: unknown) => {
     // The last run may have been stopped before its k3s answered.
@@ -113,17 +117,18 @@ async function gatherFacts(wishes: Wishes, host: Host, { place }: Tools): Promis
     return undefined;
   });
   if (cluster === undefined && (await isForeignNode(host))) {
-    throw new Failure(
+    throw new UsageError(
+      "HostIsForeignNode",
       "This host is already a node of a Kubernetes cluster, but no kubeconfig leads there. Set KUBECONFIG to that cluster's file, or use another host.",
     );
   }
   const network = await readHostNetwork(host);
   const registered = cluster && nodeAddress(cluster.node);
   return {
-    ...{ host, wishes, env: place.env, config, system, architecture, cluster, network },
+    ...{ host, wishes: options, env: place.env, config, system, architecture, cluster, network },
     address: (isLocalAddress(registered) ? registered : network.address) ?? "127.0.0.1",
     driver: hasKvm(host, architecture) ? "kvm" : "qemu",
-    version: readVersion(place.folder, wishes.stack),
+    version: readVersion(place.folder, options.stack),
     hasOwnK3s: await isOwnK3s(host, cluster),
     user: await findUser(host, place.env),
   };
@@ -195,7 +200,7 @@ async function listDownloadWarnings(facts: Facts): Promise<string[]> {
   const release = `${repository.replace(/\/+$/, "")}/${version}/${system.replace(" ", "/")}/dists/stable/Release`;
   const needsAppliance = wishes.disk === undefined && !("quickstart:network" in config);
   const [packages, marketplace] = await Promise.all([
-    (await hasPackages(host)) ? undefined : tryDownload(host, release),
+    hasPackages(host).then((isInstalled) => (isInstalled ? undefined : tryDownload(host, release))),
     needsAppliance ? tryDownload(host, "https://marketplace.opennebula.io/appliance") : undefined,
   ]);
   return [
@@ -206,7 +211,7 @@ async function listDownloadWarnings(facts: Facts): Promise<string[]> {
   ].filter((warning) => warning !== false);
 }
 
-function describe({ address, system, driver, cluster, version, user }: Facts): string {
+function formatPlan({ address, system, driver, cluster, version, user }: Facts): string {
   const base = cluster === undefined ? "k3s" : `in ${loginName(cluster.login)}`;
   const { needsKey, identityFile } = readUserKeys(user);
   const hasMoved = cluster !== undefined && nodeAddress(cluster.node) !== address;

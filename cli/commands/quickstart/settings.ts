@@ -7,7 +7,7 @@ import { failureOf } from "../../lib/pulumi/cli/runner";
 import type { Tools } from "../../lib/pulumi/commandContext";
 import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
 import { makeLocalState } from "../../lib/pulumi/state/localBackend";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import {
   type JsonObject,
   objectAt,
@@ -22,24 +22,26 @@ import type { ChosenNetwork } from "./host/libvirtNetwork";
 import { enrollmentKeyComment } from "./host/userKeys";
 
 const keyPath = "opennebula-kubernetes:enrolment.login.privateKey";
-/** The number of the cluster for which this command has made a stack. */
-const mark = "quickstart:cluster";
+/** Configuration key with the ID of the cluster for which `quickstart` created the stack. */
+const clusterIdKey = "quickstart:cluster";
 const networkKeys = ["quickstart:network", "quickstart:startsNetwork"] as const;
 /** Set to "yes" while the stack has settings that `up` hasn't deployed. */
 const pendingKey = "quickstart:pending";
-/** What this command writes into the stack's file. */
-const ownSetting =
+/** Matches the settings that `quickstart` writes to the stack configuration file. */
+const managedSetting =
   /^(quickstart:.+|kubernetes:(kubeconfig|context)|opennebula-kubernetes:(name|image\.reference|hypervisors\.0\.(name|address|sshPort|imDriver|vmDriver)|enrolment\.login\.privateKey\.secure))$/;
 
-/** What `planDefault` writes. */
-const ownDefault =
+/** Matches the settings that `planDefault` returns. */
+const managedDefault =
   /^opennebula-kubernetes:(internetProxy\.(url|except\.\d+)|scheduling\.nodeSelector\.kubernetes\.io\/hostname)$/;
 
-/** The settings of a stack that this command has made. */
+/** Reads and writes the configuration of a stack that `quickstart` manages. */
 export class StackSettings {
   private constructor(private readonly backend: Backend) {}
 
-  /** Opens a stack, and makes it if there is none. It refuses one that somebody else has deployed. */
+  /**
+   * Opens a stack, and creates it if it doesn't exist. Rejects a stack that `quickstart` didn't deploy to this cluster.
+   */
   static async open(
     stack: string,
     { api }: Pick<OwnCluster, "api">,
@@ -47,15 +49,15 @@ export class StackSettings {
   ): Promise<StackSettings> {
     const { pulumi, place } = tools;
     const found = await findBackend(pulumi, stack, place);
-    const home = found?.place ?? (await makeLocalState(place, true));
+    const execOptions = found?.place ?? (await makeLocalState(place, true));
     if (found?.configuration === undefined) {
-      const made = await pulumi.ask(["stack", "select", "--create", stack], home);
-      if (made.code !== 0) throw failureOf(made);
+      const result = await pulumi.ask(["stack", "select", "--create", stack], execOptions);
+      if (result.code !== 0) throw failureOf(result);
     }
-    const settings = new StackSettings(await opened(stack, home, tools));
-    const number = await numberOf(api);
-    await settings.rejectIfForeign(number);
-    if (!settings.has(mark)) await settings.write({ [mark]: number });
+    const settings = new StackSettings(await openBackend(stack, execOptions, tools));
+    const clusterId = await numberOf(api);
+    await settings.rejectIfForeign(clusterId);
+    if (!settings.has(clusterIdKey)) await settings.write({ [clusterIdKey]: clusterId });
     return settings;
   }
 
@@ -71,14 +73,15 @@ export class StackSettings {
   }
 
   private async rejectIfForeign(clusterId: string | undefined): Promise<void> {
-    if (this.has(mark) && textAt(this.written, mark) === clusterId) return;
-    if (!this.has(mark) && (await this.resources()).length === 0) return;
-    throw new Failure(
-      `The stack "${this.stack}" is there already, and \`quickstart\` didn't make it for this cluster; choose another name with --stack.`,
+    if (this.has(clusterIdKey) && textAt(this.written, clusterIdKey) === clusterId) return;
+    if (!this.has(clusterIdKey) && (await this.resources()).length === 0) return;
+    throw new UsageError(
+      "StackNotManaged",
+      `The stack "${this.stack}" already exists, and \`quickstart\` didn't create it for this cluster. Choose another name with --stack.`,
     );
   }
 
-  /** The stack that this command has made for a cluster; undefined if there is none. */
+  /** Returns the stack if `quickstart` created it for this cluster. */
   static async made(
     stack: string,
     { api }: Pick<OwnCluster, "api">,
@@ -87,14 +90,14 @@ export class StackSettings {
     const backend = await findBackend(pulumi, stack, place);
     if (backend?.configuration === undefined) return undefined;
     const settings = new StackSettings(backend);
-    return textAt(settings.written, mark) === (await numberOf(api)) ? settings : undefined;
+    return textAt(settings.written, clusterIdKey) === (await numberOf(api)) ? settings : undefined;
   }
 
   get stack(): string {
     return this.backend.stack;
   }
 
-  /** Name of the hypervisor that this machine is. */
+  /** Name of this host in OpenNebula. */
   get hypervisor(): string | undefined {
     const [first] = objectsAt(this.written, "opennebula-kubernetes:hypervisors");
     return textAt(this.localHypervisor?.entry ?? first, "name");
@@ -137,7 +140,7 @@ export class StackSettings {
     return { ...Object.fromEntries(entries), [marker]: "yes" };
   }
 
-  /** The network of libvirt for the first virtual machine. */
+  /** The libvirt network of the first VM. */
   get network(): ChosenNetwork | undefined {
     const [name, isStarted] = networkKeys.map((key) => textAt(this.written, key));
     return name === undefined ? undefined : { name, isStarted: isStarted === "yes" };
@@ -156,7 +159,7 @@ export class StackSettings {
     return textAt(this.written, "opennebula-kubernetes:namespace") ?? this.name;
   }
 
-  /** What it says of the hypervisor's packages. */
+  /** Version and repository of the host's OpenNebula packages. */
   get packages(): { version: string; packageRepository?: string; packageKey?: string } {
     const enrolment = objectAt(this.written, "opennebula-kubernetes:enrolment");
     const packageRepository = textAt(enrolment, "packageRepository");
@@ -168,7 +171,7 @@ export class StackSettings {
     };
   }
 
-  /** True if the stack's file has a setting, also one that a person wrote. */
+  /** Returns true if the stack configuration file has the key, regardless of who set it. */
   has(key: string): boolean {
     return this.written[key] !== undefined;
   }
@@ -178,68 +181,77 @@ export class StackSettings {
     return writtenSettings(this.backend.place.folder, this.backend.stack);
   }
 
-  /** Writes settings, each under its path. */
+  /** Writes values by property path. */
   async write(settings: Readonly<Record<string, string>>): Promise<void> {
-    const words = Object.entries(settings).flatMap(([path, value]) => [
+    const args = Object.entries(settings).flatMap(([path, value]) => [
       "--plaintext",
       `${path}=${value}`,
     ]);
-    await this.backend.succeed(["config", "set-all", "--path", ...words]);
+    await this.backend.succeed(["config", "set-all", "--path", ...args]);
   }
 
-  /** Image of the front-end, unless `up` builds one. */
+  /** The front-end's image reference, or undefined if `up` builds the image. */
   get reference(): string | undefined {
     return textAt(this.written, "opennebula-kubernetes:image", "reference");
   }
 
-  /** True unless the stack's file names another image than the one that runs. */
+  /** Returns false if the StatefulSet has a different image than the stack configuration file. */
   async isDeployed(api: Api): Promise<boolean> {
     const { name, namespace, reference } = this;
-    const set = await api.find({ apiVersion: "apps/v1", kind: "StatefulSet", name, namespace });
-    const [container] = objectsAt(set, "spec", "template", "spec", "containers");
+    const statefulSet = await api.find({
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      name,
+      namespace,
+    });
+    const [container] = objectsAt(statefulSet, "spec", "template", "spec", "containers");
     return reference === undefined || textAt(container, "image") === reference;
   }
 
-  /** The line by which a machine lets `up` log in; undefined if there is no key yet. */
+  /** Returns the `authorized_keys` line for the enrollment key, or undefined if the stack has no key yet. */
   async loginLine(): Promise<string | undefined> {
     const { code, stdout } = await this.backend.ask(["config", "get", "--path", keyPath]);
-    return code === 0 ? lineOf(sshpk.parsePrivateKey(stdout.trim(), "auto")) : undefined;
+    return code === 0
+      ? formatAuthorizedKey(sshpk.parsePrivateKey(stdout.trim(), "auto"))
+      : undefined;
   }
 
-  /** Makes the key for it, and returns that line. */
+  /** Generates the enrollment key, stores it as a secret, and returns its `authorized_keys` line. */
   async makeKey(): Promise<string> {
     const key = sshpk.generatePrivateKey("ed25519");
-    const words = ["config", "set", "--secret", "--path", keyPath];
-    await this.backend.succeed(words, key.toString("openssh"));
-    return lineOf(key);
+    const args = ["config", "set", "--secret", "--path", keyPath];
+    await this.backend.succeed(args, key.toString("openssh"));
+    return formatAuthorizedKey(key);
   }
 
-  /** What the stack has deployed. */
+  /** Returns the resources in the stack's state. */
   async resources(): Promise<JsonObject[]> {
     return objectsAt(await this.backend.state(), "deployment", "resources");
   }
 
-  /** Takes away the lock of a process that was killed. */
+  /** Removes the state lock that a killed process left. */
   async unlock(): Promise<void> {
     await this.backend.succeed(["cancel", "--yes"]);
   }
 
-  /** Deletes the stack, which has no resources any more. Its file stays, with a sentence, if a person has written into it. */
+  /**
+   * Deletes the empty stack. If the user has added settings, keeps the configuration file and returns a note about it.
+   */
   async remove(): Promise<string> {
     const { written, stack } = this;
-    const own = Object.keys(written).filter((key) => isOwn(key, written));
-    if (own.length === Object.keys(written).length) {
+    const managedKeys = Object.keys(written).filter((key) => isManagedSetting(key, written));
+    if (managedKeys.length === Object.keys(written).length) {
       await this.backend.succeed(["stack", "rm", "--yes"]);
       return "";
     }
-    await this.backend.succeed(["config", "rm-all", ...own]);
+    await this.backend.succeed(["config", "rm-all", ...managedKeys]);
     await this.backend.succeed(["stack", "rm", "--yes", "--preserve-config"]);
-    return ` Pulumi.${stack}.yaml stays with your settings.`;
+    return ` Pulumi.${stack}.yaml was kept, because it has your settings.`;
   }
 }
 
-/** True if this command has written all of a setting. */
-function isOwn(key: string, written: JsonObject): boolean {
+/** Returns true if `quickstart` wrote every value below a configuration key. */
+function isManagedSetting(key: string, written: JsonObject): boolean {
   const value = written[key] ?? null;
   const hasMarker = key.replace(/^[^:]+:/, "quickstart:wrote-") in written;
   const parts: string[] = [];
@@ -248,18 +260,20 @@ function isOwn(key: string, written: JsonObject): boolean {
     parts.push([key, ...path].join("."));
     return part;
   });
-  return parts.every((part) => ownSetting.test(part) || (hasMarker && ownDefault.test(part)));
+  return parts.every(
+    (part) => managedSetting.test(part) || (hasMarker && managedDefault.test(part)),
+  );
 }
 
-function lineOf(key: sshpk.PrivateKey): string {
+function formatAuthorizedKey(key: sshpk.PrivateKey): string {
   const publicKey = key.toPublic();
   publicKey.comment = enrollmentKeyComment;
   return publicKey.toString("ssh").trim();
 }
 
-/** Settings in the stack's file, under their full names; none if there is no file. */
-export function writtenSettings(folder: string, stack: string): JsonObject {
-  const project = readProject(folder);
+/** Returns the values in a stack configuration file by namespaced key, or an empty object if the file is missing. */
+export function writtenSettings(directory: string, stack: string): JsonObject {
+  const project = readProject(directory);
   const file = fileOfStack(project, stack);
   const settings = file === undefined ? {} : objectAt(readYaml(file), "config");
   return Object.fromEntries(
@@ -271,10 +285,10 @@ export function writtenSettings(folder: string, stack: string): JsonObject {
 }
 
 /** Returns the OpenNebula version that `up` deploys: the stack's, or else the project's default. */
-export function readVersion(folder: string, stack: string): string {
-  const { name, config } = readProject(folder);
+export function readVersion(directory: string, stack: string): string {
+  const { name, config } = readProject(directory);
   const version =
-    writtenSettings(folder, stack)[`${name}:version`] ?? valueAt(config, "version", "default");
+    writtenSettings(directory, stack)[`${name}:version`] ?? valueAt(config, "version", "default");
   // YAML reads an unquoted 7.4 as a number.
   return typeof version === "string" || typeof version === "number" ? String(version) : "7.4";
 }
@@ -288,12 +302,12 @@ export function chooseHypervisorName(name = hostname()): string {
   return isValid ? short : "kvm1";
 }
 
-async function opened(
+async function openBackend(
   stack: string,
-  home: Tools["place"],
+  execOptions: Tools["place"],
   { pulumi }: Pick<Tools, "pulumi">,
 ): Promise<Backend> {
-  const backend = await findBackend(pulumi, stack, home);
+  const backend = await findBackend(pulumi, stack, execOptions);
   if (backend?.configuration !== undefined) return backend;
-  throw new Error(`Pulumi has no stack "${stack}".`);
+  throw new Error(`The stack "${stack}" doesn't exist.`);
 }

@@ -38,8 +38,8 @@ import { waitForLock } from "./waitForStackLock";
 /** A part of the cloud. After an interruption, only the missing parts are created. */
 interface Step {
   readonly name: string;
-  readonly isDone: (work: Work) => boolean | Promise<boolean>;
-  readonly run: (work: Work) => Promise<void>;
+  readonly isDone: (context: Work) => boolean | Promise<boolean>;
+  readonly run: (context: Work) => Promise<void>;
 }
 
 const prefix = "opennebula-kubernetes";
@@ -48,29 +48,33 @@ const steps: readonly Step[] = [
   {
     name: "k3s",
     isDone: ({ hasCluster }) => hasCluster,
-    run: async (work) => {
-      await installK3s(work.host);
-      work.cluster = await startedCluster(work.tools.place);
+    run: async (context) => {
+      await installK3s(context.host);
+      context.cluster = await startedCluster(context.tools.place);
     },
   },
   {
     name: "node address",
     isDone: ({ cluster }) => isLocalAddress(nodeAddress(cluster.node)),
-    run: async (work) => {
-      work.cluster = await refreshNodeAddress(work.cluster, work.host, work.tools.place);
+    run: async (context) => {
+      context.cluster = await refreshNodeAddress(
+        context.cluster,
+        context.host,
+        context.tools.place,
+      );
     },
   },
   {
     name: "front-end image",
-    isDone: async (work) => {
-      const { written, reference } = await work.settings();
-      const { image } = work.wishes;
+    isDone: async (context) => {
+      const { written, reference } = await context.settings();
+      const { image } = context.wishes;
       if (image !== undefined) return reference === image;
-      return !(await needsImage(written, work.cluster, work.host));
+      return !(await needsImage(written, context.cluster, context.host));
     },
-    run: async (work) => {
-      const { wishes, cluster, host, tools, plan } = work;
-      const settings = await work.settings();
+    run: async (context) => {
+      const { wishes, cluster, host, tools, plan } = context;
+      const settings = await context.settings();
       const wanted = { version: plan.version, current: settings.reference };
       const to = selectRecipient(cluster, wishes.registry);
       const reference = wishes.image ?? (await provideFrontEndImage(wanted, to, host, tools));
@@ -79,38 +83,40 @@ const steps: readonly Step[] = [
   },
   {
     name: "pod-to-host connections",
-    isDone: async (work) => (await work.settings()).has(`${prefix}:hypervisors`),
+    isDone: async (context) => (await context.settings()).has(`${prefix}:hypervisors`),
     run: addHypervisor,
   },
   {
     name: "stack configuration",
-    isDone: async (work) => Object.keys(await planSettings(work)).length === 0,
-    run: async (work) => {
-      await pinLocalBuild((await work.settings()).reference, work.cluster, work.host);
-      await (await work.settings()).writePending(await planSettings(work));
+    isDone: async (context) => Object.keys(await planSettings(context)).length === 0,
+    run: async (context) => {
+      await pinLocalBuild((await context.settings()).reference, context.cluster, context.host);
+      await (await context.settings()).writePending(await planSettings(context));
     },
   },
   {
     name: "SSH key for this host",
-    isDone: async (work) => {
-      const line = await (await work.settings()).loginLine();
-      return line !== undefined && isAdmitted(line, work.host);
+    isDone: async (context) => {
+      const line = await (await context.settings()).loginLine();
+      return line !== undefined && isAdmitted(line, context.host);
     },
-    run: async (work) => {
-      const settings = await work.settings();
+    run: async (context) => {
+      const settings = await context.settings();
       const line = (await settings.loginLine()) ?? (await settings.makeKey());
-      await admit(line, work.host);
+      await admit(line, context.host);
     },
   },
   {
     name: "front-end and hypervisor",
-    isDone: async (work) => {
-      const settings = await work.settings();
+    isDone: async (context) => {
+      const settings = await context.settings();
       // An `up` that was killed leaves a lock, and then something may be missing.
-      if (locksAt(`file://${work.tools.place.folder}`, work.wishes.stack).length > 0) return false;
-      if (settings.isPending || !(await settings.isDeployed(work.api))) return false;
+      if (locksAt(`file://${context.tools.place.folder}`, context.wishes.stack).length > 0) {
+        return false;
+      }
+      if (settings.isPending || !(await settings.isDeployed(context.api))) return false;
       // oned doesn't answer before the first `up`.
-      return findHypervisor(work).then(isMonitored, () => false);
+      return findHypervisor(context).then(isMonitored, () => false);
     },
     run: deploy,
   },
@@ -119,31 +125,31 @@ const steps: readonly Step[] = [
 ];
 
 /** Runs the steps that aren't done yet, and prints how long each took. */
-export async function runSteps(work: Work): Promise<void> {
+export async function runSteps(context: Work): Promise<void> {
   for (const { name, isDone, run } of steps) {
-    if (await isDone(work)) continue;
-    const began = Date.now();
-    await telling(run(work), (seconds) => {
-      work.tools.say(`  ${name}, ${seconds} s so far`);
+    if (await isDone(context)) continue;
+    const startedAt = Date.now();
+    await telling(run(context), (seconds) => {
+      context.tools.say(`  ${name}, ${seconds} s so far`);
     });
-    const seconds = Math.round((Date.now() - began) / 1000);
-    work.tools.say(`  ${name.padEnd(26)}${String(seconds).padStart(4)} s`);
+    const seconds = Math.round((Date.now() - startedAt) / 1000);
+    context.tools.say(`  ${name.padEnd(26)}${String(seconds).padStart(4)} s`);
   }
 }
 
 /** Checks that pods reach this host, and then adds it to the stack as the hypervisor. */
-async function addHypervisor(work: Work): Promise<void> {
-  const { cluster, host, plan } = work;
-  const settings = await work.settings();
+async function addHypervisor(context: Work): Promise<void> {
+  const { cluster, host, plan } = context;
+  const settings = await context.settings();
   const [sshPort = 22] = plan.sshPorts;
   const image = settings.reference;
   if (image !== undefined) await tryPorts(cluster, image, host, sshPort);
-  const { kubeconfig, context } = cluster.settings;
+  const { kubeconfig, context: kubeContext } = cluster.settings;
   const [path, name] = [`${prefix}:hypervisors[0]`, chooseHypervisorName()];
   await settings.write({
     [`${prefix}:name`]: settings.name,
     ...(kubeconfig === undefined ? {} : { "kubernetes:kubeconfig": kubeconfig }),
-    ...(context === undefined ? {} : { "kubernetes:context": context }),
+    ...(kubeContext === undefined ? {} : { "kubernetes:context": kubeContext }),
     "quickstart:localHost": name,
     [`${path}.name`]: name,
     [`${path}.address`]: nodeAddress(cluster.node) ?? "",
@@ -154,16 +160,16 @@ async function addHypervisor(work: Work): Promise<void> {
 }
 
 /** Returns the settings that follow from the current state of this host and are not in the stack yet. */
-async function planSettings(work: Work): Promise<Record<string, string>> {
-  const { node } = work.cluster;
-  const settings = await work.settings();
-  const proxy = readProxy(work.tools.place.env)?.setting;
+async function planSettings(context: Work): Promise<Record<string, string>> {
+  const { node } = context.cluster;
+  const settings = await context.settings();
+  const proxy = readProxy(context.tools.place.env)?.setting;
   const exceptions = (proxy?.except ?? []).map(
     (entry, index) => [`except[${index}]`, entry] as const,
   );
   const hostname = textAt(node, "metadata", "labels", "kubernetes.io/hostname");
   return {
-    ...planHypervisorUpdate(settings, nodeAddress(node) ?? "", work.plan.sshPorts),
+    ...planHypervisorUpdate(settings, nodeAddress(node) ?? "", context.plan.sshPorts),
     ...(proxy && settings.planDefault("internetProxy", [["url", proxy.url], ...exceptions])),
     // Only this node has a locally built image, so Jobs must not run on a node that joins later.
     ...(isLocalBuild(settings.reference) &&
@@ -172,9 +178,9 @@ async function planSettings(work: Work): Promise<Record<string, string>> {
   };
 }
 
-async function deploy(work: Work): Promise<void> {
-  const { host, tools, wishes } = work;
-  const settings = await work.settings();
+async function deploy(context: Work): Promise<void> {
+  const { host, tools, wishes } = context;
+  const settings = await context.settings();
   await waitForLock(wishes.stack, tools, () => settings.unlock());
   await configureAptProxy(host, settings, (url) => proxyFor(url, tools.place.env) !== undefined);
   const packages = installPackages(host, settings).catch((error: unknown) => {
@@ -188,17 +194,19 @@ async function deploy(work: Work): Promise<void> {
   await packages;
   await settings.clearPending();
   // `up` only warns about a host that it can't reach. The VM would then stay pending, and hide the cause.
-  const one = new OneClient(work.api, await work.pod());
-  if (await one.poll(120, async () => isMonitored(await findHypervisor(work)) || undefined)) return;
-  const reason = (await findHypervisor(work))?.text("TEMPLATE/ERROR") || "no error is recorded";
+  const one = new OneClient(context.api, await context.pod());
+  if (await one.poll(120, async () => isMonitored(await findHypervisor(context)) || undefined)) {
+    return;
+  }
+  const reason = (await findHypervisor(context))?.text("TEMPLATE/ERROR") || "no error is recorded";
   throw new Error(
     `OpenNebula doesn't monitor the host ${settings.hypervisor ?? ""} (${reason}). Check \`${commandName} status\` and \`journalctl -u ssh\`, then run this again.`,
   );
 }
 
-async function findHypervisor(work: Work): Promise<XmlElement | undefined> {
-  const { hypervisor } = await work.settings();
-  const hosts = await new OneClient(work.api, await work.pod()).list("host");
+async function findHypervisor(context: Work): Promise<XmlElement | undefined> {
+  const { hypervisor } = await context.settings();
+  const hosts = await new OneClient(context.api, await context.pod()).list("host");
   return hosts.find((host) => host.text("NAME") === hypervisor);
 }
 
@@ -206,37 +214,41 @@ function isMonitored(host: XmlElement | undefined): boolean {
   return ["1", "2"].includes(host?.text("STATE") ?? "");
 }
 
-async function startVm(work: Work): Promise<void> {
+async function startVm(context: Work): Promise<void> {
   const {
     host,
     plan,
     wishes: { disk },
-  } = work;
-  const settings = await work.settings();
+  } = context;
+  const settings = await context.settings();
   const network = await startNetwork(host, settings.network, (chosen) =>
     settings.writeNetwork(chosen),
   );
   await allowForwarding(host, network.bridge);
   const { publicKeys } = await ensureUserKeys(host, plan.user);
-  const upload = disk === undefined ? undefined : (path: string) => uploadFile(work, disk, path);
-  const one = new OneClient(work.api, await work.pod());
-  work.vm = await ensureFirstVm(one, { ...plan, network, publicKeys, upload });
+  const upload = disk === undefined ? undefined : (path: string) => uploadFile(context, disk, path);
+  const one = new OneClient(context.api, await context.pod());
+  context.vm = await ensureFirstVm(one, { ...plan, network, publicKeys, upload });
 }
 
-async function uploadFile(work: Work, source: string, target: string): Promise<void> {
+async function uploadFile(context: Work, source: string, target: string): Promise<void> {
   const [stdout, stderr] = [new Text(), new Text()];
   const stdin = createReadStream(source).pipe(new PassThrough());
   // Older clusters can't signal the end of the input, so the size does.
   const size = String(statSync(source).size);
   const script = 'head -c "$1" >"$2" && [[ $(stat -c %s "$2") == "$1" ]]';
   const command = ["bash", "-c", script, "bash", size, target];
-  const code = await work.api.run(await work.pod(), "oned", command, { stdin, stdout, stderr });
+  const code = await context.api.run(await context.pod(), "oned", command, {
+    stdin,
+    stdout,
+    stderr,
+  });
   if (code === 0) return;
   const reason = stderr.text.trim() || "the copy is incomplete";
   throw new Error(`${source} can't be copied to the front-end (${reason}). Run this again.`);
 }
 
-// A disk of the user's may have no SSH server, so a ping is enough there.
+// A user-supplied disk image may have no SSH server, so a ping is enough for it.
 async function isGuestUp({ host, vm }: Work): Promise<boolean> {
   if (await host.answersSsh(vm.address, 22)) return true;
   if (vm.isAppliance) return false;
@@ -246,14 +258,14 @@ async function isGuestUp({ host, vm }: Work): Promise<boolean> {
   );
 }
 
-async function waitForGuest(work: Work): Promise<void> {
-  const seconds = work.plan.driver === "kvm" ? 180 : 900;
+async function waitForGuest(context: Work): Promise<void> {
+  const seconds = context.plan.driver === "kvm" ? 180 : 900;
   const deadline = Date.now() + seconds * 1000;
   while (Date.now() < deadline) {
-    if (await isGuestUp(work)) return;
+    if (await isGuestUp(context)) return;
     await sleep(1000);
   }
   throw new Error(
-    `The VM runs, but doesn't answer at ${work.vm.address} after ${seconds} s. Its console in Sunstone shows why.`,
+    `The VM runs, but doesn't answer at ${context.vm.address} after ${seconds} s. Its console in Sunstone shows why.`,
   );
 }

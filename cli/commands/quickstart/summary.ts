@@ -28,10 +28,10 @@ export interface Access {
 }
 
 /** Returns the last lines of `quickstart`: where the cloud is, and how to log in. */
-export async function endingOf(work: Work): Promise<string> {
-  const { api, vm, wishes, plan, host } = work;
-  const service = await api.find(await work.object("v1", "Service"));
-  const statefulSet = await api.find(await work.object("apps/v1", "StatefulSet"));
+export async function endingOf(context: Work): Promise<string> {
+  const { api, vm, wishes, plan, host } = context;
+  const service = await api.find(await context.object("v1", "Service"));
+  const statefulSet = await api.find(await context.object("apps/v1", "StatefulSet"));
   const knownHosts = `${plan.user.home}/.ssh/known_hosts`;
   const access = formatAccess({
     vm,
@@ -42,9 +42,9 @@ export async function endingOf(work: Work): Promise<string> {
     ),
     identityFile: readUserKeys(plan.user).identityFile,
     user: plan.user.name,
-    hostAddress: nodeAddress(work.cluster.node) ?? "",
+    hostAddress: nodeAddress(context.cluster.node) ?? "",
     sshPort: plan.sshPorts[0] ?? 22,
-    connection: work.tools.place.env["SSH_CONNECTION"],
+    connection: context.tools.place.env["SSH_CONNECTION"],
     serviceAddress: textAt(service, "spec", "clusterIP") ?? "",
     password: await passwordOf(api, statefulSet ?? {}),
   });

@@ -4,25 +4,25 @@ import type { Tools } from "../../lib/pulumi/commandContext";
 import { type Lock, locksAt, mayRun } from "../../lib/pulumi/state/lock";
 
 /**
- * Waits for an `up` that outlived the command which began it, and calls `release` if another was killed: Pulumi then takes the
- * state for locked.
+ * Waits while an `up` from an earlier run still holds the stack's lock. Calls `release` if a killed process left the
+ * lock.
  */
 export async function waitForLock(
   stack: string,
   { place, say }: Pick<Tools, "place" | "say">,
   release: () => Promise<unknown>,
 ): Promise<void> {
-  const look = () => locksAt(`file://${place.folder}`, stack);
-  let found = look();
-  if (found.some(runsHere)) say("  The last `up` is still at work; this waits for it.");
-  while (found.some(runsHere)) {
+  const listLocks = () => locksAt(`file://${place.folder}`, stack);
+  let locks = listLocks();
+  if (locks.some(isHeldLocally)) say("  Waiting for the previous `up` to finish.");
+  while (locks.some(isHeldLocally)) {
     await sleep(1000);
-    found = look();
+    locks = listLocks();
   }
-  // Another machine may use the same folder.
-  if (found.length > 0 && !found.some(mayRun)) await release();
+  // A lock from another host may be live, if the directory is shared.
+  if (locks.length > 0 && !locks.some(mayRun)) await release();
 }
 
-function runsHere(lock: Lock): boolean {
+function isHeldLocally(lock: Lock): boolean {
   return lock.host === hostname() && mayRun(lock);
 }

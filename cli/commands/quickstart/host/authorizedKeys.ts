@@ -1,24 +1,25 @@
 import type { Host } from "./host";
 
-const ofRoot = "/root/.ssh/authorized_keys";
+const rootKeysFile = "/root/.ssh/authorized_keys";
 
-/** True if root lets somebody in with a key; `line` is as in the file. */
-export async function isAdmitted(line: string, host: Host, file = ofRoot): Promise<boolean> {
+/** Returns true if root's `authorized_keys` has the line. */
+export async function isAdmitted(line: string, host: Host, file = rootKeysFile): Promise<boolean> {
   const lines = await host.asRoot("bash", "-c", 'cat "$1" 2>/dev/null || true', "bash", file);
   return lines.split("\n").includes(line);
 }
 
-/** Lets somebody in as root with a key. */
-export async function admit(line: string, host: Host, file = ofRoot): Promise<void> {
-  // The last line of the file may lack its end.
+/** Appends a line to root's `authorized_keys`. */
+export async function admit(line: string, host: Host, file = rootKeysFile): Promise<void> {
+  // The file may lack a final newline.
   const script = `install -d -m 700 "\${1%/*}"; touch "$1"; chmod 600 "$1"
     [[ -z $(tail -c 1 "$1") ]] || echo >>"$1"; echo "$2" >>"$1"`;
   await host.asRoot("bash", "-ec", script, "bash", file, line);
 }
 
-/** Takes a key out of the list again, and leaves all others. */
-export async function dismiss(line: string, host: Host, file = ofRoot): Promise<void> {
-  // In one step: a full disk or a power cut must lock nobody out. The copy keeps owner and mode.
+/** Removes a line from root's `authorized_keys`, and keeps all others. */
+export async function dismiss(line: string, host: Host, file = rootKeysFile): Promise<void> {
+  // Replace the file atomically, so that a full disk or a power failure can't lock users out. `cp -p` keeps owner and
+  // mode.
   const script = `[[ -e $1 ]] || exit 0; file=$(realpath "$1"); cp -p "$file" "$file.new"
     grep -vxF -- "$2" "$file" >"$file.new" || (( $? == 1 )); sync "$file.new"; mv "$file.new" "$file"`;
   await host.asRoot("bash", "-ec", script, "bash", file, line);

@@ -6,69 +6,75 @@ import type { Address, Api } from "../../../lib/kubernetes/client";
 import { nodeAddress } from "../../../lib/kubernetes/localNode";
 import { nameOf } from "../../../lib/kubernetes/objectMeta";
 import { problemOf } from "../../../lib/kubernetes/podStatus";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import { type JsonObject, objectsAt, textAt, textsAt, valueAt } from "../../../lib/util/json";
 import { enumerated } from "../../../lib/util/text";
 import type { OwnCluster } from "../cluster";
 import type { Host } from "./host";
 
-const pod: Address = {
+const probePod: Address = {
   apiVersion: "v1",
   kind: "Pod",
   name: "opennebula-quickstart-ports",
   namespace: "default",
 };
 
-const slice: Address = {
+const apiEndpointSlice: Address = {
   ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" },
   ...{ name: "kubernetes", namespace: "default" },
 };
 
-/** SSH, the console of the first virtual machine, and the cluster's API if it runs here. */
-async function portsOf(api: Api, address: string, sshPort: number): Promise<number[]> {
-  const found = await api.find(slice).catch(() => undefined);
-  const isHere = objectsAt(found, "endpoints").some((one) =>
-    textsAt(one, "addresses").includes(address),
+/**
+ * Returns the ports that pods must reach on this host: SSH, the first VM's console, and the Kubernetes API if it runs
+ * here.
+ */
+async function listRequiredPorts(api: Api, address: string, sshPort: number): Promise<number[]> {
+  const found = await api.find(apiEndpointSlice).catch(() => undefined);
+  const isApiLocal = objectsAt(found, "endpoints").some((endpoint) =>
+    textsAt(endpoint, "addresses").includes(address),
   );
-  const own = objectsAt(found, "ports").map((one) => Number(valueAt(one, "port")));
-  return [sshPort, 5900, ...(isHere ? own : [])];
+  const apiPorts = objectsAt(found, "ports").map((port) => Number(valueAt(port, "port")));
+  return [sshPort, 5900, ...(isApiLocal ? apiPorts : [])];
 }
 
-/** Tries from a pod whether it reaches this machine. An error names the missing rule of the firewall. */
+/** Checks from a pod that this host's ports are reachable. The error includes the missing firewall rule. */
 export async function tryPorts(
   { api, node }: OwnCluster,
   image: string,
   host: Host,
   sshPort: number,
 ): Promise<void> {
-  const console = await listening(5900);
+  const consoleStub = await listenOn(5900);
   try {
-    await gone(api);
+    await deleteProbePod(api);
     const address = nodeAddress(node) ?? "";
-    const ports = await portsOf(api, address, sshPort);
-    await api.create(podTo(address, ports, nameOf(node) ?? "", image));
-    const closed = await closedPorts(api);
+    const ports = await listRequiredPorts(api, address, sshPort);
+    await api.create(buildProbePod(address, ports, nameOf(node) ?? "", image));
+    const closed = await waitForBlockedPorts(api);
     if (closed === "") return;
-    const tried = textAt(await api.find(pod), "status", "podIP") ?? "";
-    const range = textAt(node, "spec", "podCIDR") ?? `${tried}/16`;
-    throw new Failure(
-      `Pods don't reach port ${enumerated(closed.split(" "))} of this host. Allow it in the firewall as root, then run this again:\n` +
-        `  ${await ruleFor(range, [String(sshPort), "5900:5999", ...ports.slice(2).map(String)], host)}`,
+    const podAddress = textAt(await api.find(probePod), "status", "podIP") ?? "";
+    const range = textAt(node, "spec", "podCIDR") ?? `${podAddress}/16`;
+    throw new UsageError(
+      "PortsBlocked",
+      `Pods can't reach port ${enumerated(closed.split(" "))} of this host. Add this firewall rule as root, then try again:\n` +
+        `  ${await suggestFirewallRule(range, [String(sshPort), "5900:5999", ...ports.slice(2).map(String)], host)}`,
     );
   } finally {
-    console.close();
-    await api.remove(pod).catch(() => undefined);
+    consoleStub.close();
+    await api.remove(probePod).catch(() => undefined);
   }
 }
 
-/** Answers at a port, so that a closed one differs from one where nothing runs yet. It may be taken, which is as good. */
-async function listening(port: number): Promise<Server> {
+/**
+ * Listens on a port, so that a refused connection means a firewall. If the port is in use, its owner answers instead.
+ */
+async function listenOn(port: number): Promise<Server> {
   const server = createServer((socket) => socket.on("error", () => undefined).end());
   await once(server.listen(port), "listening").catch(() => undefined);
   return server;
 }
 
-function podTo(
+function buildProbePod(
   address: string,
   ports: readonly number[],
   nodeName: string,
@@ -82,7 +88,7 @@ function podTo(
   const container = { name: "ports", image, command: ["bash", "-c", script] };
   return {
     ...{ apiVersion: "v1", kind: "Pod" },
-    metadata: { name: pod.name, namespace: "default" },
+    metadata: { name: probePod.name, namespace: "default" },
     spec: {
       ...{ nodeName, restartPolicy: "Never", activeDeadlineSeconds: 600 },
       ...{ automountServiceAccountToken: false, terminationGracePeriodSeconds: 0 },
@@ -91,57 +97,61 @@ function podTo(
   };
 }
 
-/** The ports that the pod didn't reach, with spaces. */
-async function closedPorts(api: Api): Promise<string> {
-  let stuck = 0;
+/** Waits for the probe pod, and returns the ports that it couldn't reach, separated by spaces. */
+async function waitForBlockedPorts(api: Api): Promise<string> {
+  let stuckPolls = 0;
   for (;;) {
-    const found = await api.find(pod);
+    const found = await api.find(probePod);
     const phase = textAt(found, "status", "phase");
-    const [, closed] = /^closed:(.*)$/m.exec(await api.log(pod)) ?? [];
+    const [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
     if (closed !== undefined) return closed;
-    stuck = problemOf(found)?.state === "stuck" ? stuck + 1 : 0;
-    // What keeps the image from running, `up` explains better. A registry may be away for a moment.
-    if (phase === undefined || /Failed|Succeeded/.test(phase) || stuck === 100) return "";
+    stuckPolls = problemOf(found)?.state === "stuck" ? stuckPolls + 1 : 0;
+    // If the pod can't start, skip the check, because `up` reports that better. Allow 30 s for a registry to recover.
+    if (phase === undefined || /Failed|Succeeded/.test(phase) || stuckPolls === 100) return "";
     await sleep(300);
   }
 }
 
-async function gone(api: Api): Promise<void> {
-  await api.remove(pod);
-  while ((await api.find(pod)) !== undefined) await sleep(300);
+async function deleteProbePod(api: Api): Promise<void> {
+  await api.remove(probePod);
+  while ((await api.find(probePod)) !== undefined) await sleep(300);
 }
 
-const ofIptables = "ip filter INPUT";
+const iptablesInputChain = "ip filter INPUT";
 
-async function ruleFor(range: string, ports: readonly string[], host: Host): Promise<string> {
-  const ask = async (command: string, ...words: string[]): Promise<string> =>
-    host.has(command) ? host.asRoot(command, ...words).catch(() => "") : "";
-  if ((await ask("ufw", "status")).includes("Status: active")) {
+async function suggestFirewallRule(
+  range: string,
+  ports: readonly string[],
+  host: Host,
+): Promise<string> {
+  const query = async (command: string, ...args: string[]): Promise<string> =>
+    host.has(command) ? host.asRoot(command, ...args).catch(() => "") : "";
+  if ((await query("ufw", "status")).includes("Status: active")) {
     return shell`ufw allow proto tcp from ${range} to any port ${ports.join(",")}`;
   }
-  if ((await ask("firewall-cmd", "--state")) === "running") {
+  if ((await query("firewall-cmd", "--state")) === "running") {
     // firewalld discards other tools' rules when it reloads. It also filters what pods send to each other and to the internet.
     return shell`firewall-cmd --permanent --zone=trusted --add-source=${range} && firewall-cmd --reload`;
   }
-  const [listed, some] = [await ask("nft", "list", "chains"), ports.join(",")];
-  const rules = filtersIn(listed).map((chain) =>
-    chain === ofIptables
-      ? shell`iptables -I INPUT -s ${range} -p tcp -m multiport --dports ${some} -j ACCEPT`
-      : `nft insert rule ${chain} ip saddr ${range} tcp dport '{ ${some.replaceAll(":", "-")} }' accept`,
+  const [chainList, portList] = [await query("nft", "list", "chains"), ports.join(",")];
+  const rules = parseInputChains(chainList).map((chain) =>
+    chain === iptablesInputChain
+      ? shell`iptables -I INPUT -s ${range} -p tcp -m multiport --dports ${portList} -j ACCEPT`
+      : `nft insert rule ${chain} ip saddr ${range} tcp dport '{ ${portList.replaceAll(":", "-")} }' accept`,
   );
   const persist =
     "To keep this after a reboot, also add it to /etc/nftables.conf or /etc/iptables/rules.v4.";
   return `${rules.join("\n  ")}\n${persist}`;
 }
 
-/** Chains that filter what comes in, from `nft list chains`. What one of them drops, a rule in another doesn't let in. */
-function filtersIn(listed: string): string[] {
-  const found = listed.split(/^table /m).flatMap((table) => {
+/** Parses the input filter chains from `nft list chains`. Each needs a rule, because a drop in any chain is final. */
+function parseInputChains(chainList: string): string[] {
+  const found = chainList.split(/^table /m).flatMap((table) => {
     const [, name] = /^((?:inet|ip) \S+) \{/.exec(table) ?? [];
     const chains = table.matchAll(
       /chain (\S+) \{\s*type filter hook input priority (?:filter|0)\b(?! -)/g,
     );
     return name === undefined ? [] : [...chains].map(([, chain]) => `${name} ${chain}`);
   });
-  return found.length > 0 ? found : [ofIptables];
+  return found.length > 0 ? found : [iptablesInputChain];
 }

@@ -4,7 +4,7 @@ import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
 import { ownAddress } from "../../../lib/kubernetes/localNode";
 import type { Place } from "../../../lib/pulumi/cli/runner";
 import { Shell } from "../../../lib/pulumi/cli/subprocess";
-import { errorText, Failure } from "../../../lib/util/errors";
+import { errorText, UsageError } from "../../../lib/util/errors";
 import { findExecutable } from "../../../lib/util/pulumiBinaries";
 
 /** CPU architectures for which OpenNebula has packages, as `uname -m` names them. */
@@ -33,7 +33,7 @@ export class Host {
     return this.proxyVariables.length > 0;
   }
 
-  /** Runs a command as root, by `sudo` if need be, and returns what it prints. */
+  /** Runs a command as root, with `sudo` if necessary, and returns its output. */
   asRoot(command: string, ...args: readonly string[]): Promise<string> {
     if (this.isRoot) return this.shell.output(command, ...args);
     // Unlike `sudo env NAME=VALUE`, this keeps a proxy's password out of the process list.
@@ -44,7 +44,8 @@ export class Host {
   /** Rejects unless commands can run as root. sudo asks for the password here, before the first change. */
   async checkRootAccess(): Promise<void> {
     await this.asRoot("true").catch((error: unknown) => {
-      throw new Failure(
+      throw new UsageError(
+        "RootRequired",
         `\`quickstart\` needs root privileges (${errorText(error)}). Run it in a terminal as a user who may use sudo, or as root.`,
       );
     });
@@ -83,10 +84,10 @@ export class Host {
     });
   }
 
-  /** Links in a bridge, such as those of virtual machines. */
+  /** Returns the network interfaces that are attached to a bridge, such as those of VMs. */
   linksIn(bridge: string): string[] {
-    const folder = `/sys/class/net/${bridge}/brif`;
-    return existsSync(folder) ? readdirSync(folder) : [];
+    const directory = `/sys/class/net/${bridge}/brif`;
+    return existsSync(directory) ? readdirSync(directory) : [];
   }
 
   has(command: string): boolean {
@@ -99,9 +100,9 @@ export class Host {
 
 /** Returns the distribution in an os-release file, such as "Debian 12", or undefined if OpenNebula has no apt packages for it. */
 export function knownSystem(release: string): string | undefined {
-  const field = (name: string): string =>
+  const readField = (name: string): string =>
     new RegExp(`^${name}=["']?([^"'\\n]*)`, "m").exec(release)?.[1] ?? "";
-  const [id, version] = [field("ID"), field("VERSION_ID")];
+  const [id, version] = [readField("ID"), readField("VERSION_ID")];
   if (id === "debian" && /^1[23]$/.test(version)) return `Debian ${version}`;
   return id === "ubuntu" && /^2[46]\.04$/.test(version) ? `Ubuntu ${version}` : undefined;
 }
@@ -112,24 +113,27 @@ export function hasKvm(host: Pick<Host, "exists" | "read">, architecture: Archit
   return architecture === "aarch64" || /^flags.*\b(vmx|svm)\b/m.test(host.read("/proc/cpuinfo"));
 }
 
-/** GiB that the disk lacks for images, packages and the first virtual machine; 0 or less if it has room. */
+/**
+ * Returns how many more GiB the images, packages and first VM need. The result is 0 or less if there is enough free
+ * space.
+ */
 export function missingRoom(
-  folder = "/var/lib",
+  directory = "/var/lib",
   read: (path: string) => Pick<StatsFs, "bavail" | "blocks" | "bsize"> = statfsSync,
 ): number {
-  const { bavail, blocks, bsize } = read(folder);
-  // k3s ends pods when only a twentieth is free.
+  const { bavail, blocks, bsize } = read(directory);
+  // k3s evicts pods when less than 5% is free.
   return Math.ceil(6 + ((blocks / 20 - bavail) * bsize) / 2 ** 30);
 }
 
-/** True if something listens at a port of this machine. */
+/** Returns true if a TCP port accepts connections. */
 export function listens(port: number, host = "127.0.0.1"): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ port, host, timeout: 5000 });
-    const end = (found: boolean) => () => {
+    const finish = (found: boolean) => () => {
       socket.destroy();
       resolve(found);
     };
-    socket.on("connect", end(true)).on("error", end(false)).on("timeout", end(false));
+    socket.on("connect", finish(true)).on("error", finish(false)).on("timeout", finish(false));
   });
 }

@@ -3,7 +3,7 @@ import { errorText } from "../../../lib/util/errors";
 import type { JsonObject } from "../../../lib/util/json";
 import type { Host } from "./host";
 
-/** How to log in to the cluster of k3s. */
+/** Path of the kubeconfig that k3s writes. */
 export const k3sLogin = "/etc/rancher/k3s/k3s.yaml";
 
 /** The URL of the k3s installation script. */
@@ -12,44 +12,53 @@ export const k3sInstaller = "https://get.k3s.io";
 /** The default address ranges of k3s, for pods and for Services. */
 export const k3sRanges = ["10.42.0.0/16", "10.43.0.0/16"] as const;
 
-// It is in the file of the very service that it speaks of, so it can't outlive it. The node has it as a label.
-const [label, maker] = ["opennebula-kubernetes/made-by", "quickstart"];
-const mark = `${label}=${maker}`;
-const service = "/etc/systemd/system/k3s.service";
-const uninstall = "/usr/local/bin/k3s-uninstall.sh";
+// This node label marks a k3s that `quickstart` installed. It is stored in the k3s unit file, so it is removed with
+// k3s.
+const [labelKey, labelValue] = ["opennebula-kubernetes/made-by", "quickstart"];
+const ownerLabel = `${labelKey}=${labelValue}`;
+const serviceFile = "/etc/systemd/system/k3s.service";
+const uninstallScript = "/usr/local/bin/k3s-uninstall.sh";
 
-/** Installs k3s and starts it. It may run again. */
+/** Installs and starts k3s. Idempotent. */
 export async function installK3s(host: Host): Promise<void> {
   const options = [
-    // Its load balancer would take port 22 of this machine, and then nobody can log in.
-    ...["--disable=servicelb", "--disable=traefik", `--node-label=${mark}`],
+    // ServiceLB would bind port 22 of this host and block SSH logins.
+    ...["--disable=servicelb", "--disable=traefik", `--node-label=${ownerLabel}`],
     ...["--write-kubeconfig-mode=640", `--write-kubeconfig-group=${process.getgid?.() ?? 0}`],
   ];
   const script = 'curl --fail --silent --show-error --location "$1" | sh -s - "${@:2}"';
-  const words = ["-o", "pipefail", "-c", script, "bash", k3sInstaller, ...options];
-  await host.asRoot("bash", ...words).catch((error: unknown) => {
+  const args = ["-o", "pipefail", "-c", script, "bash", k3sInstaller, ...options];
+  await host.asRoot("bash", ...args).catch((error: unknown) => {
     const reason = errorText(error).replace(/^\S+ \S+ fails: /, "");
-    throw new Error(`k3s can't be installed: ${reason}`, { cause: error });
+    throw new Error(`Failed to install k3s: ${reason}`, { cause: error });
   });
 }
 
-/** True if this command has installed the k3s of this machine, and this node is in it. Without a node, k3s has never answered. */
+/**
+ * Returns true if `quickstart` installed this host's k3s, and `cluster` is that k3s. Omit `cluster` if k3s hasn't
+ * started yet.
+ */
 export async function isOwnK3s(
   host: Pick<Host, "asRoot" | "exists">,
   cluster?: { readonly node: JsonObject },
 ): Promise<boolean> {
-  const isIt = cluster === undefined || isLabelled(cluster.node, { [label]: maker });
-  return isIt && host.exists(service) && (await host.asRoot("cat", service)).includes(mark);
+  const isManagedNode =
+    cluster === undefined || isLabelled(cluster.node, { [labelKey]: labelValue });
+  return (
+    isManagedNode &&
+    host.exists(serviceFile) &&
+    (await host.asRoot("cat", serviceFile)).includes(ownerLabel)
+  );
 }
 
-/** True if this machine is a node of somebody's cluster, which a k3s beside it would break: both write the node's packet filter. */
+/** Returns true if this host is a node of another cluster. Installing k3s would break that cluster's iptables rules. */
 export async function isForeignNode(
   host: Pick<Host, "asRoot" | "exists" | "listens">,
-  portOfKubelet = 10_250,
+  kubeletPort = 10_250,
 ): Promise<boolean> {
-  return (await host.listens(portOfKubelet)) && !(await isOwnK3s(host));
+  return (await host.listens(kubeletPort)) && !(await isOwnK3s(host));
 }
 
 export async function removeK3s(host: Host): Promise<void> {
-  await host.asRoot(uninstall);
+  await host.asRoot(uninstallScript);
 }

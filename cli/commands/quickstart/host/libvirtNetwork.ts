@@ -1,116 +1,121 @@
 import { shell } from "../../../../components/util";
 import type { Host } from "./host";
 
-/** The network of libvirt, as `virsh` describes it. */
+/** A libvirt virtual network. */
 export interface LibvirtNetwork {
   readonly bridge: string;
-  /** Address of the hypervisor in it. */
+  /** The host's address in the network. */
   readonly gateway: string;
 }
 
-/** What the stack's file says of it. */
+/** The libvirt network that the stack configuration file records. */
 export interface ChosenNetwork {
   readonly name: string;
-  /** Whether this command has started it. */
+  /** Whether `quickstart` started the network, and so must stop it again. */
   readonly isStarted: boolean;
 }
 
-type Remember = (chosen: ChosenNetwork) => Promise<void>;
+type SaveRecord = (chosen: ChosenNetwork) => Promise<void>;
 
-const own = "opennebula";
-// libvirt changes a network only if it is defined again with the same number.
-const ownNumber = "1003cc17-1d53-4833-b111-073e1fd416ac";
-const packaged = "default";
+const dedicatedName = "opennebula";
+// libvirt redefines a network only if the UUID is the same.
+const dedicatedUuid = "1003cc17-1d53-4833-b111-073e1fd416ac";
+const defaultName = "default";
 
 /**
- * Finds or starts a network of libvirt for the virtual machine. `remember` hears of it before it starts. This makes one of its own
- * where libvirt's has machines of others, whose addresses it would give away, or can't start: in a machine that libvirt runs itself,
- * the addresses are taken.
+ * Finds or starts a libvirt network for the first VM, and calls `saveRecord` before starting one.
+ *
+ * Creates a dedicated network if other VMs use the default one, because their addresses could be assigned twice, or if
+ * the default one can't start, as in a libvirt guest that is in the same subnet.
  */
 export async function startNetwork(
   host: Host,
-  former: ChosenNetwork | undefined,
-  remember: Remember,
+  previous: ChosenNetwork | undefined,
+  saveRecord: SaveRecord,
 ): Promise<LibvirtNetwork> {
-  const name = await chooseNetwork(host, former, remember);
+  const name = await chooseNetwork(host, previous, saveRecord);
   // A network that was running already may not start after a reboot.
   await host.asRoot("virsh", "net-autostart", name);
-  return described(host, name);
+  return describeNetwork(host, name);
 }
 
 async function chooseNetwork(
   host: Host,
-  former: ChosenNetwork | undefined,
-  remember: Remember,
+  previous: ChosenNetwork | undefined,
+  saveRecord: SaveRecord,
 ): Promise<string> {
-  const active = await activeNetworks(host);
-  if (former && active.includes(former.name)) return former.name;
+  const active = await listActiveNetworks(host);
+  if (previous && active.includes(previous.name)) return previous.name;
   // OpenNebula's network may refer to its bridge already.
-  if (former?.name === own) {
-    return started(host, own, remember).catch(() => startedOwn(host, remember));
+  if (previous?.name === dedicatedName) {
+    return startByName(host, dedicatedName, saveRecord).catch(() =>
+      startDedicatedNetwork(host, saveRecord),
+    );
   }
-  if (!active.includes(packaged)) {
-    return started(host, packaged, remember).catch(() => startedOwn(host, remember));
+  if (!active.includes(defaultName)) {
+    return startByName(host, defaultName, saveRecord).catch(() =>
+      startDedicatedNetwork(host, saveRecord),
+    );
   }
-  const { bridge } = await described(host, packaged);
-  if (host.linksIn(bridge).length > 0) return startedOwn(host, remember);
-  await remember({ name: packaged, isStarted: false });
-  return packaged;
+  const { bridge } = await describeNetwork(host, defaultName);
+  if (host.linksIn(bridge).length > 0) return startDedicatedNetwork(host, saveRecord);
+  await saveRecord({ name: defaultName, isStarted: false });
+  return defaultName;
 }
 
-/** Ends a network that this command has started, unless others use it. */
+/** Stops a network that `quickstart` started, unless other VMs use it. */
 export async function endNetwork(host: Host, { name, isStarted }: ChosenNetwork): Promise<void> {
   if (!isStarted) return;
-  if ((await activeNetworks(host)).includes(name)) {
-    const { bridge } = await described(host, name);
+  if ((await listActiveNetworks(host)).includes(name)) {
+    const { bridge } = await describeNetwork(host, name);
     if (host.linksIn(bridge).length > 0) return;
     await host.asRoot("virsh", "net-destroy", name);
   }
-  const words = name === own ? ["net-undefine"] : ["net-autostart", "--disable"];
-  await host.asRoot("virsh", ...words, name);
+  const args = name === dedicatedName ? ["net-undefine"] : ["net-autostart", "--disable"];
+  await host.asRoot("virsh", ...args, name);
 }
 
-async function activeNetworks(host: Host): Promise<string[]> {
+async function listActiveNetworks(host: Host): Promise<string[]> {
   return (await host.asRoot("virsh", "net-list", "--name")).split(/\s+/);
 }
 
-async function started(host: Host, name: string, remember: Remember): Promise<string> {
+async function startByName(host: Host, name: string, saveRecord: SaveRecord): Promise<string> {
   await host.asRoot("virsh", "net-info", name);
-  await remember({ name, isStarted: true });
+  await saveRecord({ name, isStarted: true });
   await host.asRoot("virsh", "net-start", name);
   return name;
 }
 
-async function startedOwn(host: Host, remember: Remember): Promise<string> {
+async function startDedicatedNetwork(host: Host, saveRecord: SaveRecord): Promise<string> {
   const base = freeRange(await host.shell.output("ip", "-4", "route"));
   const define = (dns: string): Promise<string> => {
-    const xml = `<network><name>${own}</name><uuid>${ownNumber}</uuid><forward mode='nat'/><dns enable='${dns}'/><ip address='${base}.1' prefix='24'/></network>`;
+    const xml = `<network><name>${dedicatedName}</name><uuid>${dedicatedUuid}</uuid><forward mode='nat'/><dns enable='${dns}'/><ip address='${base}.1' prefix='24'/></network>`;
     return host.asRoot("bash", "-ec", 'virsh net-define /dev/stdin <<<"$1"', "bash", xml);
   };
   await define("yes");
-  return started(host, own, remember).catch(async () => {
-    // Another server for names may have port 53 of all addresses. It answers here as well.
+  return startByName(host, dedicatedName, saveRecord).catch(async () => {
+    // Another DNS server may listen on port 53 of all addresses. The VMs can use that one.
     await define("no");
-    return started(host, own, remember);
+    return startByName(host, dedicatedName, saveRecord);
   });
 }
 
-/** The first numbers of 256 addresses for which this machine has no route. */
+/** Returns the first three octets of a /24 subnet that isn't in this host's routing table. */
 export function freeRange(routes: string): string {
   const all = Array.from({ length: 100 }, (_, index) => `192.168.${123 + index}`);
   return all.find((base) => !routes.includes(`${base}.`)) ?? "10.122.122";
 }
 
-async function described(host: Host, name: string): Promise<LibvirtNetwork> {
+async function describeNetwork(host: Host, name: string): Promise<LibvirtNetwork> {
   return readNetwork(await host.asRoot("virsh", "net-dumpxml", name), name);
 }
 
-/** Reads the answer of `virsh net-dumpxml`. */
-export function readNetwork(xml: string, name = packaged): LibvirtNetwork {
+/** Parses the output of `virsh net-dumpxml`. */
+export function readNetwork(xml: string, name = defaultName): LibvirtNetwork {
   const [, bridge] = /<bridge name=['"]([^'"]+)/.exec(xml) ?? [];
   const [, gateway] = /<ip address=['"]([0-9.]+)/.exec(xml) ?? [];
   if (bridge !== undefined && gateway !== undefined) return { bridge, gateway };
   throw new Error(
-    `libvirt's network \`${name}\` has no bridge with an IPv4 address; \`${shell`virsh net-edit ${name}`}\` helps.`,
+    `The libvirt network "${name}" has no bridge with an IPv4 address. Add one with \`${shell`virsh net-edit ${name}`}\`.`,
   );
 }

@@ -21,7 +21,7 @@ export async function installPackages(
 ): Promise<void> {
   if (await hasPackages(host)) return;
   const script = packagesScript({ ...officialPackages, ...settings.packages });
-  // In a session of its own, it outlives this command, which leaves no package half installed.
+  // setsid lets apt finish if this command is interrupted, so that no package is left half installed.
   await host.asRoot("setsid", "--wait", "sh", "-c", script);
 }
 

@@ -14,21 +14,24 @@ import { vmName } from "../vm/firstVm";
 import { OneClient, selectOwned } from "../vm/oneClient";
 import { InvalidXml, type XmlElement } from "../vm/xml";
 
-/** What is known of the stack that this command has made. */
-type Made = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "resources">;
+/** The stack that `quickstart` created. */
+type ManagedStack = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "resources">;
 
-type Asked = Pick<Api, "find" | "list" | "output">;
+type InventoryApi = Pick<Api, "find" | "list" | "output">;
 
-/** What is in a cloud and its namespace, and wasn't made by this command. */
-export async function othersIn(api: Asked, settings: Made): Promise<string[]> {
+/** Describes the objects in OpenNebula and in its namespace that `quickstart` didn't create. */
+export async function othersIn(api: InventoryApi, settings: ManagedStack): Promise<string[]> {
   const isOwned = (await ownNamespace(api, settings)) !== undefined;
-  // These would go with the namespace.
-  const beside = isOwned ? await foreignIn(api, settings.namespace, [settings.name]) : [];
-  return [...(await othersInCloud(api, settings)), ...beside];
+  // Deleting the namespace would delete these too.
+  const inNamespace = isOwned ? await foreignIn(api, settings.namespace, [settings.name]) : [];
+  return [...(await listForeignCloudObjects(api, settings)), ...inNamespace];
 }
 
-async function othersInCloud(api: Asked, settings: Made): Promise<string[]> {
-  if ((await namespaceOf(api, settings)) === undefined) return [];
+async function listForeignCloudObjects(
+  api: InventoryApi,
+  settings: ManagedStack,
+): Promise<string[]> {
+  if ((await findNamespace(api, settings)) === undefined) return [];
   try {
     return (await readInventory(connect(api, settings), settings)).foreign;
   } catch (error) {
@@ -50,7 +53,7 @@ interface Inventory {
   readonly foreign: string[];
 }
 
-async function readInventory(one: OneClient, { hypervisor }: Made): Promise<Inventory> {
+async function readInventory(one: OneClient, { hypervisor }: ManagedStack): Promise<Inventory> {
   const [vms, hosts, images] = [
     await one.list("vm"),
     await one.list("host"),
@@ -59,7 +62,7 @@ async function readInventory(one: OneClient, { hypervisor }: Made): Promise<Inve
   const vm = selectOwned(vms, vmName);
   const host = hosts.find((entry) => entry.text("NAME") === hypervisor);
   // A user can also give an image one of these names, so the image must belong to the first VM if that exists.
-  const ownImages = Object.values(imageNames)
+  const managedImages = Object.values(imageNames)
     .map((name) => selectOwned(images, name))
     .filter(
       (image) =>
@@ -68,7 +71,7 @@ async function readInventory(one: OneClient, { hypervisor }: Made): Promise<Inve
     );
   const describe = (kind: string, objects: readonly XmlElement[]): string[] =>
     objects
-      .filter((object) => ![vm, host, ...ownImages].includes(object))
+      .filter((object) => ![vm, host, ...managedImages].includes(object))
       .map((object) => `${kind} ${object.text("NAME")}`);
   const foreign = [
     ...describe("VM", vms),
@@ -79,7 +82,7 @@ async function readInventory(one: OneClient, { hypervisor }: Made): Promise<Inve
 }
 
 /** Terminates the first VM, and removes the front-end's monitoring and key from the host, while the front-end can still reach it. */
-export async function emptyCloud(api: Asked, settings: Made): Promise<void> {
+export async function emptyCloud(api: InventoryApi, settings: ManagedStack): Promise<void> {
   if (!(await isEnrolled(api, settings))) return;
   const one = connect(api, settings);
   const { vm, host, foreign } = await readInventory(one, settings);
@@ -89,7 +92,7 @@ export async function emptyCloud(api: Asked, settings: Made): Promise<void> {
     );
   }
   if (vm !== undefined) await terminateVm(one, vm.text("ID"));
-  // OpenNebula ends a host's monitoring some time after it has deleted the host, and the front-end may be gone by then.
+  // OpenNebula stops a host's monitoring agent only some time after deleting the host, when the front-end may be gone.
   await one.run("ruby", "/usr/local/lib/opennebula-kubernetes/caretaker.rb", "leave", "--keys");
   if (host !== undefined) await one.run("onehost", "delete", host.text("ID"));
 }
@@ -111,41 +114,44 @@ async function terminateVm(one: OneClient, id: string): Promise<void> {
   );
 }
 
-/** The namespace of the cloud, unless it is being deleted. */
-async function namespaceOf(
+/** Returns the cloud's namespace, unless it is missing or terminating. */
+async function findNamespace(
   api: Pick<Api, "find">,
-  { namespace: name }: Pick<Made, "namespace">,
+  { namespace: name }: Pick<ManagedStack, "namespace">,
 ): Promise<JsonObject | undefined> {
   const found = await api.find({ apiVersion: "v1", kind: "Namespace", name });
   return textAt(found, "status", "phase") === "Terminating" ? undefined : found;
 }
 
-/** The same if it was made for this very cloud. The stack's state also has one that others had before. */
+/**
+ * Returns the namespace if it was created for this cloud. The state alone can't tell, because it also lists an adopted
+ * namespace.
+ */
 export async function ownNamespace(
   api: Pick<Api, "find">,
-  settings: Made,
+  settings: ManagedStack,
 ): Promise<Address | undefined> {
-  const found = await namespaceOf(api, settings);
+  const found = await findNamespace(api, settings);
   if (!hasOwnLabels(valueAt(found, "metadata", "labels"), settings.name)) return undefined;
-  const number = textAt(found, "metadata", "uid");
+  const uid = textAt(found, "metadata", "uid");
   const isKnown = (await settings.resources()).some(
-    (one) =>
-      one["type"] === "kubernetes:core/v1:Namespace" &&
-      textAt(one, "outputs", "metadata", "uid") === number,
+    (resource) =>
+      resource["type"] === "kubernetes:core/v1:Namespace" &&
+      textAt(resource, "outputs", "metadata", "uid") === uid,
   );
   return found && isKnown ? addressOf(found) : undefined;
 }
 
-/** True if others have the namespace, too: then only the cloud's own objects go. */
-export async function isShared(api: Pick<Api, "find">, settings: Made): Promise<boolean> {
-  const isThere = (await namespaceOf(api, settings)) !== undefined;
+/** Returns true if the namespace existed before the cloud, so that only the cloud's objects may be deleted. */
+export async function isShared(api: Pick<Api, "find">, settings: ManagedStack): Promise<boolean> {
+  const isThere = (await findNamespace(api, settings)) !== undefined;
   return isThere && (await ownNamespace(api, settings)) === undefined;
 }
 
 /** Returns the volumes of the cloud's PVCs that the component, and not the user, has given the reclaim policy Retain. */
 export async function listRetainedVolumes(
   api: Pick<Api, "list">,
-  { name, namespace }: Made,
+  { name, namespace }: ManagedStack,
 ): Promise<JsonObject[]> {
   const names = (await api.list("v1", "PersistentVolumeClaim", namespace))
     .filter((claim) => hasOwnLabels(valueAt(claim, "metadata", "labels"), name))
@@ -158,7 +164,7 @@ export async function listRetainedVolumes(
 /** Restores the reclaim policy of those volumes, so that their data is deleted with their PVCs. */
 export async function releaseVolumes(
   api: Pick<Api, "list" | "apply">,
-  settings: Made,
+  settings: ManagedStack,
 ): Promise<void> {
   for (const volume of await listRetainedVolumes(api, settings)) {
     const spec = { persistentVolumeReclaimPolicy: readPreviousPolicy(volume) ?? null };
@@ -175,28 +181,30 @@ function readPreviousPolicy(volume: JsonObject): string | undefined {
   return textAt(volume, "metadata", "annotations", `${packageName}/previous-reclaim-policy`);
 }
 
-/** Deletes the cloud's volumes, which `destroy` leaves. */
+/** Deletes the cloud's PVCs, which `destroy` retains. */
 export async function removeVolumes(
   api: Pick<Api, "list" | "remove">,
-  { name, namespace }: Made,
+  { name, namespace }: ManagedStack,
 ): Promise<void> {
   const claims = await api.list("v1", "PersistentVolumeClaim", namespace);
-  const own = claims.filter((one) => hasOwnLabels(valueAt(one, "metadata", "labels"), name));
-  for (const claim of own) await api.remove(addressOf(claim));
+  const cloudClaims = claims.filter((claim) =>
+    hasOwnLabels(valueAt(claim, "metadata", "labels"), name),
+  );
+  for (const claim of cloudClaims) await api.remove(addressOf(claim));
 }
 
-/** Waits until the namespace is gone, where the next cloud would meet what is left of this one. */
+/** Waits until the namespace has terminated, so that the next `quickstart` can create it again. */
 export async function untilGone(
   api: Api,
   { namespace }: Pick<StackSettings, "namespace">,
   seconds = 600,
 ): Promise<void> {
-  const end = Date.now() + seconds * 1000;
+  const deadline = Date.now() + seconds * 1000;
   const address = { apiVersion: "v1", kind: "Namespace", name: namespace };
   while (textAt(await api.find(address), "status", "phase") === "Terminating") {
-    if (Date.now() > end) {
+    if (Date.now() > deadline) {
       throw new Error(
-        `The cluster still deletes the namespace ${namespace}; \`${shell`kubectl describe namespace ${namespace}`}\` says what holds it.`,
+        `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,
       );
     }
     await sleep(500);
@@ -204,12 +212,12 @@ export async function untilGone(
 }
 
 /** Returns true if `up` has enrolled the hypervisor, and the cloud's namespace isn't being deleted. */
-export async function isEnrolled(api: Pick<Api, "find">, settings: Made): Promise<boolean> {
-  if ((await namespaceOf(api, settings)) === undefined) return false;
+export async function isEnrolled(api: Pick<Api, "find">, settings: ManagedStack): Promise<boolean> {
+  if ((await findNamespace(api, settings)) === undefined) return false;
   const suffix = `::${settings.name}-hypervisors`;
   return (await settings.resources()).some((resource) => textAt(resource, "urn")?.endsWith(suffix));
 }
 
-function connect(api: Pick<Api, "output">, { name, namespace }: Made): OneClient {
+function connect(api: Pick<Api, "output">, { name, namespace }: ManagedStack): OneClient {
   return new OneClient(api, { apiVersion: "v1", kind: "Pod", name: podName(name), namespace });
 }

@@ -6,7 +6,7 @@ import type { Api } from "../../../lib/kubernetes/client";
 import { nodeAddress } from "../../../lib/kubernetes/localNode";
 import { nameOf } from "../../../lib/kubernetes/objectMeta";
 import type { Tools } from "../../../lib/pulumi/commandContext";
-import { errorText, Failure } from "../../../lib/util/errors";
+import { errorText, UsageError } from "../../../lib/util/errors";
 import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
 import { findCluster, type OwnCluster } from "../cluster";
 import { dismiss } from "../host/authorizedKeys";
@@ -31,67 +31,72 @@ import {
   untilGone,
 } from "./inventory";
 
-/** Deletes what this command has made, and nothing that somebody has added since. */
+/** Deletes what `quickstart` created, and nothing that was added since. Returns the summary to print. */
 export async function removeAll(
   stack: string,
   host: Host,
-  agreed: (plan: string) => Promise<void>,
+  confirm: (plan: string) => Promise<void>,
   tools: Tools,
 ): Promise<string> {
   const cluster = await findCluster(tools.place);
   const settings = cluster && (await StackSettings.made(stack, cluster, tools));
   const hasK3s = await isOwnK3s(host, cluster);
-  const tenants = await tenantsOf(cluster, settings);
-  if (settings === undefined && (!hasK3s || tenants.length > 0)) {
-    return `There is nothing to delete: \`quickstart\` hasn't made a stack "${stack}" for this machine's cluster.\n`;
+  const workloads = await listOtherWorkloads(cluster, settings);
+  if (settings === undefined && (!hasK3s || workloads.length > 0)) {
+    return `Nothing to delete: \`quickstart\` hasn't created a stack "${stack}" for this host's cluster.\n`;
   }
-  if (cluster && settings) await refuseIfGrown(cluster, settings);
-  const isLast = hasK3s && tenants.length === 0;
+  if (cluster && settings) await rejectForeignObjects(cluster, settings);
+  const removesK3s = hasK3s && workloads.length === 0;
   const parts = [
-    ...(settings
-      ? [`OpenNebula in namespace ${settings.namespace}, with its machine and images`]
-      : []),
-    ...(isLast ? ["k3s"] : []),
+    ...(settings ? [`OpenNebula in namespace ${settings.namespace}, with its VM and images`] : []),
+    ...(removesK3s ? ["k3s"] : []),
   ];
   const from = cluster ? ` (${loginName(cluster.login)})` : "";
-  const kept = hasK3s && !isLast ? ` k3s stays, since others use it: ${enumerated(tenants)}.` : "";
+  const kept =
+    hasK3s && !removesK3s
+      ? ` k3s is kept, because other workloads use it: ${enumerated(workloads)}.`
+      : "";
   await host.checkRootAccess();
-  await agreed(`This deletes ${enumerated(parts)}${from}.${kept} libvirt stays.`);
-  const left = cluster && settings ? await removeCloud(cluster, settings, host, tools) : "";
-  // Somebody may have come while the cloud was deleted.
-  const newcomers = isLast ? await tenantsOf(cluster) : [];
-  if (newcomers.length > 0) {
-    return `The cloud is gone.${left} k3s stays, since others use it by now: ${enumerated(newcomers)}.\n`;
+  await confirm(`This deletes ${enumerated(parts)}${from}.${kept} libvirt is kept.`);
+  const note = cluster && settings ? await removeCloud(cluster, settings, host, tools) : "";
+  // Another workload may have been deployed during the teardown.
+  const newWorkloads = removesK3s ? await listOtherWorkloads(cluster) : [];
+  if (newWorkloads.length > 0) {
+    return `Deleted the cloud.${note} k3s is kept, because other workloads now use it: ${enumerated(newWorkloads)}.\n`;
   }
-  if (isLast) await removeK3s(host);
-  return `It is gone.${left}\n`;
+  if (removesK3s) await removeK3s(host);
+  return `Deleted the cloud.${note}\n`;
 }
 
-/** What others have in the cluster. In a namespace that was there before the cloud, everything counts as theirs. */
-async function tenantsOf(cluster?: OwnCluster, settings?: StackSettings): Promise<string[]> {
+/** Lists the cluster's other workloads. In a namespace that predates the cloud, every workload counts as foreign. */
+async function listOtherWorkloads(
+  cluster?: OwnCluster,
+  settings?: StackSettings,
+): Promise<string[]> {
   if (cluster === undefined) return [];
   const { api } = cluster;
-  const isOwn = settings !== undefined && !(await isShared(api, settings));
+  const ownsNamespace = settings !== undefined && !(await isShared(api, settings));
   // These volumes are deleted with the cloud, so they are no reason to keep k3s.
-  const ownVolumes = (settings ? await listRetainedVolumes(api, settings) : []).map(nameOf);
+  const cloudVolumes = (settings ? await listRetainedVolumes(api, settings) : []).map(nameOf);
   const list: Api["list"] = async (version, kind) =>
     (await api.list(version, kind)).filter(
-      (object) => kind !== "PersistentVolume" || !ownVolumes.includes(nameOf(object)),
+      (object) => kind !== "PersistentVolume" || !cloudVolumes.includes(nameOf(object)),
     );
-  return otherTenants({ list }, isOwn ? settings.namespace : "");
+  return otherTenants({ list }, ownsNamespace ? settings.namespace : "");
 }
 
-/** Somebody may use the cloud by now: then only `destroy` deletes it. */
-async function refuseIfGrown({ api }: OwnCluster, settings: StackSettings): Promise<void> {
+/** Rejects the teardown if users have added objects to the cloud. Only `destroy` may delete such a cloud. */
+async function rejectForeignObjects({ api }: OwnCluster, settings: StackSettings): Promise<void> {
   const others = await othersIn(api, settings);
   if (others.length === 0) return;
-  throw new Failure(
-    `The cloud also has ${enumeratedBriefly(others)}, which \`quickstart\` didn't make; delete that first, or delete the whole cloud ` +
+  throw new UsageError(
+    "CloudHasForeignObjects",
+    `The cloud also has ${enumeratedBriefly(others)}, which \`quickstart\` didn't create. Delete that first, or delete the whole cloud ` +
       `with ${commandName} ${shell`destroy --stack ${settings.stack}`}.`,
   );
 }
 
-/** Each step may have been done by an earlier call that was interrupted. Returns a sentence about what stays. */
+/** Deletes the cloud in idempotent steps, so that an interrupted run can resume. Returns a note about what was kept. */
 async function removeCloud(
   cluster: OwnCluster,
   settings: StackSettings,
@@ -99,8 +104,8 @@ async function removeCloud(
   tools: Tools,
 ): Promise<string> {
   const { api } = cluster;
-  // The question may have waited for hours.
-  await refuseIfGrown(cluster, settings);
+  // Check again, because the confirmation prompt may have been open for hours.
+  await rejectForeignObjects(cluster, settings);
   await reconnectHypervisor(cluster, settings, host, tools);
   await emptyCloud(api, settings);
   await releaseVolumes(api, settings);
@@ -141,8 +146,10 @@ async function reconnectHypervisor(
   );
 }
 
-/** Deletes what the front-end has copied here for its monitoring, unless another one that monitors this machine uses it. */
-export async function forgetProbes(host: Host, folder = "/var/tmp"): Promise<void> {
+/**
+ * Deletes the monitoring probes that the front-end copied to this host, unless another front-end's agent still runs.
+ */
+export async function forgetProbes(host: Host, directory = "/var/tmp"): Promise<void> {
   const script = `pgrep -f '[m]onitord-client.rb' >/dev/null; (( $? != 1 )) || rm -rf "$1/one" "$1/one_db"`;
-  await host.asRoot("bash", "-c", script, "bash", folder);
+  await host.asRoot("bash", "-c", script, "bash", directory);
 }

@@ -15,7 +15,7 @@ const containers = (image: string, more: JsonObject = {}): JsonObject => ({
   containers: [{ name: "oned", image, ...more }],
 });
 
-it("a bundle has each image once, however pods name it", () => {
+it("a bundle lists each image once, by tag", () => {
   const job = { jobTemplate: { spec: { template: { spec: containers(reference) } } } };
   const stack = {
     ...stackOf(
@@ -36,8 +36,8 @@ it("a bundle has each image once, however pods name it", () => {
   ]);
 });
 
-describe("npm run bundle, with a stand-in for Docker", () => {
-  const folder = scratchForEach();
+describe("bundle, with a stub for Docker", () => {
+  const scratch = scratchForEach();
   const docker = `case $1 in
 save) echo layers; exit "\${BROKEN:-0}" ;;
 image) echo "linux/arm64" ;;
@@ -52,59 +52,59 @@ echo "$@" >>"$CALLS"`;
       pulumi: `echo "$@" >>"$CALLS"`,
     };
     for (const [name, script] of Object.entries(tools)) {
-      folder.write(`bin/${name}`, `#!/bin/sh\n${script}\n`, 0o755);
+      scratch.write(`bin/${name}`, `#!/bin/sh\n${script}\n`, 0o755);
     }
-    folder.write("bin/pulumi-language-nodejs", "", 0o755);
-    folder.write("bin/pulumi-resource-random", "", 0o755);
-    folder.write("Pulumi.yaml", "name: sample\nruntime: nodejs\n");
-    folder.write("package.json", '{"dependencies":{"@pulumi/random":"^4","croner":"^1"}}');
+    scratch.write("bin/pulumi-language-nodejs", "", 0o755);
+    scratch.write("bin/pulumi-resource-random", "", 0o755);
+    scratch.write("Pulumi.yaml", "name: sample\nruntime: nodejs\n");
+    scratch.write("package.json", '{"dependencies":{"@pulumi/random":"^4","croner":"^1"}}');
     const provider = { version: "4.1.0", pulumi: { resource: true } };
-    folder.write("node_modules/@pulumi/random/package.json", JSON.stringify(provider));
-    folder.write("node_modules/croner/package.json", "{}");
-    folder.write("node_modules/pulumi/package.json", '{"version":"3.9.0"}');
-    process.env["PATH"] = `${folder.at("bin")}:${process.env["PATH"] ?? ""}`;
-    Object.assign(process.env, { CALLS: folder.at("calls"), HOME: folder.at("home") });
+    scratch.write("node_modules/@pulumi/random/package.json", JSON.stringify(provider));
+    scratch.write("node_modules/croner/package.json", "{}");
+    scratch.write("node_modules/pulumi/package.json", '{"version":"3.9.0"}');
+    process.env["PATH"] = `${scratch.at("bin")}:${process.env["PATH"] ?? ""}`;
+    Object.assign(process.env, { CALLS: scratch.at("calls"), HOME: scratch.at("home") });
   });
 
   function write(): Promise<Answer> {
-    const place = { folder: folder.path, env: process.env };
+    const place = { folder: scratch.path, env: process.env };
     const rehearse = () => Promise.resolve(stackOf(frontEndOf(containers("r:5000/one:7.4.0"))));
     const tools = { place, pulumi: new PulumiStub(), rehearse, say: () => undefined };
     return bundle([], tools).catch(failureAnswer);
   }
 
-  it("writes what `install` takes apart on the other side, unless a byte has changed", async () => {
-    expect((await write()).text).to.contain("bundle/dev is complete");
-    expect(readFileSync(folder.at("bundle/dev/contents"), "utf8")).to.match(
+  it("writes a bundle that `install` unpacks, and rejects a corrupted one", async () => {
+    expect((await write()).text).to.contain("Wrote the bundle to ");
+    expect(readFileSync(scratch.at("bundle/dev/contents"), "utf8")).to.match(
       /^stack dev\nplatform .+\nplugin random 4\.1\.0\nimage one:7\.4\.0 image\.reference linux\/arm64\n$/,
     );
     const install = (project: string): ReturnType<typeof runCommand> =>
-      runCommand("bash", [folder.at("bundle/dev/install"), "registry", folder.at(project)]);
+      runCommand("bash", [scratch.at("bundle/dev/install"), "registry", scratch.at(project)]);
     const { code, stdout, stderr } = await install("new/project");
     expect(code, stderr).to.equal(0);
     expect(stdout).to.contain(`image.reference: registry/one@${digest}`);
-    expect(readdirSync(folder.at("new/project"))).to.deep.equal(["node_modules", "package.json"]);
-    expect(readdirSync(folder.at("home/.pulumi/versions/3.9.0/bin"))).to.include("pulumi");
-    expect(readFileSync(folder.at("calls"), "utf8"))
+    expect(readdirSync(scratch.at("new/project"))).to.deep.equal(["node_modules", "package.json"]);
+    expect(readdirSync(scratch.at("home/.pulumi/versions/3.9.0/bin"))).to.include("pulumi");
+    expect(readFileSync(scratch.at("calls"), "utf8"))
       .to.contain(
         "push --quiet registry/one:7.4.0\npull --platform linux/arm64 registry/one:7.4.0\n",
       )
       .and.contain("plugin install resource random 4.1.0 --file plugin-random.tar.gz\n");
 
-    folder.write("bundle/dev/one-7.4.0.tar.gz", "other");
-    expect((await install("other")).stderr).to.contain("the bundle isn't as it was written");
+    scratch.write("bundle/dev/one-7.4.0.tar.gz", "other");
+    expect((await install("other")).stderr).to.contain("checksum mismatch");
   });
 
-  it("leaves the bundle that was there if it can't make a new one, and says why", async () => {
+  it("keeps the previous bundle if writing a new one fails", async () => {
     await write();
     process.env["BROKEN"] = "3";
     expect(await write()).to.deep.equal({
       code: 1,
       text: "docker save fails: exit code 3\n",
     });
-    expect(readdirSync(folder.at("bundle"))).to.deep.equal(["dev"]);
-    expect(existsSync(folder.at("bundle/dev/SHA256SUMS"))).to.equal(true);
-    folder.write("bundle/dev/notes", "");
+    expect(readdirSync(scratch.at("bundle"))).to.deep.equal(["dev"]);
+    expect(existsSync(scratch.at("bundle/dev/SHA256SUMS"))).to.equal(true);
+    scratch.write("bundle/dev/notes", "");
     expect(await write()).to.have.property("code", 2);
   });
 });

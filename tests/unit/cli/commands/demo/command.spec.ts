@@ -11,7 +11,7 @@ import { evaluating } from "../../../../support/inProcess";
 import { kubeconfigOf } from "../../../../support/operation";
 import { temporaryFolder } from "../../../../support/scratch";
 
-const place = (labels: JsonObject): JsonObject => ({
+const buildNamespace = (labels: JsonObject): JsonObject => ({
   apiVersion: "v1",
   kind: "Namespace",
   metadata: { name: "opennebula-demo", labels },
@@ -20,17 +20,17 @@ const place = (labels: JsonObject): JsonObject => ({
 describe("demo", () => {
   const { operation, cluster } = operationOnCluster();
 
-  it("touches no namespace that it didn't make, and names the cluster first", async () => {
-    cluster.objects.push(place({}));
+  it("rejects a namespace that it didn't create", async () => {
+    cluster.objects.push(buildNamespace({}));
     for (const line of ["demo --image cloud/one:1", "demo --delete"]) {
       const { said } = await operation.run(line);
-      expect(said).to.match(/namespace opennebula-demo that this command didn't make/);
+      expect(said).to.match(/opennebula-demo already exists, and the demo didn't create it/);
     }
     expect(cluster.requests.filter((request) => !request.startsWith("GET "))).to.deep.equal([]);
   });
 
-  it("refuses another version than the one that is there", async () => {
-    cluster.objects.push(place({ "opennebula-kubernetes/demo": "yes" }));
+  it("rejects a version that differs from the deployed one", async () => {
+    cluster.objects.push(buildNamespace({ "opennebula-kubernetes/demo": "yes" }));
     const [name, namespace] = ["opennebula", "opennebula-demo"];
     const labels = { "app.kubernetes.io/version": "7.4" };
     cluster.objects.push({
@@ -38,10 +38,10 @@ describe("demo", () => {
       metadata: { name, namespace, labels },
     });
     const { said } = await operation.run("demo --opennebula 7.2");
-    expect(said).to.match(/there already, with OpenNebula 7\.4 .* first run .* demo --delete/);
+    expect(said).to.match(/OpenNebula 7\.4 .* first run .* demo --delete/);
   });
 
-  it("says in one line why a pod doesn't start", async () => {
+  it("prints one line with the reason why the pod doesn't start", async () => {
     const name = "oned";
     const lastState = {
       terminated: {
@@ -55,15 +55,15 @@ describe("demo", () => {
       metadata: { name: "opennebula-0", namespace: "opennebula-demo" },
       status: { containerStatuses: [{ name, state, lastState }] },
     });
-    const said: string[] = [];
-    const frontEnd = new DemoFrontEnd(await cluster.api(), (text) => said.push(text));
+    const logged: string[] = [];
+    const frontEnd = new DemoFrontEnd(await cluster.api(), (text) => logged.push(text));
     const outcome = await frontEnd.started(1).catch(String);
-    expect(outcome).to.match(/Sunstone isn't up after 1 s; kubectl describe pod/);
-    expect(said).to.deep.equal(["oned: Could not start the Hook Manager"]);
+    expect(outcome).to.match(/within 1 s.*kubectl describe pod/);
+    expect(logged).to.deep.equal(["oned: Could not start the Hook Manager"]);
   });
 
-  it("deletes nothing that others have in its namespace", async () => {
-    cluster.objects.push(place({ "opennebula-kubernetes/demo": "yes" }));
+  it("doesn't delete a namespace that has other workloads", async () => {
+    cluster.objects.push(buildNamespace({ "opennebula-kubernetes/demo": "yes" }));
     const metadata = { name: "shop", namespace: "opennebula-demo" };
     cluster.objects.push({ apiVersion: "apps/v1", kind: "Deployment", metadata });
     expect((await operation.run("demo --delete")).said).to.contain(
@@ -72,25 +72,25 @@ describe("demo", () => {
     expect(cluster.requests.some((request) => request.startsWith("DELETE"))).to.equal(false);
   });
 
-  it("has nothing to delete where there is no demo", async () => {
+  it("succeeds with --delete if there is no demo", async () => {
     expect(await operation.run("demo --delete")).to.include({ code: 0 });
     expect(cluster.requests.some((request) => request.startsWith("DELETE"))).to.equal(false);
   });
 });
 
-describe("A simulated front-end", () => {
-  it("needs no volume, and no driver that reaches anything", async () => {
+describe("a simulated front-end", () => {
+  it("has no PVC and uses the simulation drivers", async () => {
     const args = {
       ...{ version: "7.4.0", namespace: "trial", image: { reference: "cloud/one:1" } },
       credentials: { oneadminPassword: "a-password-1", ...newKeys() },
     };
     const objects = await simulatedFrontEnd("one", args, evaluating());
     expect(JSON.stringify(objects)).not.to.match(/placeholder-for|PersistentVolumeClaim/);
-    const set = objects.at(-1);
-    expect(set).to.include({ kind: "StatefulSet" });
-    expect(objectAt(set, "spec")).not.to.have.property("volumeClaimTemplates");
-    const containers = objectsAt(set, "spec", "template", "spec", "initContainers");
-    const prepare = containers.find((one) => textAt(one, "name") === "prepare");
+    const statefulSet = objects.at(-1);
+    expect(statefulSet).to.include({ kind: "StatefulSet" });
+    expect(objectAt(statefulSet, "spec")).not.to.have.property("volumeClaimTemplates");
+    const containers = objectsAt(statefulSet, "spec", "template", "spec", "initContainers");
+    const prepare = containers.find((container) => textAt(container, "name") === "prepare");
     expect(objectsAt(prepare, "env")).to.deep.include({
       name: "OPENNEBULA_SIMULATION",
       value: "yes",
@@ -98,14 +98,14 @@ describe("A simulated front-end", () => {
   });
 });
 
-describe("Clusters for the demo", () => {
+describe("the demo's local cluster", () => {
   const { cluster, operation } = operationOnCluster();
-  let [home, made, calls] = ["", new MadeClusters({}), (): string[] => []];
+  let [home, store, calls] = ["", new MadeClusters({}), (): string[] => []];
   const path = process.env["PATH"] ?? "";
-  const removed = () =>
+  const deleteDemo = () =>
     operation.look(demo, { provider: {}, resources: [], images: [] }, "--delete");
 
-  // It keeps its clusters' names in a file, and gives each the kubeconfig of the test's cluster.
+  // The fake kind stores cluster names in a file, and writes the kubeconfig of the stub API server.
   beforeEach(() => {
     const bin = temporaryFolder();
     home = temporaryFolder();
@@ -125,77 +125,77 @@ esac
     writeFileSync(join(bin, "login"), kubeconfigOf(cluster.address));
     process.env["PATH"] = [bin, path].join(delimiter);
     operation.env["XDG_CONFIG_HOME"] = home;
-    made = new MadeClusters({ ...process.env, XDG_CONFIG_HOME: home });
+    store = new MadeClusters({ ...process.env, XDG_CONFIG_HOME: home });
     calls = () => readFileSync(join(bin, "calls"), "utf8").trim().split("\n");
   });
   afterEach(() => {
     process.env["PATH"] = path;
   });
 
-  it("are made and deleted with a name and a kubeconfig of their own", async () => {
-    expect(made.maker).to.equal("kind");
-    const one = await made.make("kind");
-    expect(one.name).to.match(/^opennebula-demo-[0-9a-f]{8}$/);
-    expect(made.existing).to.deep.equal(one);
-    expect((await removed()).text).to.match(/cluster that kind had made/);
-    expect(made.existing).to.equal(undefined);
+  it("is created and deleted with a unique name and a dedicated kubeconfig", async () => {
+    expect(store.maker).to.equal("kind");
+    const created = await store.make("kind");
+    expect(created.name).to.match(/^opennebula-demo-[0-9a-f]{8}$/);
+    expect(store.existing).to.deep.equal(created);
+    expect((await deleteDemo()).text).to.match(/Deleted the demo and its kind cluster/);
+    expect(store.existing).to.equal(undefined);
     expect(calls().filter((call) => call !== "get")).to.deep.equal(["create", "delete"]);
   });
 
-  it("stay if they were made by somebody else, or can't be made", async () => {
+  it("isn't recorded or deleted if its creation fails", async () => {
     writeFileSync(join(process.env["PATH"]?.split(delimiter)[0] ?? "", "full"), "");
-    expect(await made.make("kind").catch(String)).to.match(/the disk is full$/);
-    expect(made.existing).to.equal(undefined);
+    expect(await store.make("kind").catch(String)).to.match(/the disk is full$/);
+    expect(store.existing).to.equal(undefined);
     expect(calls()).to.deep.equal(["create", "get"]);
   });
 
-  it("stay if others use them by now", async () => {
-    await made.make("kind");
+  it("is kept if other workloads use it", async () => {
+    await store.make("kind");
     const metadata = { name: "shop-0", namespace: "shop" };
     cluster.objects.push({ apiVersion: "v1", kind: "Pod", metadata });
-    expect((await removed()).text).to.match(
-      /stays, since others use it \(shop\); kind delete cluster --name /,
+    expect((await deleteDemo()).text).to.match(
+      /other workloads use it \(shop\).*kind delete cluster --name /,
     );
-    // Until tonight, this one has no pod.
+    // A CronJob counts even while it has no pod.
     const report = { name: "report", namespace: "shop" };
     cluster.objects.splice(0, 1, { apiVersion: "batch/v1", kind: "CronJob", metadata: report });
-    expect((await removed()).text).to.contain("stays, since others use it (shop)");
+    expect((await deleteDemo()).text).to.contain("other workloads use it (shop)");
     expect(calls()).not.to.include("delete");
   });
 
-  it("stay if others have something in the demo's own namespace", async () => {
-    await made.make("kind");
+  it("is kept if the demo's namespace has other workloads", async () => {
+    await store.make("kind");
     const metadata = { name: "shop", namespace: "opennebula-demo" };
     cluster.objects.push({ apiVersion: "apps/v1", kind: "Deployment", metadata });
-    expect((await removed()).text).to.contain("also has Deployment shop, which");
+    expect((await deleteDemo()).text).to.contain("also has Deployment shop, which");
     expect(calls()).not.to.include("delete");
   });
 
-  it("stay if somebody wants to keep a volume there", async () => {
-    await made.make("kind");
+  it("is kept if it has a retained PersistentVolume", async () => {
+    await store.make("kind");
     const claimRef = { name: "orders", namespace: "shop" };
     const spec = { persistentVolumeReclaimPolicy: "Retain", claimRef };
     const metadata = { name: "pv1" };
     cluster.objects.push({ apiVersion: "v1", kind: "PersistentVolume", metadata, spec });
-    expect((await removed()).text).to.match(/others use it \(a kept volume of shop\)/);
+    expect((await deleteDemo()).text).to.match(/other workloads use it \(.*volume.* shop\)/i);
     expect(calls()).not.to.include("delete");
   });
 
-  it("stay if a command in another terminal is making them", async () => {
-    const one = await made.make("kind");
-    writeFileSync(one.kubeconfig, "");
-    writeFileSync(`${one.kubeconfig}.process`, String(process.pid));
-    expect((await removed()).text).to.match(/Another `demo` is making its cluster/);
+  it("is kept while another process is creating it", async () => {
+    const created = await store.make("kind");
+    writeFileSync(created.kubeconfig, "");
+    writeFileSync(`${created.kubeconfig}.process`, String(process.pid));
+    expect((await deleteDemo()).text).to.match(/Another `demo` is creating/);
     expect(calls()).not.to.include("delete");
   });
 
-  it("aren't made where a kubeconfig can't be read", async () => {
+  it("isn't created if the kubeconfig is unreadable", async () => {
     operation.write("kubeconfig", "users: [");
     const { said } = await operation.run("demo");
     expect(said).to.match(/kubeconfig can't be read as a kubeconfig/);
   });
 
-  it("take one of the commands that can make them", async () => {
+  it("needs kind, k3d or minikube", async () => {
     process.env["PATH"] = home;
     operation.env["KUBECONFIG"] = "/nowhere";
     expect((await operation.run("demo")).said).to.contain(
@@ -203,20 +203,20 @@ esac
     );
   });
 
-  it("are deleted by their own command if they don't answer", async () => {
-    await made.make("kind");
+  it("is kept if it is unreachable, and the error has the delete command", async () => {
+    await store.make("kind");
     cluster.stop();
-    expect((await removed()).text).to.match(
-      /doesn't answer .*; start it, or delete it with kind delete cluster --name opennebula-demo-/,
+    expect((await deleteDemo()).text).to.match(
+      /is unreachable .* delete it with kind delete cluster --name opennebula-demo-/,
     );
     expect(calls()).not.to.include("delete");
   });
 
-  it("are deleted if a demo was stopped while it made one", async () => {
-    const one = await made.make("kind");
-    writeFileSync(one.kubeconfig, "");
+  it("is deleted if its creation was interrupted", async () => {
+    const created = await store.make("kind");
+    writeFileSync(created.kubeconfig, "");
     cluster.stop();
-    expect(await removed()).to.include({ code: 0 });
+    expect(await deleteDemo()).to.include({ code: 0 });
     expect(calls()).to.include("delete");
   });
 });

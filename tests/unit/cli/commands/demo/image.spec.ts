@@ -8,39 +8,47 @@ import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { evaluating } from "../../../../support/inProcess";
 import { recordedCommands } from "../../../../support/recordedCommands";
 
-function node(architecture: string, runtime = "containerd://2.1.4"): JsonObject {
+function buildNode(architecture: string, runtime = "containerd://2.1.4"): JsonObject {
   return { status: { nodeInfo: { architecture, containerRuntimeVersion: runtime } } };
 }
 
-const login = (context: string) => ({ kubeconfig: {}, context, server: "https://127.0.0.1:6443" });
+const buildLogin = (context: string) => ({
+  kubeconfig: {},
+  context,
+  server: "https://127.0.0.1:6443",
+});
 
-describe("The image of the demo", () => {
-  it("gets to local clusters without a registry", () => {
+describe("the demo's image", () => {
+  it("is loaded into local clusters without a registry", () => {
     const extension = { provider: "minikube.sigs.k8s.io", version: "v1.37.0" };
-    const marked = {
+    const minikubeConfig = {
       contexts: [{ name: "lab", context: { extensions: [{ name: "context_info", extension }] } }],
     };
-    const to = (context: string, kubeconfig = {}, nodes = [node("amd64")]) =>
+    const to = (context: string, kubeconfig = {}, nodes = [buildNode("amd64")]) =>
       handover("one:1", { context, kubeconfig }, nodes)?.join(" ");
     expect(to("kind-my-lab")).to.equal("kind load docker-image one:1 --name my-lab");
     expect(to("k3d-lab")).to.equal("k3d image import one:1 --cluster lab");
-    expect(to("lab", marked)).to.equal("minikube image load one:1 --profile lab");
-    expect(to("docker-desktop", {}, [node("amd64", "docker://28.3.0")])).to.equal("");
+    expect(to("lab", minikubeConfig)).to.equal("minikube image load one:1 --profile lab");
+    expect(to("docker-desktop", {}, [buildNode("amd64", "docker://28.3.0")])).to.equal("");
     expect(to("production")).to.equal(undefined);
-    expect(to("old", {}, [node("amd64", "docker://20.10.7"), node("amd64")])).to.equal(undefined);
+    expect(to("old", {}, [buildNode("amd64", "docker://20.10.7"), buildNode("amd64")])).to.equal(
+      undefined,
+    );
   });
 
   it("needs no registry for the kind nodes of Docker Desktop, or for a renamed kind context", () => {
-    const named = (name: string, cluster: string): JsonObject => ({
-      ...node("amd64"),
+    const buildKindNode = (name: string, cluster: string): JsonObject => ({
+      ...buildNode("amd64"),
       ...{ metadata: { name }, spec: { providerID: `kind://docker/${cluster}/${name}` } },
     });
     const desktop = ["desktop-control-plane", "desktop-worker"].map((name) =>
-      named(name, "desktop"),
+      buildKindNode(name, "desktop"),
     );
-    expect(handover("one:1", login("docker-desktop"), desktop)).to.deep.equal([]);
-    expect(handover("one:1", login("renamed"), desktop)).to.deep.equal([]);
-    const renamed = handover("one:1", login("renamed"), [named("lab-control-plane", "lab")]);
+    expect(handover("one:1", buildLogin("docker-desktop"), desktop)).to.deep.equal([]);
+    expect(handover("one:1", buildLogin("renamed"), desktop)).to.deep.equal([]);
+    const renamed = handover("one:1", buildLogin("renamed"), [
+      buildKindNode("lab-control-plane", "lab"),
+    ]);
     expect(renamed?.join(" ")).to.equal("kind load docker-image one:1 --name lab");
   });
 
@@ -49,35 +57,35 @@ describe("The image of the demo", () => {
       addresses: [{ type: "InternalIP", address: ownAddress() ?? "" }],
       nodeInfo: { kubeletVersion: "v1.34.1+k3s1", containerRuntimeVersion: "containerd://2.1.4" },
     };
-    expect(planDelivery("one:1", login("default"), [{ status }])?.pin.join()).to.match(
+    expect(planDelivery("one:1", buildLogin("default"), [{ status }])?.pin.join()).to.match(
       /k3s,ctr,-n,k8s.io,images,label,docker.io\/library\/one:1,io.cri-containerd.pinned=pinned$/,
     );
   });
 
   it("is reported missing if k3d exits with 0 although the import failed on a node", async () => {
     const nodes = ["k3d-lab-server-0", "k3d-lab-agent-0"].map((name) => ({ metadata: { name } }));
-    const delivery = planDelivery("one:1", login("k3d-lab"), nodes) ?? { load: [], pin: [] };
+    const delivery = planDelivery("one:1", buildLogin("k3d-lab"), nodes) ?? { load: [], pin: [] };
     const runner = new Shell({ folder: ".", env: {} });
     runner.output = (_, ...args) =>
       args[1] === "k3d-lab-agent-0" ? Promise.reject(new Error("not found")) : Promise.resolve("");
     const outcome = await loadImage("one:1", delivery, runner, () => undefined).catch(String);
     expect(outcome).to.contain("A node doesn't have the image one:1 after the import (not found)");
-    expect(handover("one:1", login("k3d-lab"), [])?.join(" ")).to.match(/ --mode direct$/);
+    expect(handover("one:1", buildLogin("k3d-lab"), [])?.join(" ")).to.match(/ --mode direct$/);
   });
 
   it("is built through the proxy of the shell", async () => {
     const { env, calls } = recordedCommands();
     const place = { env: { ...env, HTTPS_PROXY: "proxy.example.net:3128" }, folder: "" };
-    const to = { login: login("kind-lab"), nodes: [node("amd64")], registry: undefined };
+    const to = { login: buildLogin("kind-lab"), nodes: [buildNode("amd64")], registry: undefined };
     await imageFor("7.4", to, { place, say: () => undefined }, evaluating());
     expect(calls().join()).to.contain("--build-arg https_proxy=http://proxy.example.net:3128");
   });
 
-  it("is built once, and handed to the cluster each time", async () => {
+  it("is built once, and loaded into the cluster on every run", async () => {
     const { env, calls } = recordedCommands();
-    const said: string[] = [];
-    const tools = { place: { env, folder: "" }, say: (text: string) => said.push(text) };
-    const to = { login: login("kind-lab"), nodes: [node("amd64")], registry: undefined };
+    const logged: string[] = [];
+    const tools = { place: { env, folder: "" }, say: (text: string) => logged.push(text) };
+    const to = { login: buildLogin("kind-lab"), nodes: [buildNode("amd64")], registry: undefined };
     const { image } = await imageFor("7.4", to, tools, evaluating());
     const name: unknown = image?.reference;
     expect(name).to.match(/^opennebula:7\.4-[0-9a-f]{12}$/);
@@ -85,20 +93,20 @@ describe("The image of the demo", () => {
       "image.reference",
       name,
     );
-    const words = calls()
+    const commands = calls()
       .filter((call) => !call.startsWith("docker version"))
       .map((call) => call.split(" ").slice(0, 3).join(" "));
     const [inspect, load] = ["docker image inspect", "kind load docker-image"];
-    expect(words).to.deep.equal([inspect, "docker build --tag", load, inspect, load]);
-    expect(said.filter((text) => text.startsWith("Builds"))).to.have.length(1);
+    expect(commands).to.deep.equal([inspect, "docker build --tag", load, inspect, load]);
+    expect(logged.filter((text) => text.startsWith("Builds"))).to.have.length(1);
   });
 
-  it("is built for ARM where the cluster has nothing else", async () => {
+  it("is built for ARM if the cluster has only ARM nodes", async () => {
     const { env, calls } = recordedCommands();
     const tools = { place: { env, folder: "" }, say: () => undefined };
     const selected = async (...kinds: string[]) => {
-      const nodes = kinds.map((kind) => node(kind));
-      const to = { login: login("kind-lab"), nodes, registry: undefined };
+      const nodes = kinds.map((kind) => buildNode(kind));
+      const to = { login: buildLogin("kind-lab"), nodes, registry: undefined };
       return (await imageFor("7.4", to, tools, evaluating())).scheduling?.nodeSelector;
     };
     expect(await selected("arm64")).to.deep.equal({ "kubernetes.io/arch": "arm64" });
@@ -106,24 +114,24 @@ describe("The image of the demo", () => {
     expect(await selected("arm64", "amd64")).to.deep.equal({ "kubernetes.io/arch": "amd64" });
   });
 
-  it("is refused at once where it can't run or arrive", async () => {
+  it("is rejected before the build if it can't run or be delivered", async () => {
     const { env, calls } = recordedCommands();
     const tools = { place: { env, folder: "" }, say: () => undefined };
     const outcome = (context: string, nodes: JsonObject[]) =>
       imageFor(
         "7.4",
-        { login: login(context), nodes, registry: undefined },
+        { login: buildLogin(context), nodes, registry: undefined },
         tools,
         evaluating(),
       ).catch(String);
-    expect(await outcome("kind-lab", [node("s390x"), node("s390x")])).to.match(
+    expect(await outcome("kind-lab", [buildNode("s390x"), buildNode("s390x")])).to.match(
       /have s390x processors, for which OpenNebula has no packages/,
     );
-    expect(await outcome("production", [node("amd64")])).to.match(/--registry is missing/);
+    expect(await outcome("production", [buildNode("amd64")])).to.match(/--registry is missing/);
     expect(calls()).to.deep.equal([]);
   });
 
-  it("knows how far the build is", () => {
+  it("reports the current build step", () => {
     const steps = new Steps();
     const after = (line: string): string => {
       steps.read(line);

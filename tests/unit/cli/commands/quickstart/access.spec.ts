@@ -41,7 +41,7 @@ describe("the SSH keys of quickstart's first VM", () => {
   });
 });
 
-describe("the last lines of quickstart", () => {
+describe("the quickstart summary", () => {
   const vm = {
     address: "192.168.122.100",
     uuid: "0123456789",
@@ -56,21 +56,21 @@ describe("the last lines of quickstart", () => {
       ...{ serviceAddress: "10.43.0.9", password: "pw", ...access },
     });
 
-  it("end with the command that logs in to the VM", () => {
+  it("ends with the command that logs in to the VM", () => {
     expect(format({})).to.match(
       /console password s3cret.*\n {2}ssh -i '\/home\/my user\/.ssh\/id_rsa' root@192.168.122.100\n$/s,
     );
     expect(format({ isAddressKnown: true })).to.contain("-o HostKeyAlias=first-01234567 root@");
   });
 
-  it("name the user and the SSH port of the host", () => {
+  it("names the user and the SSH port of the host", () => {
     const text = format({ sshPort: 2222 });
     expect(text).to.contain("ssh -p 2222 -L 2616:10.43.0.9:2616 me@203.0.113.5 ");
     expect(text).to.contain("ssh -J me@203.0.113.5:2222 root@192.168.122.100");
     expect(text).not.to.contain("NAT");
   });
 
-  it("don't pass off a private address as the way in from the internet", () => {
+  it("doesn't present a private address as reachable from the internet", () => {
     const text = format({ hostAddress: "10.0.0.4", connection: "198.51.100.7 50000 10.0.0.4 22" });
     expect(text).to.contain("2616 me@PUBLIC_ADDRESS ").and.not.contain("10.0.0.4");
     expect(format({ hostAddress: "10.0.0.4" })).to.contain("behind NAT, replace 10.0.0.4");

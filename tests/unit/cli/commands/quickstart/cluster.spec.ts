@@ -13,31 +13,31 @@ import {
 import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
 import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
 import { operationOnCluster } from "../../../../support/apiStub";
+import { expectRejection } from "../../../../support/errors";
 import { projectFolder } from "../../../../support/projectFiles";
 
-const nodeAt = (address: string) => ({
+const buildNode = (address: string) => ({
   ...{ apiVersion: "v1", kind: "Node", metadata: { name: "one" } },
   status: { addresses: [{ type: "InternalIP", address }] },
 });
 
-describe("the cluster of quickstart", () => {
+describe("quickstart's cluster and stack settings", () => {
   const { operation, cluster } = operationOnCluster();
-  const place = () => ({ folder: operation.folder, env: operation.env });
+  const getExecOptions = () => ({ folder: operation.folder, env: operation.env });
 
-  it("takes a cluster only if this machine is one of its nodes", async () => {
-    // Nobody knows what is in it, so it isn't taken for a new one.
-    expect(await findCluster(place()).catch(String)).to.match(/has no nodes yet/);
-    cluster.objects.push(nodeAt("192.0.2.77"));
-    expect(await findCluster(place()).catch(String)).to.match(/This machine is no node of/);
-    cluster.objects.push(nodeAt(ownAddress() ?? ""));
+  it("accepts a cluster only if this host is one of its nodes", async () => {
+    expect(await findCluster(getExecOptions()).catch(String)).to.match(/has no nodes yet/);
+    cluster.objects.push(buildNode("192.0.2.77"));
+    await expectRejection(findCluster(getExecOptions()), "HostIsNotANode");
+    cluster.objects.push(buildNode(ownAddress() ?? ""));
     const [context, kubeconfig] = ["sample", operation.env["KUBECONFIG"]];
-    // Another terminal, without the variable, finds the same cluster.
-    expect((await findCluster(place()))?.settings).to.deep.equal({ context, kubeconfig });
+    // The settings must find the same cluster in a shell without KUBECONFIG.
+    expect((await findCluster(getExecOptions()))?.settings).to.deep.equal({ context, kubeconfig });
   });
 
-  it("makes no cluster where a kubeconfig can't be read, or a kubelet runs already", async () => {
+  it("detects an unreadable kubeconfig and a running kubelet, so that k3s isn't installed", async () => {
     operation.write("kubeconfig", "users: [");
-    expect(await findCluster(place()).catch(String)).to.match(/^Failure: .*can't be read as a/);
+    await expectRejection(findCluster(getExecOptions()), "InvalidKubeconfig");
     const host = { asRoot: () => Promise.resolve(""), exists: () => false, listens };
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
@@ -49,7 +49,7 @@ describe("the cluster of quickstart", () => {
   });
 
   it("finds its node after DHCP has changed the address, but not the node of a clone", () => {
-    const node = nodeAt("192.0.2.77");
+    const node = buildNode("192.0.2.77");
     const nodes = [{ ...node, status: { ...node.status, nodeInfo: { machineID: "abc" } } }];
     expect(findLocalNode(nodes, { machineId: "abc", hostname: "One" })).to.equal(nodes[0]);
     expect(findLocalNode(nodes, { machineId: "abc", hostname: "clone" })).to.equal(undefined);
@@ -64,7 +64,7 @@ describe("the cluster of quickstart", () => {
       "Pulumi.quick.yaml",
       JSON.stringify({ config: { "quickstart:cluster": "id", ...config } }),
     );
-    const tools = { place: place(), pulumi: operation.pulumi };
+    const tools = { place: getExecOptions(), pulumi: operation.pulumi };
     return StackSettings.open("quick", { api: await cluster.api() }, tools);
   };
 
@@ -110,7 +110,7 @@ describe("the cluster of quickstart", () => {
     );
   });
 
-  for (const [more, commands] of [
+  for (const [userSetting, commands] of [
     ["", ["stack rm --yes"]],
     [
       "opennebula-kubernetes:tls: { selfSigned: {} }",
@@ -120,22 +120,22 @@ describe("the cluster of quickstart", () => {
       ],
     ],
   ] as const) {
-    it(`deletes the stack's file ${more === "" ? "" : "unless it has settings of a person"}`, async () => {
+    it(`${userSetting === "" ? "deletes" : "keeps"} a stack configuration file ${userSetting === "" ? "without" : "with"} user settings`, async () => {
       const system = { name: "kube-system", uid: "number-of-the-cluster" };
       cluster.objects.push({ apiVersion: "v1", kind: "Namespace", metadata: system });
       operation.pulumi.backends["https://cloud"] = { quick: { resources: [] } };
-      const own = `quickstart:cluster: ${system.uid}\n  opennebula-kubernetes:image: { reference: "one:1" }`;
-      operation.write("Pulumi.quick.yaml", `config:\n  ${own}\n  ${more}\n`);
-      const tools = { place: place(), pulumi: operation.pulumi, say: () => undefined };
+      const managed = `quickstart:cluster: ${system.uid}\n  opennebula-kubernetes:image: { reference: "one:1" }`;
+      operation.write("Pulumi.quick.yaml", `config:\n  ${managed}\n  ${userSetting}\n`);
+      const tools = { place: getExecOptions(), pulumi: operation.pulumi, say: () => undefined };
       const settings = await StackSettings.made("quick", { api: await cluster.api() }, tools);
-      const [asked, ask] = [[] as string[], operation.pulumi.ask.bind(operation.pulumi)];
+      const [commandsRun, ask] = [[] as string[], operation.pulumi.ask.bind(operation.pulumi)];
       operation.pulumi.ask = (words, ...rest) => {
-        asked.push(words.join(" "));
+        commandsRun.push(words.join(" "));
         return ask(words, ...rest);
       };
-      const said = await settings?.remove();
-      expect(asked).to.deep.equal(commands.map((one) => `${one} --stack quick`));
-      expect(said).to.equal(more === "" ? "" : " Pulumi.quick.yaml stays with your settings.");
+      const note = await settings?.remove();
+      expect(commandsRun).to.deep.equal(commands.map((command) => `${command} --stack quick`));
+      expect(note).to.match(userSetting === "" ? /^$/ : /Pulumi\.quick\.yaml was kept/);
     });
   }
 });

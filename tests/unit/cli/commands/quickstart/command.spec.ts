@@ -24,18 +24,19 @@ import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStack
 import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
 import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../support/apiStub";
+import { expectRejection } from "../../../../support/errors";
 import { temporaryFolder } from "../../../../support/scratch";
 
-const nodeAt = (address: string) => ({
+const buildNode = (address: string) => ({
   ...{ apiVersion: "v1", kind: "Node", metadata: { name: "one" } },
   status: { addresses: [{ type: "InternalIP", address }] },
 });
 
-describe("quickstart", () => {
+describe("quickstart steps", () => {
   const { operation, cluster } = operationOnCluster();
-  const place = () => ({ folder: operation.folder, env: operation.env });
+  const getExecOptions = () => ({ folder: operation.folder, env: operation.env });
 
-  it("knows whether the disk has room, of which k3s keeps a twentieth free", () => {
+  it("computes the missing disk space, including the 5% that k3s keeps free", () => {
     const disk = (free: number, size: number) => () => ({
       ...{ bsize: 4096, bavail: free * 2 ** 18, blocks: size * 2 ** 18 },
     });
@@ -43,9 +44,9 @@ describe("quickstart", () => {
     expect(missingRoom("/", disk(8, 40))).to.equal(0);
   });
 
-  it("names the rule that lets pods reach this machine", async () => {
+  it("suggests the firewall rule that lets pods reach this host", async () => {
     const address = ownAddress() ?? "";
-    const node = { ...nodeAt(address), spec: { podCIDR: "10.42.0.0/24" } };
+    const node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
     cluster.objects.push({
       ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" },
       metadata: { name: "kubernetes", namespace: "default" },
@@ -56,110 +57,116 @@ describe("quickstart", () => {
     host.has = () => false;
     const api = await cluster.api();
     const login = { kubeconfig: {}, context: "", server: "" };
-    const tried = (closed: string, sshPort = 22) => {
+    const probe = (closed: string, sshPort = 22) => {
       cluster.logs.set("opennebula-quickstart-ports", `closed:${closed}\n`);
-      const own = { api, node, nodes: [node], login, settings: {} };
-      return tryPorts(own, "one:1", host, sshPort).finally(() => void cluster.objects.pop());
+      const localCluster = { api, node, nodes: [node], login, settings: {} };
+      return tryPorts(localCluster, "one:1", host, sshPort).finally(
+        () => void cluster.objects.pop(),
+      );
     };
-    await tried("");
-    expect(await tried("5900 6443").catch(String)).to.match(
+    await probe("");
+    expect(await probe("5900 6443").catch(String)).to.match(
       /port 5900 and 6443 of this host.*\n.* -s 10\.42\.0\.0\/24 -p tcp -m multiport --dports 22,5900:5999,6443 -j ACCEPT/,
     );
     host.has = (command) => command === "nft";
     host.asRoot = () =>
       Promise.resolve("table inet own {\n chain in {\n  type filter hook input priority filter;");
-    expect(await tried("22").catch(String)).to.match(
+    expect(await probe("22").catch(String)).to.match(
       /\n {2}nft insert rule inet own in ip saddr 10\.42\.0\.0\/24 tcp dport '\{ 22,5900-5999,6443 \}' accept\n.*after a reboot/,
     );
-    expect(await tried("2222", 2222).catch(String)).to.contain("{ 2222,5900-5999,6443 }");
+    expect(await probe("2222", 2222).catch(String)).to.contain("{ 2222,5900-5999,6443 }");
     host.has = (command) => ["nft", "firewall-cmd"].includes(command);
     host.asRoot = () => Promise.resolve("running");
-    expect(await tried("22").catch(String)).to.match(
+    expect(await probe("22").catch(String)).to.match(
       /\n {2}firewall-cmd --permanent --zone=trusted --add-source=10\.42\.0\.0\/24 && firewall-cmd --reload$/,
     );
   });
 
-  it("lets `up` in by one line, and takes only that one out again", async () => {
+  it("adds and removes only the enrollment key in authorized_keys", async () => {
     const file = join(temporaryFolder(), ".ssh", "authorized_keys");
     const host = new Host(new Shell({ folder: ".", env: process.env }));
-    const [own, other] = ["ssh-ed25519 AAAA+b/c opennebula-kubernetes", "ssh-ed25519 BBBB me"];
+    const [enrollmentKey, other] = [
+      "ssh-ed25519 AAAA+b/c opennebula-kubernetes",
+      "ssh-ed25519 BBBB me",
+    ];
     host.asRoot = (command, ...args) => host.shell.output(command, ...args);
-    expect(await isAdmitted(own, host, file)).to.equal(false);
-    await dismiss(own, host, file);
+    expect(await isAdmitted(enrollmentKey, host, file)).to.equal(false);
+    await dismiss(enrollmentKey, host, file);
     mkdirSync(join(file, ".."));
     writeFileSync(file, other);
-    await admit(own, host, file);
-    expect(await isAdmitted(own, host, file)).to.equal(true);
-    expect(readFileSync(file, "utf8")).to.equal(`${other}\n${own}\n`);
-    await dismiss(own, host, file);
+    await admit(enrollmentKey, host, file);
+    expect(await isAdmitted(enrollmentKey, host, file)).to.equal(true);
+    expect(readFileSync(file, "utf8")).to.equal(`${other}\n${enrollmentKey}\n`);
+    await dismiss(enrollmentKey, host, file);
     expect(readFileSync(file, "utf8")).to.equal(`${other}\n`);
   });
 
   it("deletes OpenNebula's probes and their database, unless another front-end uses them", async () => {
-    const folder = temporaryFolder();
-    for (const one of ["one", "one_db", "mine"]) {
-      mkdirSync(join(folder, one));
+    const directory = temporaryFolder();
+    for (const name of ["one", "one_db", "mine"]) {
+      mkdirSync(join(directory, name));
     }
-    const left = () => ["one", "one_db", "mine"].filter((one) => existsSync(join(folder, one)));
-    const env = { ...process.env, PATH: `${folder}:${process.env["PATH"] ?? ""}` };
-    const host = new Host(new Shell({ folder, env }));
+    const listRemaining = () =>
+      ["one", "one_db", "mine"].filter((name) => existsSync(join(directory, name)));
+    const env = { ...process.env, PATH: `${directory}:${process.env["PATH"] ?? ""}` };
+    const host = new Host(new Shell({ folder: directory, env }));
     host.asRoot = (command, ...args) => host.shell.output(command, ...args);
-    // The exit code of `pgrep`: found, no permission to look, nothing.
+    // Exit codes of `pgrep`: a match, a fatal error, no match.
     for (const [code, expected] of [
       [0, ["one", "one_db", "mine"]],
       [3, ["one", "one_db", "mine"]],
       [1, ["mine"]],
     ] as const) {
-      writeFileSync(join(folder, "pgrep"), `#!/bin/sh\nexit ${code}\n`, { mode: 0o755 });
-      await forgetProbes(host, folder);
-      expect(left()).to.deep.equal(expected);
+      writeFileSync(join(directory, "pgrep"), `#!/bin/sh\nexit ${code}\n`, { mode: 0o755 });
+      await forgetProbes(host, directory);
+      expect(listRemaining()).to.deep.equal(expected);
     }
   });
 
-  it("finds the machines' network in libvirt", () => {
+  it("parses the bridge and gateway of a libvirt network", () => {
     const xml =
       "<network><bridge name='virbr0' stp='on'/><ip address='192.168.122.1' netmask='255.255.255.0'>";
     expect(readNetwork(xml)).to.deep.equal({ bridge: "virbr0", gateway: "192.168.122.1" });
     expect(() => readNetwork("<network/>")).to.throw(/has no bridge/);
   });
 
-  /** A libvirt with the package's network, of which `fails` can't start. */
-  const libvirt = (fails: RegExp) => {
+  /** Fakes libvirt with its default network. A network whose XML matches `fails` can't start. */
+  const createFakeLibvirt = (fails: RegExp) => {
     const [host, active, defined] = [
       new Host(new Shell({ folder: ".", env: process.env })),
       new Set<string>(),
       new Map([["default", "<ip address='192.168.122.1'"]]),
     ];
     const autostarted = new Set<string>();
-    host.asRoot = async (command, ...words) => {
-      if (command === "bash") defined.set("opennebula", words.at(-1) ?? "");
-      const [verb, name = ""] = [words[0], words.at(-1)];
+    host.asRoot = async (command, ...args) => {
+      if (command === "bash") defined.set("opennebula", args.at(-1) ?? "");
+      const [subcommand, name = ""] = [args[0], args.at(-1)];
       const xml = defined.get(name) ?? "";
-      if (verb === "net-start" && fails.test(xml)) throw new Error("already in use");
-      if (verb === "net-start") active.add(name);
-      if (verb === "net-autostart") autostarted.add(name);
-      if (verb === "net-destroy") active.delete(name);
-      if (verb === "net-undefine") defined.delete(name);
-      if (verb === "net-list") return [...active].join("\n");
-      return Promise.resolve(verb === "net-dumpxml" ? `<bridge name='lo'/>${xml}` : "");
+      if (subcommand === "net-start" && fails.test(xml)) throw new Error("already in use");
+      if (subcommand === "net-start") active.add(name);
+      if (subcommand === "net-autostart") autostarted.add(name);
+      if (subcommand === "net-destroy") active.delete(name);
+      if (subcommand === "net-undefine") defined.delete(name);
+      if (subcommand === "net-list") return [...active].join("\n");
+      return Promise.resolve(subcommand === "net-dumpxml" ? `<bridge name='lo'/>${xml}` : "");
     };
     return { host, active, defined, autostarted };
   };
 
-  it("starts libvirt's network, or another where that can't start or has machines of others", async () => {
+  it("starts the default network, or a dedicated one if that can't start or has other VMs", async () => {
     for (const [fails, links, expected] of [
       [/nothing/, [], "default"],
       [/192\.168\.122/, [], "opennebula"],
       [/192\.168\.122|dns enable='yes'/, [], "opennebula"],
       [/nothing/, ["vnet0"], "opennebula"],
     ] as const) {
-      const { host, active, defined } = libvirt(fails);
+      const { host, active, defined } = createFakeLibvirt(fails);
       if (links.length > 0) active.add("default");
       host.linksIn = () => [...links];
       const before = [...active];
       const chosen: ChosenNetwork[] = [];
       const start = () =>
-        startNetwork(host, chosen.at(-1), (one) => Promise.resolve(void chosen.push(one)));
+        startNetwork(host, chosen.at(-1), (record) => Promise.resolve(void chosen.push(record)));
       const network = await start();
       expect(await start()).to.deep.equal(network);
       expect(chosen.at(-1)).to.deep.equal({ name: expected, isStarted: true });
@@ -172,8 +179,8 @@ describe("quickstart", () => {
     expect(freeRange("192.168.123.0/24 dev virbr0\n")).to.equal("192.168.124");
   });
 
-  it("makes a running network start after a reboot, and starts the same network again", async () => {
-    const { host, active, defined, autostarted } = libvirt(/nothing/);
+  it("enables autostart for a running network, and restarts the recorded network", async () => {
+    const { host, active, defined, autostarted } = createFakeLibvirt(/nothing/);
     active.add("default");
     await startNetwork(host, undefined, () => Promise.resolve());
     expect([...autostarted]).to.deep.equal(["default"]);
@@ -182,44 +189,47 @@ describe("quickstart", () => {
     expect([...active]).to.deep.equal(["default", "opennebula"]);
   });
 
-  it("takes away the lock of an `up` that was killed, and waits for one that works", async () => {
-    const [folder, said] = [temporaryFolder(), [] as string[]];
-    const locks = join(folder, ".pulumi", "locks", "organization", "cloud", "quick");
-    const lockBy = (pid: number | undefined) => {
+  it("waits for a running `up`, and releases the lock of a killed one", async () => {
+    const [directory, logged] = [temporaryFolder(), [] as string[]];
+    const locks = join(directory, ".pulumi", "locks", "organization", "cloud", "quick");
+    const writeLock = (pid: number | undefined) => {
       writeFileSync(join(locks, "1.json"), JSON.stringify({ pid, hostname: hostname() }));
     };
-    const tools = { place: { folder, env: {} }, say: (text: string) => void said.push(text) };
+    const tools = {
+      place: { folder: directory, env: {} },
+      say: (text: string) => void logged.push(text),
+    };
     let released = 0;
     const wait = () => waitForLock("quick", tools, () => Promise.resolve((released += 1)));
     await wait();
     mkdirSync(locks, { recursive: true });
-    const program = join(folder, "pulumi");
+    const program = join(directory, "pulumi");
     symlinkSync("/bin/sleep", program);
     const other = spawn(program, ["0.2"]);
-    lockBy(other.pid);
+    writeLock(other.pid);
     await wait();
-    expect([released, said.length]).to.deep.equal([1, 1]);
-    await waitForLock("another", tools, () => Promise.reject(new Error("not its own")));
+    expect([released, logged.length]).to.deep.equal([1, 1]);
+    await waitForLock("another", tools, () =>
+      Promise.reject(new Error("released another stack's lock")),
+    );
   });
 
-  it("touches no stack that somebody else has deployed", async () => {
+  it("rejects a deployed stack that quickstart didn't create", async () => {
     const system = { name: "kube-system", uid: "number-of-the-cluster" };
     cluster.objects.push({ apiVersion: "v1", kind: "Namespace", metadata: system });
     const api = await cluster.api();
     const resources = [{ type: "kubernetes:core/v1:Service", urn: "urn:x::one" }];
     operation.pulumi.backends["https://cloud"] = { live: { resources } };
-    const tools = { place: place(), pulumi: operation.pulumi, say: () => undefined };
+    const tools = { place: getExecOptions(), pulumi: operation.pulumi, say: () => undefined };
     const opened = StackSettings.open("live", { api }, tools);
-    expect(await opened.catch(String)).to.match(
-      /is there already, and `quickstart` didn't make it/,
-    );
-    // The same is known before k3s is installed.
+    await expectRejection(opened, "StackNotManaged");
+    // The check also works before k3s is installed.
     const checked = StackSettings.checkOwnership("live", undefined, tools);
-    expect(await checked.catch(String)).to.match(/is there already/);
+    await expectRejection(checked, "StackNotManaged");
     expect(await StackSettings.made("live", { api }, tools)).to.equal(undefined);
   });
 
-  it("runs another image if it is called again with one", async () => {
+  it("detects that the configured image differs from the deployed one", async () => {
     const system = { name: "kube-system", uid: "number-of-the-cluster" };
     cluster.objects.push({ apiVersion: "v1", kind: "Namespace", metadata: system });
     const containers = [{ name: "oned", image: "one:1" }];
@@ -232,7 +242,7 @@ describe("quickstart", () => {
       metadata: { name: "quick", namespace: "quick" },
     });
     operation.pulumi.backends["https://cloud"] = { quick: { resources: [] } };
-    const tools = { place: place(), pulumi: operation.pulumi, say: () => undefined };
+    const tools = { place: getExecOptions(), pulumi: operation.pulumi, say: () => undefined };
     const api = await cluster.api();
     const settingsWith = async (image: string) => {
       const config = `quickstart:cluster: ${system.uid}\n  opennebula-kubernetes:image: { reference: "${image}" }\n`;
@@ -244,12 +254,12 @@ describe("quickstart", () => {
     expect(await (await settingsWith("one:2"))?.isDeployed(api)).to.equal(false);
   });
 
-  it("ends only when the namespace is gone", async () => {
+  it("waits until the namespace has terminated", async () => {
     const [api, metadata] = [await cluster.api(), { name: "quick" }];
-    const ending = { apiVersion: "v1", kind: "Namespace", metadata };
-    cluster.objects.push({ ...ending, status: { phase: "Terminating" } });
+    const terminating = { apiVersion: "v1", kind: "Namespace", metadata };
+    cluster.objects.push({ ...terminating, status: { phase: "Terminating" } });
     const wait = untilGone(api, { namespace: "quick" }, 0.1);
-    expect(await wait.catch(String)).to.match(/still deletes the namespace quick/);
+    expect(await wait.catch(String)).to.match(/namespace quick is still terminating/);
     cluster.objects.splice(0);
     await untilGone(api, { namespace: "quick" });
   });

@@ -25,7 +25,7 @@ import { outputOf } from "../../../../../support/command";
 import { projectFolder } from "../../../../../support/projectFiles";
 import { temporaryFolder } from "../../../../../support/scratch";
 
-/** A Debian 12 host that runs nothing: its commands answer from a table, by the start of the command line. */
+/** A fake Debian 12 host. Its commands return canned output, selected by the prefix of the command line. */
 class FakeHost extends Host {
   readonly calls: string[] = [];
   readonly missing = new Set<string>();
@@ -43,8 +43,8 @@ class FakeHost extends Host {
 
   constructor(proxyVariables: string[] = [], isRoot = true) {
     super(new Shell({ folder: ".", env: {} }), proxyVariables, isRoot);
-    this.shell.output = (...words) => {
-      const line = words.join(" ");
+    this.shell.output = (...args) => {
+      const line = args.join(" ");
       this.calls.push(line);
       const [, answer = ""] =
         Object.entries(this.answers).find(([start]) => line.startsWith(start)) ?? [];
@@ -58,7 +58,7 @@ class FakeHost extends Host {
   override listens = () => Promise.resolve(false);
 }
 
-const wishes = { stack: "quick", disk: undefined, image: "one:1", registry: undefined };
+const options = { stack: "quick", disk: undefined, image: "one:1", registry: undefined };
 
 describe("the preflight checks of quickstart", () => {
   const { operation } = operationOnCluster();
@@ -68,7 +68,7 @@ describe("the preflight checks of quickstart", () => {
   });
 
   /** Plans on a host without a cluster, whose only SSH server is a stub on a free port. */
-  const plan = async (env: NodeJS.ProcessEnv = {}, image: string | null = wishes.image) => {
+  const plan = async (env: NodeJS.ProcessEnv = {}, image: string | null = options.image) => {
     // The disk of the computer that runs the tests doesn't count for a stack that has hypervisors.
     operation.write("Pulumi.quick.yaml", "config:\n  opennebula-kubernetes:hypervisors: []\n");
     const place = {
@@ -82,7 +82,7 @@ describe("the preflight checks of quickstart", () => {
       say: () => undefined,
       rehearse: () => Promise.reject(new Error("unused")),
     };
-    return planFor({ ...wishes, image: image ?? undefined }, host, tools).then(
+    return planFor({ ...options, image: image ?? undefined }, host, tools).then(
       ({ text }) => text,
       String,
     );
@@ -95,7 +95,7 @@ describe("the preflight checks of quickstart", () => {
     host.answers["curl"] = new Error("curl --fail fails: Could not resolve host");
     host.answers["docker"] = new Error("not found");
     const text = await plan({ PATH: "" }, null);
-    expect(text).to.match(/^Failure: Nothing was changed/);
+    expect(text).to.match(/^UsageError: Nothing was changed/);
     for (const part of [
       "systemd=true",
       "PermitRootLogin",
@@ -124,7 +124,9 @@ describe("the preflight checks of quickstart", () => {
   it("reject a user who can't use sudo", async () => {
     host = new FakeHost([], false);
     host.answers["sudo"] = new Error("a password is required");
-    expect(await plan()).to.match(/^Failure: .*needs root privileges \(a password is required\)/);
+    expect(await plan()).to.match(
+      /^UsageError: .*needs root privileges \(a password is required\)/,
+    );
   });
 
   it("accept exactly the Debian and Ubuntu releases of the hypervisor's installation script", () => {
@@ -149,9 +151,9 @@ describe("the preflight checks of quickstart", () => {
   });
 
   it("reject an invalid name, image reference or disk", () => {
-    expect(checkOptions(wishes, "quick")).to.deep.equal([]);
+    expect(checkOptions(options, "quick")).to.deep.equal([]);
     const problems = checkOptions(
-      { ...wishes, image: "One Two", disk: temporaryFolder() },
+      { ...options, image: "One Two", disk: temporaryFolder() },
       "My_Cloud",
     );
     expect(problems.join("\n")).to.match(/--stack.*\n--image.*\n--disk .* not a regular file/);
@@ -168,7 +170,7 @@ describe("the preflight checks of quickstart", () => {
     expect(await check({ dst: "10.0.0.0/8", dev: "tun0" })).to.match(/^The memory cgroup/);
   });
 
-  it("tell a missing Docker from a missing permission and a stopped engine", async () => {
+  it("distinguish a missing Docker from a missing permission and a stopped engine", async () => {
     host.answers["docker"] = new Error("it fails");
     const find = (codes: Record<string, string>) =>
       findDockerProblem(host.shell, { PATH: "/bin" }, (path) => codes[path]);
@@ -177,7 +179,7 @@ describe("the preflight checks of quickstart", () => {
     expect(await find({ "/var/run/docker.sock": "ENOENT" })).to.contain("systemctl start docker");
   });
 
-  it("notice that k3s has collected a locally built image", async () => {
+  it("detect that k3s has garbage-collected a locally built image", async () => {
     const reference = "opennebula:7.4.0-0123456789ab";
     const status = { nodeInfo: { kubeletVersion: "v1.34.1+k3s1" } };
     const cluster = { node: { status } };

@@ -14,25 +14,25 @@ import { outputOf } from "../../../../../support/command";
 import { FakeOneCommands, readText } from "../../../../../support/fakeOneCommands";
 import { Scratch, temporaryFolder } from "../../../../../support/scratch";
 
-const labelsOf = (name: string): JsonObject => ({
+const buildLabels = (name: string): JsonObject => ({
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",
   "app.kubernetes.io/instance": name,
 });
 
-const objectIn = (kind: string, name: string, labels: JsonObject = {}): JsonObject => ({
+const buildObject = (kind: string, name: string, labels: JsonObject = {}): JsonObject => ({
   ...{ apiVersion: "v1", kind },
   metadata: { name, namespace: "quick", labels },
 });
 
-describe("a cloud that quickstart deletes", () => {
+describe("quickstart teardown", () => {
   const cluster = clusterForEach();
   const namespace = { apiVersion: "v1", kind: "Namespace" };
   const resources: readonly JsonObject[] = [
     { type: "kubernetes:batch/v1:Job", urn: "urn:pulumi:quick::quick-hypervisors" },
-    // The program only reads it.
+    // The program reads the namespace, and doesn't manage it.
     { type: "kubernetes:core/v1:Namespace", external: true, outputs: { metadata: { uid: "7" } } },
   ];
-  const made = {
+  const stack = {
     ...{ name: "quick", namespace: "quick", hypervisor: "box" },
     resources: () => Promise.resolve([...resources]),
   };
@@ -48,15 +48,15 @@ describe("a cloud that quickstart deletes", () => {
     api.output = (...args) => one.output(...args);
     return api;
   };
-  const isMade = (labels = labelsOf("quick")): void => {
+  const addNamespace = (labels = buildLabels("quick")): void => {
     cluster.objects.push({ ...namespace, metadata: { name: "quick", uid: "7", labels } });
   };
 
-  it("has nothing of others after quickstart, and is emptied by ID", async () => {
-    isMade();
-    expect(await othersIn(await connect(), made)).to.deep.equal([]);
+  it("finds no foreign objects in a new cloud, and deletes its VM and host by ID", async () => {
+    addNamespace();
+    expect(await othersIn(await connect(), stack)).to.deep.equal([]);
     const [vm, host] = [readText(one.all("vm")[0], "ID"), readText(one.all("host")[0], "ID")];
-    await emptyCloud(await connect(), made);
+    await emptyCloud(await connect(), stack);
     expect(one.changes.filter((command) => command.startsWith("one"))).to.deep.equal([
       `onevm terminate --hard ${vm}`,
       `onehost delete ${host}`,
@@ -71,11 +71,11 @@ describe("a cloud that quickstart deletes", () => {
     ["image", { NAME: "disk" }, "image disk"],
     ["image", { NAME: "alpine", UID: "5" }, "image alpine"],
   ] as const) {
-    it(`is not emptied if somebody has added the ${expected}`, async () => {
-      isMade();
+    it(`deletes nothing if a user has added the ${expected}`, async () => {
+      addNamespace();
       one.add(kind, fields);
-      expect(await othersIn(await connect(), made)).to.deep.equal([expected]);
-      expect(await emptyCloud(await connect(), made).catch(String)).to.contain(
+      expect(await othersIn(await connect(), stack)).to.deep.equal([expected]);
+      expect(await emptyCloud(await connect(), stack).catch(String)).to.contain(
         "nothing was deleted",
       );
       expect(one.changes).to.deep.equal([]);
@@ -83,70 +83,74 @@ describe("a cloud that quickstart deletes", () => {
   }
 
   it("doesn't mistake another user's VM for the first VM", async () => {
-    isMade();
+    addNamespace();
     Object.assign(one.all("vm")[0] ?? {}, { UID: "5" });
-    expect(await othersIn(await connect(), made)).to.deep.equal(["VM first"]);
+    expect(await othersIn(await connect(), stack)).to.deep.equal(["VM first"]);
   });
 
   for (const failing of ["onevm", "onehost", "oneimage"]) {
-    it(`is not deleted if ${failing} gets no answer from oned`, async () => {
-      isMade();
+    it(`deletes nothing if ${failing} can't reach oned`, async () => {
+      addNamespace();
       const scratch = new Scratch(temporaryFolder());
       const script = 'echo "Failed to open TCP connection to localhost:2633" >&2; exit 255';
-      const refusing = scratch.write(failing, `#!/bin/sh\n${script}\n`, 0o755);
+      const failingScript = scratch.write(failing, `#!/bin/sh\n${script}\n`, 0o755);
       const api = await cluster.api();
-      api.output = (pod, container, words) =>
-        words[0] === failing ? outputOf(refusing, []) : one.output(pod, container, words);
-      expect(await othersIn(api, made).catch(String)).to.match(
+      api.output = (pod, container, args) =>
+        args[0] === failing ? outputOf(failingScript, []) : one.output(pod, container, args);
+      expect(await othersIn(api, stack).catch(String)).to.match(
         /localhost:2633.*nothing was deleted/s,
       );
-      expect(await emptyCloud(api, made).catch(String)).to.contain("localhost:2633");
+      expect(await emptyCloud(api, stack).catch(String)).to.contain("localhost:2633");
       expect(one.changes).to.deep.equal([]);
     });
   }
 
   for (const output of ["", "shop-db\n", "<VM_POOL><VM><NAME>first</NAME></VM>"]) {
-    it(`is not deleted if OpenNebula prints ${JSON.stringify(output)}`, async () => {
-      isMade();
+    it(`reports unidentified objects if OpenNebula prints ${JSON.stringify(output)}`, async () => {
+      addNamespace();
       const api = await cluster.api();
       api.output = () => Promise.resolve(output);
-      expect((await othersIn(api, made)).join()).to.contain("can't be identified");
+      expect((await othersIn(api, stack)).join()).to.contain("can't be identified");
     });
   }
 
-  it("is checked even if the state has no enrollment, but then oned may be down", async () => {
-    isMade();
-    const [api, unenrolled] = [await connect(), { ...made, resources: () => Promise.resolve([]) }];
+  it("checks a cloud without an enrolled host, and tolerates that oned is down", async () => {
+    addNamespace();
+    const [api, unenrolled] = [await connect(), { ...stack, resources: () => Promise.resolve([]) }];
     one.add("image", { NAME: "golden" });
     expect(await othersIn(api, unenrolled)).to.deep.equal(["image golden"]);
     api.output = () => Promise.reject(new Error("there is no pod"));
     expect(await othersIn(api, unenrolled)).to.deep.equal([]);
   });
 
-  it("has pods and volumes of others, if these are in its namespace", async () => {
-    isMade();
-    const own = objectIn("Pod", "quick-0", labelsOf("quick"));
-    const others = [objectIn("Pod", "shop-0"), objectIn("PersistentVolumeClaim", "orders")];
-    cluster.objects.push(own, objectIn("PersistentVolumeClaim", "data-quick-0"), ...others);
-    expect(await othersIn(await connect(), made)).to.deep.equal([
+  it("lists other pods and PVCs in the namespace as foreign", async () => {
+    addNamespace();
+    const frontEndPod = buildObject("Pod", "quick-0", buildLabels("quick"));
+    const others = [buildObject("Pod", "shop-0"), buildObject("PersistentVolumeClaim", "orders")];
+    cluster.objects.push(
+      frontEndPod,
+      buildObject("PersistentVolumeClaim", "data-quick-0"),
+      ...others,
+    );
+    expect(await othersIn(await connect(), stack)).to.deep.equal([
       "Pod shop-0",
       "PersistentVolumeClaim orders",
     ]);
   });
 
-  it("leaves a namespace that others had before, and takes only its own volumes out of it", async () => {
-    isMade({ team: "shop" });
+  it("keeps a preexisting namespace, and deletes only the cloud's PVCs", async () => {
+    addNamespace({ team: "shop" });
     cluster.objects.push(
-      objectIn("PersistentVolumeClaim", "data-quick-0", labelsOf("quick")),
-      objectIn("PersistentVolumeClaim", "orders"),
+      buildObject("PersistentVolumeClaim", "data-quick-0", buildLabels("quick")),
+      buildObject("PersistentVolumeClaim", "orders"),
     );
     one.add("vm", { NAME: "web" });
     const api = await connect();
-    expect(await ownNamespace(api, made)).to.equal(undefined);
-    expect(await isShared(api, made)).to.equal(true);
-    // Its machines are asked for all the same.
-    expect(await othersIn(api, made)).to.deep.equal(["VM web"]);
-    await removeVolumes(api, made);
+    expect(await ownNamespace(api, stack)).to.equal(undefined);
+    expect(await isShared(api, stack)).to.equal(true);
+    // OpenNebula is still checked for foreign VMs.
+    expect(await othersIn(api, stack)).to.deep.equal(["VM web"]);
+    await removeVolumes(api, stack);
     expect(cluster.requests.filter((request) => request.startsWith("DELETE"))).to.deep.equal([
       "DELETE /api/v1/namespaces/quick/persistentvolumeclaims/data-quick-0",
     ]);
@@ -160,25 +164,28 @@ describe("a cloud that quickstart deletes", () => {
       ["other", "shop", { annotations }],
     ] as const) {
       cluster.objects.push(
-        { ...objectIn("PersistentVolumeClaim", name, labelsOf(owner)), spec: { volumeName: name } },
+        {
+          ...buildObject("PersistentVolumeClaim", name, buildLabels(owner)),
+          spec: { volumeName: name },
+        },
         { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, ...metadata } },
       );
     }
     const [api, applied] = [await cluster.api(), [] as JsonObject[]];
     api.apply = (object) => Promise.resolve(void applied.push(object));
-    await releaseVolumes(api, made);
+    await releaseVolumes(api, stack);
     expect(applied.map(({ metadata, spec }) => ({ metadata, spec }))).to.deep.equal([
       { metadata: { name: "data" }, spec: { persistentVolumeReclaimPolicy: "Delete" } },
     ]);
   });
 
-  it("is asked for nothing once its namespace is being deleted", async () => {
+  it("doesn't query a cloud whose namespace is terminating", async () => {
     const [metadata, status] = [{ name: "quick", uid: "7" }, { phase: "Terminating" }];
     cluster.objects.push({ ...namespace, metadata, status });
     const api = await cluster.api();
     api.output = () => Promise.reject(new Error("the pod is gone"));
-    expect(await othersIn(api, made)).to.deep.equal([]);
-    await emptyCloud(api, made);
-    expect(await isShared(api, made)).to.equal(false);
+    expect(await othersIn(api, stack)).to.deep.equal([]);
+    await emptyCloud(api, stack);
+    expect(await isShared(api, stack)).to.equal(false);
   });
 });

@@ -122,7 +122,7 @@ describe("the first VM of quickstart", () => {
     expect(one.all("image").map((image) => image["STATE"])).to.deep.equal(["1"]);
   });
 
-  it("asks an empty marketplace again, and explains a missing appliance", async () => {
+  it("refreshes an empty marketplace, and reports a missing appliance", async () => {
     const one = new FakeOneCommands();
     one.all("marketapp").length = 0;
     expect(await start(one).catch(String)).to.match(/no Alpine Linux for x86_64.*--disk/);
