@@ -1,4 +1,4 @@
-// Folder of this package, and its names.
+// Names and paths of this package, and general utilities.
 
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -13,10 +13,10 @@ export { comparedVersions, isAtLeast, isNewerThanTested, newestTestedVersion } f
 /** Name of this package, as in its package.json. */
 export const packageName = "opennebula-kubernetes";
 
-/** Type of the component; it is part of URNs, so another one needs an alias. */
+/** Type token of the component. It is part of URNs, so changing it requires an alias. */
 export const componentType = `${packageName}:index:OpenNebula`;
 
-/** Folder of this package: sources and their compiled twins lie at different depths in it. */
+/** Finds the root directory of this package. Source and compiled files are at different depths below it. */
 export function packageRoot(from: string = __dirname): string {
   const manifest = join(from, "package.json");
   if (existsSync(manifest)) {
@@ -25,14 +25,14 @@ export function packageRoot(from: string = __dirname): string {
   }
   const parent = dirname(from);
   if (parent === from) {
-    throw new Error(`The folder of ${packageName} was not found above ${__dirname}.`);
+    throw new Error(`The root directory of ${packageName} was not found above ${__dirname}.`);
   }
   return packageRoot(parent);
 }
 export { comparable, nearestName } from "./nearestName";
 export { unreadSettings } from "./unknownConfigKeys";
 
-/** A table in JSON below docker/ that the image's scripts read too. */
+/** Reads a JSON file under docker/ that is shared with the image's scripts. */
 export function imageTable(file: string): unknown {
   return JSON.parse(readFileSync(join(packageRoot(), "docker", file), "utf8"));
 }

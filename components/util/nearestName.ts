@@ -1,21 +1,23 @@
 import { distance } from "fastest-levenshtein";
 
-/** The existing name that a misspelt one probably means; undefined if none is close. */
-export function nearestName(written: string, names: readonly string[]): string | undefined {
-  const plain = comparable(written);
+/** Returns the name that a misspelled name most likely refers to, or undefined if none is close. */
+export function nearestName(input: string, names: readonly string[]): string | undefined {
+  const normalized = comparable(input);
   const [nearest] = names
-    .map((name) => ({ name, typos: distance(comparable(name), plain) }))
-    .sort((one, other) => one.typos - other.typos);
-  if (nearest !== undefined && nearest.typos <= Math.max(1, plain.length / 3)) return nearest.name;
-  // "ingressClassName" has all of "className", and "keep" begins "keepLast".
+    .map((name) => ({ name, typos: distance(comparable(name), normalized) }))
+    .sort((a, b) => a.typos - b.typos);
+  if (nearest !== undefined && nearest.typos <= Math.max(1, normalized.length / 3)) {
+    return nearest.name;
+  }
+  // Fall back to a suffix or prefix match: "ingressClassName" suggests "className", and "keep" suggests "keepLast".
   return names.find(
     (name) =>
-      (name.length > 4 && plain.endsWith(comparable(name))) ||
-      (plain !== "" && comparable(name).startsWith(plain.replace(/(?<=...)s$/, ""))),
+      (name.length > 4 && normalized.endsWith(comparable(name))) ||
+      (normalized !== "" && comparable(name).startsWith(normalized.replace(/(?<=...)s$/, ""))),
   );
 }
 
-/** A name without what others write differently: hostName, host_name and host-name. */
+/** Normalizes case and punctuation, so that hostName, host_name and host-name compare equal. */
 export function comparable(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z\d]/g, "");
 }

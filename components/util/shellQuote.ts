@@ -1,30 +1,31 @@
 /**
- * A command line for people to paste: each value in it is one word for the shell, or several if it is a list, whatever
- * somebody wrote into it.
+ * Template tag for a command that users copy and paste. Quotes each value as one shell word, or one word per element
+ * for an array.
  */
 export function shell(
-  texts: TemplateStringsArray,
+  strings: TemplateStringsArray,
   ...values: readonly (string | number | readonly string[])[]
 ): string {
-  const words = values.map((value) => [value].flat().map(String).map(word).join(" "));
-  return texts.map((text, index) => text + (words[index] ?? "")).join("");
+  const words = values.map((value) => [value].flat().map(String).map(quoteWord).join(" "));
+  return strings.map((text, index) => text + (words[index] ?? "")).join("");
 }
 
-function word(text: string): string {
-  // zsh looks for a command where a word begins with "=".
+function quoteWord(text: string): string {
+  // A leading "=" needs quoting, because zsh expands it to the path of a command.
   if (/^[\w@%+:,./-][\w@%+:,./=-]*$/.test(text)) return text;
-  const isReadable = !/[\p{C}\p{Zl}\p{Zp}]/u.test(text);
-  if (isReadable) return `'${text.replaceAll("'", "'\\''")}'`;
-  // A terminal acts on control characters when it gets them, and others show a line in another order.
-  const letters = Array.from(text, (letter) =>
-    /^[\w@%+:,./= -]$/.test(letter) ? letter : octal(letter),
+  const isPrintable = !/[\p{C}\p{Zl}\p{Zp}]/u.test(text);
+  if (isPrintable) return `'${text.replaceAll("'", "'\\''")}'`;
+  // Escape control characters, which a terminal would execute, and bidirectional overrides, which reorder the line.
+  const characters = Array.from(text, (character) =>
+    /^[\w@%+:,./= -]$/.test(character) ? character : toOctalEscapes(character),
   );
-  return `$'${letters.join("")}'`;
+  return `$'${characters.join("")}'`;
 }
 
-/** A character's bytes as the shell writes them. */
-function octal(letter: string): string {
-  return Array.from(Buffer.from(letter), (byte) => `\\${byte.toString(8).padStart(3, "0")}`).join(
-    "",
-  );
+/** Encodes the bytes of a character as octal escapes. */
+function toOctalEscapes(character: string): string {
+  return Array.from(
+    Buffer.from(character),
+    (byte) => `\\${byte.toString(8).padStart(3, "0")}`,
+  ).join("");
 }

@@ -1,8 +1,8 @@
 import { distance } from "fastest-levenshtein";
 import { comparable, nearestName } from "./nearestName";
 
-/** Settings of Pulumi's provider for Kubernetes. */
-const ofKubernetes: readonly string[] = [
+/** Configuration keys of the Pulumi Kubernetes provider. */
+const kubernetesKeys: readonly string[] = [
   "alwaysRender",
   "cluster",
   "clusterIdentifier",
@@ -24,46 +24,46 @@ const ofKubernetes: readonly string[] = [
   "upsertExistingObjects",
 ];
 
-/** A program that reads settings with a prefix, and their names. */
+/** A Pulumi configuration namespace and the keys that it supports. */
 export interface Reader {
   readonly prefix: string;
   readonly settings: readonly string[];
 }
 
-const kubernetes: Reader = { prefix: "kubernetes", settings: ofKubernetes };
+const kubernetes: Reader = { prefix: "kubernetes", settings: kubernetesKeys };
 
 /**
- * What is wrong with settings that nobody reads, since their prefix or their name is mistyped: Pulumi hands them to a
- * provider that doesn't exist. Without `own`, only those of Kubernetes are known.
+ * Returns a message for each configuration key that is ignored because its namespace or name is mistyped. Without
+ * `project`, only the keys of the Kubernetes provider are checked.
  */
-export function unreadSettings(keys: readonly string[], own?: Reader): string[] {
+export function unreadSettings(keys: readonly string[], project?: Reader): string[] {
   return keys.flatMap((key) => {
-    const meant = meantBy(key, own);
-    return meant === undefined || meant === key
+    const suggestion = suggestKey(key, project);
+    return suggestion === undefined || suggestion === key
       ? []
-      : [`${key}: nobody reads this setting; write \`${meant}\` instead.`];
+      : [`${key}: unknown configuration key. Use \`${suggestion}\` instead.`];
   });
 }
 
-function meantBy(key: string, own: Reader | undefined): string | undefined {
+function suggestKey(key: string, project: Reader | undefined): string | undefined {
   const [prefix = "", name = ""] = key.split(/:(.*)/s);
-  // The component refuses unknown names with its own prefix, and says more.
-  if (prefix === own?.prefix) return undefined;
-  const ownKey = (meant = nearestName(name, own?.settings ?? []) ?? name): string =>
-    `${own?.prefix ?? ""}:${meant}`;
+  // The component rejects unknown keys in its namespace itself, with a better hint.
+  if (prefix === project?.prefix) return undefined;
+  const toProjectKey = (suggestion = nearestName(name, project?.settings ?? []) ?? name): string =>
+    `${project?.prefix ?? ""}:${suggestion}`;
   if (prefix === kubernetes.prefix) {
-    if (ofKubernetes.includes(name)) return undefined;
-    if (own?.settings.includes(name)) return ownKey(name);
-    const near = nearestName(name, ofKubernetes);
-    return near === undefined ? undefined : `${prefix}:${near}`;
+    if (kubernetesKeys.includes(name)) return undefined;
+    if (project?.settings.includes(name)) return toProjectKey(name);
+    const nearest = nearestName(name, kubernetesKeys);
+    return nearest === undefined ? undefined : `${prefix}:${nearest}`;
   }
-  if (own !== undefined && isNear(prefix, own.prefix)) return ownKey();
-  if (isNear(prefix, kubernetes.prefix)) {
-    return `${kubernetes.prefix}:${nearestName(name, ofKubernetes) ?? name}`;
+  if (project !== undefined && isSimilar(prefix, project.prefix)) return toProjectKey();
+  if (isSimilar(prefix, kubernetes.prefix)) {
+    return `${kubernetes.prefix}:${nearestName(name, kubernetesKeys) ?? name}`;
   }
-  return own?.settings.includes(name) && name !== "name" ? ownKey(name) : undefined;
+  return project?.settings.includes(name) && name !== "name" ? toProjectKey(name) : undefined;
 }
 
-function isNear(written: string, prefix: string): boolean {
-  return distance(comparable(written), comparable(prefix)) <= prefix.length / 4;
+function isSimilar(input: string, prefix: string): boolean {
+  return distance(comparable(input), comparable(prefix)) <= prefix.length / 4;
 }

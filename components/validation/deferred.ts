@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Problems } from "./problems";
 
-/** True if a value is only known later: an Output or a Promise. */
+/** Returns true for an Output or a Promise. */
 export function isDeferred(value: unknown): value is pulumi.Output<unknown> | Promise<unknown> {
   return pulumi.Output.isInstance(value) || value instanceof Promise;
 }
@@ -47,9 +47,9 @@ export function checkWhenKnown(
   if (!isDeferred(input)) return check(problems, input);
   const output = toOutput(input);
   return pulumi.all([output, pulumi.isSecret(output)]).apply(([value, isSecret]) => {
-    const late = new Problems(isSecret);
-    const checked = check(late, value);
-    if (late.all.length > 0) throw new Error(late.all.join("\n"));
+    const deferredProblems = new Problems(isSecret);
+    const checked = check(deferredProblems, value);
+    if (deferredProblems.all.length > 0) throw new Error(deferredProblems.all.join("\n"));
     return checked;
   });
 }

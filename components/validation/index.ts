@@ -1,4 +1,4 @@
-// Checks of arguments, and the sentences that name a problem.
+// Input validation: schema checks, rules for single values, and problem reporting.
 export * from "./rules/addresses";
 export { certificateInput, certificateRule, pemText } from "./rules/certificates";
 export { isDefault, literal, splitDefault } from "./defaults";

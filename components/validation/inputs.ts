@@ -11,14 +11,14 @@ import { withoutFinalDot } from "./rules/addresses";
 import { typeAt } from "./schema";
 
 /**
- * Checks an input against a rule, and marks it if it is secret. A plain value is checked at once and its problem
- * collected; a deferred one is checked when it is known, and what uses the returned input waits for that.
+ * Validates and normalizes a string input, and marks it as secret if required. A plain value is checked immediately. A
+ * deferred value is checked when it resolves, and resources that use the returned input wait for that check.
  */
 export function checkInput(
   problems: Problems,
   property: string,
   input: pulumi.Input<string>,
-  checked: Rule<string> | InputRule,
+  ruleOrOptions: Rule<string> | InputRule,
 ): pulumi.Input<string> {
   const {
     rule,
@@ -26,7 +26,7 @@ export function checkInput(
     written = isAddress ? withoutFinalDot : (text: string) => text,
     isSecret = secretArguments.includes(property),
     mayBeEmpty = false,
-  } = typeof checked === "function" ? { rule: checked } : checked;
+  } = typeof ruleOrOptions === "function" ? { rule: ruleOrOptions } : ruleOrOptions;
   if (!isDeferred(input)) {
     problems.check(property, input, rule, isSecret);
     const text = rule(input) === undefined ? written(input) : input;
@@ -34,20 +34,20 @@ export function checkInput(
   }
   const output: pulumi.Output<unknown> = pulumi.output(isSecret ? pulumi.secret(input) : input);
   if (!mayBeEmpty) return checkDeferredInput(property, output, rule).apply(written);
-  const given = output.apply((value) => value ?? "");
-  const ruleIfGiven: Rule<string> = (text) => (text === "" ? undefined : rule(text));
-  return checkDeferredInput(property, given, ruleIfGiven).apply(written);
+  const orEmpty = output.apply((value) => value ?? "");
+  const ruleUnlessEmpty: Rule<string> = (text) => (text === "" ? undefined : rule(text));
+  return checkDeferredInput(property, orEmpty, ruleUnlessEmpty).apply(written);
 }
 
-/** Does the same as `checkInput`, for a value that is known later in any case. */
+/** Validates a string Output when it resolves. The returned Output fails if the value violates the rule. */
 export function checkDeferredInput(
   property: string,
   output: pulumi.Output<unknown>,
   rule: Rule<string>,
 ): pulumi.Output<string> {
   return pulumi.all([output, pulumi.isSecret(output)]).apply(([value, isSecret]) => {
-    // An Output of another language, or of a looser program, may turn out to be anything.
-    const violation = typeof value === "string" ? rule(value) : "is not a text; give one.";
+    // An Output from another language or from untyped code can resolve to any type.
+    const violation = typeof value === "string" ? rule(value) : "must be a string.";
     if (typeof value === "string" && violation === undefined) return value;
     throw new Error(
       isSecret
@@ -57,13 +57,15 @@ export function checkDeferredInput(
   });
 }
 
-/** A text that isn't known yet. The SDK has no public name for it; everything else would be a lie at preview. */
+/**
+ * Returns a string Output that is unknown in a preview. The SDK's type declarations don't expose its `unknown` value.
+ */
 export function unknownText(): pulumi.Output<string> {
   const unknown: unknown = Reflect.get(pulumi, "unknown");
   return pulumi.output({ unknown }).apply((holder) => String(holder.unknown));
 }
 
-/** Arguments that are always secret: marked in Pulumi's state and in all that is made of them, and shown in no message. */
+/** Paths of the inputs that are always secret. They are encrypted in the Pulumi state and never appear in messages. */
 export const secretArguments: readonly string[] = [
   "credentials.oneadminPassword",
   "credentials.sshPrivateKey",
@@ -88,10 +90,10 @@ export const secretArguments: readonly string[] = [
   ]),
 ];
 
-/** Arguments of which these fields have their defaults in place. */
+/** Makes the properties `K` required, because their defaults have been applied. */
 export type WithDefaults<T, K extends keyof T> = Omit<T, K> & Readonly<Required<Pick<T, K>>>;
 
-/** Rules for the fields of a group, and of groups in it. The rule of a list is for each of its elements. */
+/** Rules for the properties of an object and its nested objects. The rule of a list applies to each element. */
 export type FieldRules<T> = { readonly [K in keyof T]?: FieldRule<Known<T[K]>> };
 
 /** The plain value of an optional input. */
@@ -107,20 +109,20 @@ type FieldRule<V> = [V] extends [readonly (infer Element)[]]
 
 type AnyRule = Rule<unknown> | InputRule | FieldRules<object>;
 
-/** Checks the fields that are given, and returns the group with its Outputs checked and its secrets marked. */
+/** Validates the properties that are set. Returns a copy of the object with checked Outputs and marked secrets. */
 export function checkFields<T extends object>(
   problems: Problems,
   path: string,
-  group: T,
+  object: T,
   rules: FieldRules<T>,
 ): T {
   const prefix = path === "" ? "" : `${path}.`;
   const checked = Object.entries(rules).map(([key, rule]) => [
     key,
-    checkField(problems, prefix + key, Reflect.get(group, key), rule as AnyRule),
+    checkField(problems, prefix + key, Reflect.get(object, key), rule as AnyRule),
   ]);
-  const given = checked.filter(([, value]) => value !== undefined);
-  return { ...group, ...Object.fromEntries(given) } as T;
+  const defined = checked.filter(([, value]) => value !== undefined);
+  return { ...object, ...Object.fromEntries(defined) } as T;
 }
 
 function checkField(problems: Problems, property: string, value: unknown, rule: AnyRule): unknown {
@@ -128,8 +130,8 @@ function checkField(problems: Problems, property: string, value: unknown, rule: 
     return value.map((item, index) => checkField(problems, `${property}[${index}]`, item, rule));
   }
   if (isDeferred(value) && !expectsString(property)) {
-    return checkWhenKnown(problems, value, (late, known) =>
-      checkField(late, property, known, rule),
+    return checkWhenKnown(problems, value, (deferredProblems, known) =>
+      checkField(deferredProblems, property, known, rule),
     );
   }
   if (typeof value === "string" || isDeferred(value)) {

@@ -1,22 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import { valueAt } from "./resourceHooks";
 
-/** Problem of a value and how to fix it, as the end of a sentence that begins with the value. */
+/** What is wrong with a value and how to fix it. Completes a sentence that starts with the value. */
 export type Violation = string;
 
-/** A rule returns a violation, or undefined when the value keeps it. */
+/** Returns a violation, or undefined if the value is valid. */
 export type Rule<T> = (value: T) => Violation | undefined;
 
-/** A rule for a text, with its options. */
+/** A rule for a string input, with options. */
 export interface InputRule {
   readonly rule: Rule<string>;
-  /** A DNS name or an address: a final dot is taken off. */
+  /** Whether the value is a DNS name or address, whose trailing dot is removed. */
   readonly isAddress?: boolean;
-  /** Changes the text to the form that Kubernetes needs. Default: as it is given. */
+  /** Converts a valid value to the form that Kubernetes requires. Default: unchanged. */
   readonly written?: (text: string) => string;
-  /** A secret. Default: whether the argument is listed as one. */
+  /** Whether the value is secret. Default: true if `secretInputPaths` lists the input. */
   readonly isSecret?: boolean;
-  /** True if an Output may turn out to be empty, such as an output that another stack lacks: it arrives as "". */
+  /** Whether an Output may resolve to no value, like a missing output of another stack. The value then becomes "". */
   readonly mayBeEmpty?: boolean;
 }
 
@@ -103,11 +103,8 @@ export class Problems {
     const lines = this.problems.map(
       (problem) => `  - ${problem.message}${formatEntryName(args, problem)}`,
     );
-    const count = length === 1 ? "a problem" : `${length} problems`;
-    throw new ValidationError(
-      `OpenNebula "${resource}" has ${count} in its arguments:\n${lines.join("\n")}`,
-      this.problems,
-    );
+    const header = `OpenNebula "${resource}" has ${length} invalid input${length === 1 ? "" : "s"}:`;
+    throw new ValidationError([header, ...lines].join("\n"), this.problems);
   }
 }
 
@@ -118,17 +115,17 @@ function formatEntryName(args: object, { propertyPath, message }: Problem): stri
   return typeof name !== "string" || message.includes(name) ? "" : ` (${name})`;
 }
 
-/** The sentence that names property, value, rule and what to do. */
+/** Formats a violation as `path: value violation`. */
 export function errorMessage(property: string, value: unknown, violation: Violation): string {
-  return `${property}: ${shown(value)} ${violation}`;
+  return `${property}: ${formatValue(value)} ${violation}`;
 }
 
-/** The sentence for a value that is secret. */
+/** Formats a violation without revealing the value. */
 export function secretErrorMessage(property: string, violation: Violation): string {
   return `${property}: the value (not shown) ${violation}`;
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   const text = value === undefined ? "undefined" : JSON.stringify(value);
   return text.length > 120 ? `${text.slice(0, 117)}...` : text;
 }

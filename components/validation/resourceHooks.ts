@@ -1,10 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 
-/**
- * The name of a resource, its old and new inputs, and its old outputs. Secrets among them are plain values here, and
- * belong in no message.
- */
+/** The arguments of a resource hook. Secrets are unwrapped here, so they must not appear in messages. */
 export type Inputs = Pick<pulumi.ResourceHookArgs, "oldInputs" | "newInputs" | "oldOutputs"> &
   Partial<Pick<pulumi.ResourceHookArgs, "name">>;
 
@@ -54,13 +51,15 @@ function createHook(name: string, guard: Guard): pulumi.ResourceHook {
   return new pulumi.ResourceHook(name, AsyncResource.bind(hook), { onDryRun: true });
 }
 
-/** Hook that explains to the user why the cluster or a provider refused a resource. */
+/**
+ * Returns an error hook that lets `report` explain why the cluster or a provider rejected a resource. It never retries.
+ */
 export function onFailure(
   name: string,
-  tell: (failure: pulumi.ErrorHookArgs) => void,
+  report: (failure: pulumi.ErrorHookArgs) => void,
 ): pulumi.ResourceHookBinding {
   const hook = (failure: pulumi.ErrorHookArgs): boolean => {
-    tell(failure);
+    report(failure);
     return false;
   };
   return onlyWithEngine(() => ({
@@ -82,52 +81,52 @@ function onlyWithEngine(binding: () => pulumi.ResourceHookBinding): pulumi.Resou
 }
 
 /**
- * Properties of a resource in a hook, as values that can be compared: the SDK hides each property with a secret in an
- * Output. A property that isn't fully known yet stays an Output.
+ * Unwraps the properties that a hook receives, so that they can be compared. The SDK wraps each property that contains
+ * a secret in an Output. A property that isn't fully known yet remains an Output.
  */
 export async function plainValues(
   properties: object | undefined,
 ): Promise<Record<string, unknown>> {
   const entries = Object.entries(properties ?? {}).map(
-    async ([key, value]: [string, unknown]) => [key, await plainValue(value)] as const,
+    async ([key, value]: [string, unknown]) => [key, await unwrapOutput(value)] as const,
   );
   return Object.fromEntries(await Promise.all(entries));
 }
 
-async function plainValue(value: unknown): Promise<unknown> {
+async function unwrapOutput(value: unknown): Promise<unknown> {
   if (!pulumi.Output.isInstance(value)) return value;
   let found: unknown = value;
   value.apply((known: unknown) => {
     found = known;
   });
-  // Everything is in memory already, so nothing more becomes known in this run.
+  // The values are already in memory, so an Output that hasn't resolved after one tick never will in this run.
   await new Promise((resolve) => setImmediate(resolve));
   return found;
 }
 
 /**
- * A value deep inside others whose shape isn't certain, such as the arguments of a hook; undefined if there is none. An
- * Output on the way is returned itself, since everything in it is known later.
+ * Returns the value at a path in untyped data, or undefined if there is none. If the path crosses an Output, returns
+ * that Output, because its contents aren't known yet.
  */
 export function valueAt(value: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>((holder, key) => {
-    if (pulumi.Output.isInstance(holder)) return holder;
-    return typeof holder === "object" && holder !== null
-      ? Object.entries(holder).find(([name]) => name === key)?.[1]
+  return path.reduce<unknown>((parent, key) => {
+    if (pulumi.Output.isInstance(parent)) return parent;
+    return typeof parent === "object" && parent !== null
+      ? Object.entries(parent).find(([name]) => name === key)?.[1]
       : undefined;
   }, value);
 }
 
-/** True if both have the same value at the path; undefined if that is only known later. */
+/** Returns whether two objects have the same value at a path, or undefined if either value isn't known yet. */
 export function isSameAt(
   path: readonly string[],
   before: unknown,
   after: unknown,
 ): boolean | undefined {
-  const [one, other] = [valueAt(before, path), valueAt(after, path)];
-  if ([one, other].some((value) => pulumi.Output.isInstance(value))) return undefined;
-  if (pulumi.containsUnknowns(one) || pulumi.containsUnknowns(other)) return undefined;
-  return JSON.stringify(one) === JSON.stringify(other);
+  const [oldValue, newValue] = [valueAt(before, path), valueAt(after, path)];
+  if ([oldValue, newValue].some((value) => pulumi.Output.isInstance(value))) return undefined;
+  if (pulumi.containsUnknowns(oldValue) || pulumi.containsUnknowns(newValue)) return undefined;
+  return JSON.stringify(oldValue) === JSON.stringify(newValue);
 }
 
 /** Returns the string at a path, or undefined if there is none or it isn't known yet. */

@@ -14,7 +14,7 @@ export interface TypeSpec {
   readonly additionalProperties?: TypeSpec;
 }
 
-/** A type with a name: a group of properties, or a list of words. */
+/** A named type in a Pulumi schema: an object type or an enum. */
 export interface ObjectSpec {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, TypeSpec>>;
@@ -31,26 +31,28 @@ interface Schema {
 
 let schema: Schema | undefined;
 
-function ownSchema(): Schema {
+function loadSchema(): Schema {
   schema ??= JSON.parse(readFileSync(join(packageRoot(), "schema.json"), "utf8")) as Schema;
   return schema;
 }
 
-/** The component's arguments as the package's schema has them. */
+/** Returns the schema of the component's inputs. */
 export function argsSpec(): ObjectSpec {
-  const resource = ownSchema().resources[componentType];
+  const resource = loadSchema().resources[componentType];
   if (resource === undefined) {
-    throw new Error(`schema.json of ${packageName} lacks the component; run \`npm run schema\`.`);
+    throw new Error(
+      `schema.json of ${packageName} doesn't contain the component. Run \`npm run schema\`.`,
+    );
   }
   return { properties: resource.inputProperties, required: resource.requiredInputs ?? [] };
 }
 
-/** The type that a reference of the schema leads to. */
+/** Resolves a `$ref` of the schema. */
 export function referredType(reference: string): ObjectSpec | undefined {
-  return ownSchema().types[reference.replace("#/types/", "")];
+  return loadSchema().types[reference.replace("#/types/", "")];
 }
 
-/** The type at a path such as "backup.repository.s3", also in the entries of a list; undefined if there is none. */
+/** Returns the type of the input at a path such as "backup.repository.s3". Paths omit list indexes. */
 export function typeAt(path: string): TypeSpec | undefined {
   return path.split(".").reduce<TypeSpec | undefined>((type, key) => {
     const { properties = {} } = type === undefined ? {} : (membersOf(type) ?? {});
@@ -58,7 +60,7 @@ export function typeAt(path: string): TypeSpec | undefined {
   }, {});
 }
 
-/** The group that a type is, or that each entry of a list is; the type of no path is that of all arguments. */
+/** Returns the object type of a value or of its list elements. The empty type stands for the component's inputs. */
 export function membersOf(type: TypeSpec): ObjectSpec | undefined {
   const { $ref = type.items?.$ref } = type;
   if ($ref !== undefined) return referredType($ref);

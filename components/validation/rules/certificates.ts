@@ -1,49 +1,49 @@
 import { X509Certificate } from "node:crypto";
 import type { InputRule, Rule } from "../problems";
 
-/** One certificate or several, as in a PEM file. */
+/** Checks for one or more PEM-encoded certificates. */
 export const certificateRule: Rule<string> = (value) => {
-  const certificates = certificatesIn(value);
+  const certificates = parseCertificates(value);
   if (certificates.length > 0 && certificates.every(isCertificate)) return undefined;
   const text = value.trim();
   if (/^[~.]{0,2}[/\\]|^[\w./\\:-]+\.(pem|crt|cer|key)$/i.test(text)) {
-    return "is the path of a file; write `|` after the colon, and the text of the file below, indented.";
+    return "is a file path. Use the contents of the file instead (in YAML, as a `|` block).";
   }
   if (/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(text)) {
-    return "is a private key; give the certificate that belongs to it.";
+    return "is a private key. Use the matching certificate instead.";
   }
   if (text.includes("-----BEGIN CERTIFICATE-----")) {
     return text.includes("-----END CERTIFICATE-----")
-      ? "is damaged; copy the whole text of the file again."
-      : 'has no end; copy the file up to its last line, "-----END CERTIFICATE-----".';
+      ? "is a corrupt certificate. Copy the entire file again."
+      : 'is truncated. Copy the file up to and including "-----END CERTIFICATE-----".';
   }
-  return 'is not a certificate; give the text of a PEM file, which begins with "-----BEGIN CERTIFICATE-----".';
+  return 'is not a certificate. Use the contents of a PEM file, which starts with "-----BEGIN CERTIFICATE-----".';
 };
 
-/** Certificates as people give them. Programs get lines that they can read. */
+/** Checks a certificate input, and repairs PEM line breaks and delimiters if necessary. */
 export const certificateInput: InputRule = {
   rule: certificateRule,
   isSecret: true,
   written: (value) =>
-    pemBlocks(value).every(isCertificate) && pemBlocks(value).length > 0
+    findPemBlocks(value).every(isCertificate) && findPemBlocks(value).length > 0
       ? value
-      : certificatesIn(value).join(""),
+      : parseCertificates(value).join(""),
 };
 
-function certificatesIn(value: string): string[] {
-  const blocks = pemBlocks(value).map(pemText);
-  // Metadata of identity providers and Kubernetes' own files have only what is between the two lines.
+function parseCertificates(value: string): string[] {
+  const blocks = findPemBlocks(value).map(pemText);
+  // SAML metadata and Kubernetes files contain only the Base64 data, without the PEM delimiters.
   const isBare = /^[A-Za-z\d+/\s]{200,}={0,2}\s*$/.test(value);
   return isBare
     ? [pemText(`-----BEGIN CERTIFICATE-----${value}-----END CERTIFICATE-----`)]
     : blocks;
 }
 
-function pemBlocks(value: string): string[] {
+function findPemBlocks(value: string): string[] {
   return value.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs) ?? [];
 }
 
-/** A PEM text with its lines, which YAML folds into one without `|`. */
+/** Restores the line breaks of a PEM block, which YAML folds into spaces unless the value is a `|` block. */
 export function pemText(text: string): string {
   const [, label = "", content = ""] =
     /^\s*-----BEGIN ([A-Z ]+)-----(.+)-----END \1-----\s*$/s.exec(text) ?? [];

@@ -1,19 +1,19 @@
 import { BlockList, isIP } from "node:net";
 import { Address4, Address6 } from "ip-address";
 
-const kinds = {
+const descriptions = {
   loopback: "a loopback address",
-  unspecified: "the address of no machine",
-  broadcast: "the address of all machines",
+  unspecified: "an unspecified address",
+  broadcast: "the broadcast address",
   multicast: "a multicast address",
   linkLocal: "a link-local address",
-  localhost: "a name that each machine has for itself",
+  localhost: "a loopback name",
 } as const;
 
-/** Reasons why an address or a name leads nowhere from another machine. */
-export type SpecialKind = keyof typeof kinds;
+/** Kinds of addresses and names that another host can't connect to. */
+export type SpecialKind = keyof typeof descriptions;
 
-const special = [
+const specialRanges = [
   { kind: "loopback", includes: rangeList(["127.0.0.0/8", "::1/128"]) },
   { kind: "unspecified", includes: rangeList(["0.0.0.0/8", "::/128"]) },
   { kind: "broadcast", includes: rangeList(["255.255.255.255/32"]) },
@@ -24,18 +24,21 @@ const special = [
 const localhost =
   /^((.+\.)?localhost[46]?|localhost[46]?\.localdomain[46]?|ip6-localhost|ip6-loopback)\.?$/i;
 
-/** Kind of a special address or name, which other machines can't connect to; undefined for an ordinary one. */
+/** Classifies an address or name that other hosts can't connect to. Returns undefined for a regular one. */
 export function specialKind(address: string): SpecialKind | undefined {
   if (localhost.test(address)) return "localhost";
-  return special.find(({ includes }) => includes(address))?.kind;
+  return specialRanges.find(({ includes }) => includes(address))?.kind;
 }
 
-/** The kind in words, such as "a loopback address". */
+/** Returns a description such as "a loopback address". */
 export function kindName(kind: SpecialKind): string {
-  return kinds[kind];
+  return descriptions[kind];
 }
 
-/** Tells whether an address is in one of these ranges. Node's list knows 127.0.0.1 in the form ::ffff:127.0.0.1 too. */
+/**
+ * Returns a predicate for membership in the CIDR ranges. It also matches IPv4-mapped addresses such as
+ * ::ffff:127.0.0.1.
+ */
 export function rangeList(ranges: readonly string[]): (address: string) => boolean {
   const family = (address: string) => (isIP(address) === 6 ? "ipv6" : "ipv4");
   const list = new BlockList();
@@ -46,16 +49,18 @@ export function rangeList(ranges: readonly string[]): (address: string) => boole
   return (address) => isIP(address) !== 0 && list.check(address, family(address));
 }
 
-/** The network of a range: "192.0.2.0/24" for "192.0.2.7/24". A correct range stays as it is written. */
+/**
+ * Clears the host bits of a range: "192.0.2.7/24" becomes "192.0.2.0/24". A range without host bits keeps its spelling.
+ */
 export function networkOf(range: string): string {
   if (!range.includes(":")) return new Address4(range).networkForm();
-  const given = new Address6(range);
-  const first = given.startAddress();
-  if (first.isMapped4()) return `${first.to4().correctForm()}/${given.subnetMask - 96}`;
-  return first.bigInt() === given.bigInt() ? range : given.networkForm();
+  const parsed = new Address6(range);
+  const first = parsed.startAddress();
+  if (first.isMapped4()) return `${first.to4().correctForm()}/${parsed.subnetMask - 96}`;
+  return first.bigInt() === parsed.bigInt() ? range : parsed.networkForm();
 }
 
-/** An IPv4 address in the form of IPv6, such as "::ffff:192.0.2.1", as IPv4; any other as it is. */
+/** Converts an IPv4-mapped address such as "::ffff:192.0.2.1" to IPv4. Other addresses are returned unchanged. */
 export function plainAddress(address: string): string {
   return address.includes(":") ? networkOf(`${address}/128`).replace(/\/[0-9]+$/, "") : address;
 }

@@ -1,8 +1,6 @@
 import { createHash } from "node:crypto";
 import { distance } from "fastest-levenshtein";
 import { comparable } from "../../util";
-import { hostsIn } from "../hints/hostList";
-import { yamlLine } from "../hints/yamlLine";
 import type { Rule } from "../problems";
 import { bareAddress, isDnsName } from "./addresses";
 import { kindName, specialKind } from "./cidrRanges";
@@ -13,10 +11,10 @@ const qualifiedName = /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$/;
 export const dnsLabelRule: Rule<string> = (value) =>
   value.length <= 63 && dnsLabel.test(value)
     ? undefined
-    : `is not a Kubernetes name; ${plainNameOf(value)}use at most 63 lower-case letters, digits and hyphens, with a letter or digit at both ends.`;
+    : `is not a valid Kubernetes name. Use ${suggestName(value)}at most 63 lowercase letters, digits and hyphens, starting and ending with a letter or digit.`;
 
-/** A name that Kubernetes takes, near to one that it doesn't, as the beginning of an advice. */
-function plainNameOf(value: string): string {
+/** Returns a message fragment that suggests a similar valid Kubernetes name, or "" if there is none. */
+function suggestName(value: string): string {
   const name = value
     .toLowerCase()
     .replaceAll("ß", "ss")
@@ -24,14 +22,14 @@ function plainNameOf(value: string): string {
     .replaceAll(/\p{M}/gu, "")
     .replaceAll(/[^a-z\d]+/g, "-")
     .replaceAll(/^[-\d]+|-+$/g, "");
-  const isAdvice = name !== value && name.length >= 2 && name.length <= 42;
-  return isAdvice ? `write "${name}", or ` : "";
+  const isUsable = name !== value && name.length >= 2 && name.length <= 42;
+  return isUsable ? `"${name}", or ` : "";
 }
 
 export const objectNameRule: Rule<string> = (value) =>
   isObjectName(value)
     ? undefined
-    : `is not the name of a Kubernetes object; ${/^\W*$/.test(value) ? "leave it out, or " : plainNameOf(value)}use at most 253 lower-case letters, digits, hyphens and dots.`;
+    : `is not a valid Kubernetes object name. ${/^\W*$/.test(value) ? "Omit it, or use " : `Use ${suggestName(value)}`}at most 253 lowercase letters, digits, hyphens and dots.`;
 
 function isObjectName(value: string): boolean {
   return value.length <= 253 && value.split(".").every((part) => dnsLabel.test(part));
@@ -40,156 +38,158 @@ function isObjectName(value: string): boolean {
 export const dnsDomainRule: Rule<string> = (value) =>
   isDnsName(value) && value === value.toLowerCase()
     ? undefined
-    : 'is not a DNS domain; write one in lower case such as "cluster.local".';
+    : 'is not a valid DNS domain. Use a lowercase domain such as "cluster.local".';
 
-// The Job of the hypervisors has "-hypervisors-" and 8 characters behind it, and its name is a label of at most 63; a
-// Service's name begins with a letter.
+// The enrollment Job appends "-hypervisors-" and 8 characters, and its name must fit in a 63-character label. A Service
+// name must start with a letter.
 export const componentNameRule: Rule<string> = (value) =>
   value.length <= 42 && dnsLabel.test(value) && /^[a-z]/.test(value)
     ? undefined
-    : `can't name the StatefulSet, its Services and its Job; ${plainNameOf(value)}use at most 42 lower-case letters, digits and hyphens, with a letter first and a letter or digit last.`;
+    : `is not a valid name for the StatefulSet, Services and Jobs. Use ${suggestName(value)}at most 42 lowercase letters, digits and hyphens, starting with a letter and ending with a letter or digit.`;
 
-/** The name of a front-end's object, such as "one-backup". If it would be too long, it is cut, and a digest keeps it unique. */
+/**
+ * Builds an object name such as "one-backup". A name over the length limit is truncated, with a hash to keep it unique.
+ */
 export function nameOfAtMost(length: number, frontEnd: string, part: string): string {
-  const whole = `${frontEnd}-${part}`;
-  if (whole.length <= length) return whole;
+  const fullName = `${frontEnd}-${part}`;
+  if (fullName.length <= length) return fullName;
   const digest = createHash("sha256").update(frontEnd).digest("hex").slice(0, 6);
-  const end = `-${digest}-${part}`;
-  return `${frontEnd.slice(0, length - end.length)}${end}`;
+  const suffix = `-${digest}-${part}`;
+  return `${frontEnd.slice(0, length - suffix.length)}${suffix}`;
 }
 
-/** Keys of labels, node selectors and tolerations: an optional domain, "/", and a name. */
+/** Checks a key of a label, node selector or toleration: a name with an optional DNS prefix and "/". */
 export const labelKeyRule: Rule<string> = (value) =>
   isQualified(value)
     ? undefined
-    : `is not a key that Kubernetes takes; ${keyMeant(value)}use up to 63 letters, digits, "-", "_" and ".", with a letter or digit at both ends, and a domain with "/" before them if you like.`;
+    : `is not a valid Kubernetes key. Use ${suggestLabelKey(value)}at most 63 letters, digits, "-", "_" and ".", starting and ending with a letter or digit, optionally prefixed with a domain and "/".`;
 
-function keyMeant(value: string): string {
-  const meant = value.trim().replaceAll(/[^A-Za-z0-9._/-]+/g, "-");
-  return meant !== value && isQualified(meant) ? `write "${meant}", or another name: ` : "";
+function suggestLabelKey(value: string): string {
+  const suggestion = value.trim().replaceAll(/[^A-Za-z0-9._/-]+/g, "-");
+  return suggestion !== value && isQualified(suggestion) ? `"${suggestion}", or ` : "";
 }
 
-/** Keys of annotations: as those of labels, with capitals in the domain. */
+/** Checks an annotation key. Unlike a label key, its prefix may contain uppercase letters. */
 export const annotationKeyRule: Rule<string> = (value) => labelKeyRule(value.toLowerCase());
 
-/** `loadBalancerClass` of a Service. */
+/** Checks the `loadBalancerClass` of a Service. */
 export const classRule: Rule<string> = (value) =>
   isQualified(value)
     ? undefined
-    : 'is not a class of load balancers; write the name that its controller documents, such as "service.k8s.aws/nlb".';
+    : 'is not a valid load balancer class. Use the name that your controller documents, such as "service.k8s.aws/nlb".';
 
 function isQualified(value: string): boolean {
   const [name = "", domain, ...rest] = value.split("/").reverse();
-  const isDomainRight = domain === undefined || isObjectName(domain);
-  return rest.length === 0 && isDomainRight && name.length <= 63 && qualifiedName.test(name);
+  const isPrefixValid = domain === undefined || isObjectName(domain);
+  return rest.length === 0 && isPrefixValid && name.length <= 63 && qualifiedName.test(name);
 }
 
 export const labelValueRule: Rule<string> = (value) =>
   value === "" || (value.length <= 63 && qualifiedName.test(value))
     ? undefined
-    : `is not a value that a label takes; ${labelMeant(value)}use at most 63 letters, digits, "-", "_" and ".", with a letter or digit at both ends, or put it into an annotation.`;
+    : `is not a valid label value. Use ${suggestLabelValue(value)}at most 63 letters, digits, "-", "_" and ".", starting and ending with a letter or digit. For other values, use an annotation.`;
 
-function labelMeant(value: string): string {
-  const meant = value
+function suggestLabelValue(value: string): string {
+  const suggestion = value
     .replaceAll(/^[^A-Za-z0-9]+|[^A-Za-z0-9]+$/g, "")
     .replaceAll(/[^A-Za-z0-9._-]+/g, "-");
-  return qualifiedName.test(meant) && meant.length <= 63 ? `write "${meant}", or ` : "";
+  return qualifiedName.test(suggestion) && suggestion.length <= 63 ? `"${suggestion}", or ` : "";
 }
 
-/** A user of a machine. */
+/** Checks a Unix user name. */
 export const userNameRule: Rule<string> = (value) =>
   /^[A-Za-z_][A-Za-z0-9._-]{0,31}$/.test(value)
     ? undefined
-    : "is not the name of a user; use at most 32 letters, digits, dots, hyphens and underscores.";
+    : "is not a valid user name. Use at most 32 letters, digits, dots, hyphens and underscores.";
 
-/** Characters that oned refuses in names of objects. */
+/** Characters that oned rejects in object names. */
 const forbiddenInNames = /[&|:\\";/'#{}$<>\t\n\v\f\r]/;
-const mostNameBytes = 128;
+const maxNameBytes = 128;
 
-/** Drivers that OpenNebula brings, for monitoring and for virtualization. */
+/** Monitoring and virtualization drivers that ship with OpenNebula. */
 export const packagedDrivers: readonly string[] = ["kvm", "qemu", "lxc"];
 
-/** True if oned takes the text as the name of an object. It counts bytes. */
+/** Returns true if oned accepts the string as an object name. The length limit is in bytes. */
 export function isOpenNebulaName(text: string): boolean {
-  return text !== "" && !forbiddenInNames.test(text) && Buffer.byteLength(text) <= mostNameBytes;
+  return text !== "" && !forbiddenInNames.test(text) && Buffer.byteLength(text) <= maxNameBytes;
 }
 
-/** Name of a host: oned is stricter with it than with the others. */
+/** Checks the name of an OpenNebula host, which oned restricts more than other object names. */
 export const hostNameRule: Rule<string> = (value) => {
   if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,61}[A-Za-z0-9]$/.test(value)) {
     const kind = specialKind(value);
-    // Other hypervisors and the consoles connect to the name too, so an address beside it doesn't help.
+    // Other hypervisors and VM consoles also connect to the name, so setting `address` doesn't help.
     return (
       kind &&
-      `is ${kindName(kind)}, and front-end and other hypervisors connect to the host by its name; give a name or address that they reach.`
+      `is ${kindName(kind)}, but the front-end and other hypervisors connect to a host by its name. Use a name or address that they can reach.`
     );
   }
-  const all = hostsIn(value);
-  if (all.length > 1) {
-    const entries = all.map((one) => yamlLine(one)).join(", ");
-    return `stands for several hosts; write an entry for each: \`${entries}\`.`;
+  if (/[[{]\d+(-|:|\.\.)\d+[\]}]/.test(value)) {
+    return "is a range of hosts. Add a separate entry for each host.";
   }
   const bare = bareAddress(value);
   return bare !== undefined
-    ? `is more than the name of a host; write ${JSON.stringify(bare)}.`
-    : `is not a name that OpenNebula gives to a host; ${plainNameOf(value)}use 2 to 63 letters, digits, dots, hyphens and underscores, with a letter or digit at both ends.`;
+    ? `must be only a host name. Use ${JSON.stringify(bare)}.`
+    : `is not a valid OpenNebula host name. Use ${suggestName(value)}2 to 63 letters, digits, dots, hyphens and underscores, starting and ending with a letter or digit.`;
 };
 
 export const clusterNameRule: Rule<string> = (value) =>
   isOpenNebulaName(value) && value === value.trim()
     ? undefined
-    : `is not the name of an OpenNebula cluster; use at most ${mostNameBytes} bytes without any of & | : \\ " ; / ' # { } $ < >.`;
+    : `is not a valid OpenNebula cluster name. Use at most ${maxNameBytes} bytes, without any of & | : \\ " ; / ' # { } $ < >.`;
 
 export const networkRule: Rule<string> = (value) =>
   isOpenNebulaName(value) && value === value.trim()
     ? undefined
-    : `is not a virtual network of OpenNebula; give its id, or its name of at most ${mostNameBytes} bytes without any of & | : \\ " ; / ' # { } $ < >.`;
+    : `is not a valid virtual network. Use its ID, or a name of at most ${maxNameBytes} bytes without any of & | : \\ " ; / ' # { } $ < >.`;
 
-/** A time zone that OpenNebula's daemons and Kubernetes know. Their names are files, so capitals count. */
+/** Checks an IANA time zone. The names are case-sensitive, because the daemons and Kubernetes look them up as files. */
 export const timeZoneRule: Rule<string> = (value) => {
-  const known = knownZone(value);
+  const known = resolveTimeZoneName(value);
   if (known === undefined) {
-    const meant = zoneMeant(value);
-    return meant === undefined
-      ? 'is not a time zone; give the IANA name of one, such as "Europe/Berlin" or "America/New_York".'
-      : `is not a time zone; write "${meant}".`;
+    const suggestion = suggestTimeZone(value);
+    return suggestion === undefined
+      ? 'is not a time zone. Use an IANA name such as "Europe/Berlin" or "America/New_York".'
+      : `is not a time zone. Use "${suggestion}".`;
   }
-  const isSpelledSo = known === value || known.toLowerCase() !== value.toLowerCase();
-  return isSpelledSo && /^[A-Z]/.test(value) && !/\/[a-z]/.test(value)
+  const mayBeCorrectCase = known === value || known.toLowerCase() !== value.toLowerCase();
+  return mayBeCorrectCase && /^[A-Z]/.test(value) && !/\/[a-z]/.test(value)
     ? undefined
-    : `has other capitals than the time zone; write ${isSpelledSo ? 'them as in "Europe/Berlin"' : JSON.stringify(known)}.`;
+    : `has incorrect capitalization. Use ${mayBeCorrectCase ? 'the form "Europe/Berlin"' : JSON.stringify(known)}.`;
 };
 
-const shortZones: Readonly<Record<string, string>> = {
+const zoneAbbreviations: Readonly<Record<string, string>> = {
   ...{ mez: "Europe/Berlin", mesz: "Europe/Berlin", cest: "Europe/Berlin", bst: "Europe/London" },
   ...{ ist: "Asia/Kolkata", jst: "Asia/Tokyo", edt: "America/New_York", cst: "America/Chicago" },
   ...{ cdt: "America/Chicago", mdt: "America/Denver", pst: "America/Los_Angeles" },
   ...{ pdt: "America/Los_Angeles", aest: "Australia/Sydney" },
 };
 
-/** The zone of a city, or with a mistyped name. */
-function zoneMeant(value: string): string | undefined {
+/** Suggests the time zone for an abbreviation, a UTC offset, a city or a mistyped name. */
+function suggestTimeZone(value: string): string | undefined {
   const zones = Intl.supportedValuesOf("timeZone");
-  const plain = comparable(value);
-  const short = shortZones[plain];
+  const normalized = comparable(value);
+  const short = zoneAbbreviations[normalized];
   if (short !== undefined) return short;
   const [, sign, hours] = /^(?:UTC|GMT)([+-])0?(\d{1,2})(?::?00)?$/i.exec(value) ?? [];
-  // The names of these zones count the other way round.
+  // The Etc/GMT zones have an inverted sign.
   if (hours !== undefined) return `Etc/GMT${sign === "+" ? "-" : "+"}${hours}`;
   const city = (zone: string): string => comparable(zone.split("/").at(-1) ?? "");
   return (
-    zones.find((zone) => comparable(zone) === plain || city(zone) === plain) ??
-    zones.find((zone) => distance(comparable(zone), plain) <= 2 && city(zone)[0] === city(value)[0])
+    zones.find((zone) => comparable(zone) === normalized || city(zone) === normalized) ??
+    zones.find(
+      (zone) => distance(comparable(zone), normalized) <= 2 && city(zone)[0] === city(value)[0],
+    )
   );
 }
 
-// ICU takes short names of its own, such as PST. Kubernetes and the C library know no others than these.
+// The only three-letter zones that Kubernetes and libc know. ICU accepts more, such as PST.
 const shortNames = "CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET".split(" ");
 
-/** The name that ICU has for a zone, which may have several; undefined if it knows none. Offsets have no name. */
-function knownZone(name: string): string | undefined {
-  const isForeign = name.length === 3 && !shortNames.includes(name.toUpperCase());
-  if (!/^[A-Za-z]/.test(name) || isForeign) return undefined;
+/** Returns ICU's canonical name for a time zone, or undefined for an unknown zone or a UTC offset. */
+function resolveTimeZoneName(name: string): string | undefined {
+  const isIcuOnly = name.length === 3 && !shortNames.includes(name.toUpperCase());
+  if (!/^[A-Za-z]/.test(name) || isIcuOnly) return undefined;
   try {
     return new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone;
   } catch {
