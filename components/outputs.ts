@@ -1,40 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Backups } from "./backup";
-import type { Secrets } from "./credentials";
-import { enrolCommand, hostScript, type HypervisorState, prepareCommand } from "./hypervisors";
-import type { Runtime } from "./image";
-import type { Scope } from "./kubernetes";
-import type { Network } from "./network";
-import type { Settings } from "./resolve";
-import type { Certificate } from "./tls";
+import { enrolCommand, hostScript, prepareCommand } from "./hypervisors";
+import type { BaseContext, DeployedFrontEnd } from "./phases";
 
-/** The parts of the front-end that users learn about. */
-interface Parts {
-  readonly runtime: Runtime;
-  readonly network: Network;
-  readonly credentials: Secrets;
-  readonly tls: Certificate;
-  readonly hypervisorStates: pulumi.Output<HypervisorState[]>;
-  readonly backups: Backups;
-  readonly backupPassword: pulumi.Output<string>;
-  /** The Job after which the front-end is up. */
-  readonly start: pulumi.CustomResource;
-}
-
-/** The component's outputs. */
-export function outputsOf(
-  scope: Scope,
-  settings: Settings,
-  { runtime, network, credentials, tls, hypervisorStates, backups, backupPassword, start }: Parts,
+/** Builds the outputs of the component. */
+export function buildOutputs(
+  { scope, settings, runtime }: BaseContext,
+  frontEnd: DeployedFrontEnd,
 ) {
+  const { network, credentials, tls, hypervisorStates, backups, backupPassword, start } = frontEnd;
   const { endpoints } = network;
   const { oneadminPassword } = credentials;
   const { version, enrolment, recovery: { lease = false } = {} } = settings;
   const script = hostScript({ version, ...enrolment, lease }, network, credentials);
-  // The front-end must be there as long as the provider is used: it is up before, and goes after.
-  const needs = [start, ...network.services].map(({ id }) => id);
+  // Depending on these IDs makes Pulumi create the provider's resources after the front-end, and delete them before it.
+  const dependencyIds = [start, ...network.services].map(({ id }) => id);
   const providerConfig = pulumi
-    .all([endpoints, pulumi.secret(oneadminPassword), pulumi.all(needs)])
+    .all([endpoints, pulumi.secret(oneadminPassword), pulumi.all(dependencyIds)])
     .apply(([{ xmlrpc, oneflow }, password]): ProviderConfig => ({
       endpoint: xmlrpc,
       ...(oneflow === undefined ? {} : { flowEndpoint: oneflow }),
@@ -57,16 +38,16 @@ export function outputsOf(
     providerConfig,
     caCertificate: tls.authority,
     imageReference: runtime.image,
-    // Known at preview. Resources that use it wait until the front-end is up.
+    // The URN is known in a preview, yet makes resources that use the namespace wait until the front-end is ready.
     namespace: pulumi.all([scope.namespace, start.urn]).apply(([namespace]) => namespace),
   };
 }
 
-/** Configuration of OpenNebula's own provider, which manages the cloud's content. The keys are the provider's. */
+/** Configuration for the OpenNebula provider. The property names match the provider's arguments. */
 export interface ProviderConfig {
   /** URL of the XML-RPC API. */
   endpoint: string;
-  /** URL of OneFlow; left out if OneFlow doesn't run. */
+  /** URL of OneFlow. Omitted if OneFlow is disabled. */
   flowEndpoint?: string;
   /** Always "oneadmin". */
   username: string;

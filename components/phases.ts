@@ -1,0 +1,175 @@
+// The phases in which the `OpenNebula` constructor declares its resources.
+//
+// A scope determines what a resource waits for. Each phase receives one context, and each context holds a single scope,
+// so a phase can't declare a resource in the wrong one. The results that phases pass on contain no scope.
+
+import type * as pulumi from "@pulumi/pulumi";
+import type { OpenNebulaArgs } from "./args";
+import {
+  createBackupResult,
+  createBackups,
+  createMachinesPassword,
+  createPasswords,
+  createRestore,
+  keptPasswords,
+  withPodAccount,
+} from "./backup";
+import { createCopyResult } from "./backupReplication";
+import { createConfiguration } from "./configuration";
+import { createCredentials } from "./credentials";
+import { createDatabase, createDatabaseCheck, reportMigration } from "./database";
+import { externalServers } from "./externalServers";
+import { createFederation } from "./federation";
+import { createRecovery, enrolHypervisors, powerRoles } from "./hypervisors";
+import { createRuntime, type Runtime } from "./image";
+import { createInternetProxy } from "./internetProxy";
+import { after, createScope, labelNamespace, type Scope } from "./kubernetes";
+import { createLogin } from "./login";
+import { createMetrics } from "./metrics";
+import { createNetwork } from "./network";
+import { createStartJob, createStatefulSet, timeZonePart } from "./pod";
+import { createTestPod } from "./preflight";
+import { createRemotes } from "./remotes";
+import { createReplicas } from "./replicas";
+import type { Settings } from "./resolve";
+import { costChanges, createShowback } from "./showback";
+import { createVolumes, startedMarkerPart } from "./storage";
+import { createSunstone } from "./sunstone";
+import { createTls } from "./tls";
+import type { Guards } from "./updateGuards";
+import { createVmBackup, createVmBackupVolume } from "./vmBackup";
+
+interface PhaseContext {
+  readonly settings: Settings;
+  readonly guards: Guards;
+  readonly runtime: Runtime;
+  readonly volumes: ReturnType<typeof createVolumes>;
+}
+
+/** Context for resources that only need the namespace. */
+export interface BaseContext extends PhaseContext {
+  readonly scope: Scope;
+}
+
+/** Context for resources that wait until the preflight pod has succeeded. */
+interface PreflightContext extends PhaseContext {
+  readonly afterPreflight: Scope;
+}
+
+/** Context for resources that wait until the front-end is ready. */
+interface ReadyContext extends PhaseContext {
+  readonly afterStart: Scope;
+}
+
+// The result of each phase includes the results of the earlier phases.
+type Core = ReturnType<typeof createCore>;
+type Identity = ReturnType<typeof createIdentity>;
+type RestoreSource = ReturnType<typeof createRestoreSource>;
+type Features = ReturnType<typeof createFeatures>;
+type Workload = ReturnType<typeof createWorkload>["workload"];
+export type DeployedFrontEnd = ReturnType<typeof createMaintenanceJobs>;
+
+/** Creates the namespace, the container image, the preflight pod and the volumes. */
+export function createBase(
+  component: pulumi.ComponentResource,
+  settings: Settings,
+  guards: Guards,
+  args: OpenNebulaArgs,
+): { base: BaseContext; preflight: PreflightContext } {
+  const scope = guards.attach(component, createScope(component, settings, guards.cluster));
+  const runtime = createRuntime(scope, settings, powerRoles(settings));
+  const afterPreflight = createTestPod(scope, runtime, settings, args);
+  const context = { settings, guards, runtime, volumes: createVolumes(scope, settings) };
+  return { base: { ...context, scope }, preflight: { ...context, afterPreflight } };
+}
+
+/** Creates the database and the Services. */
+export function createCore({ afterPreflight, settings, runtime, volumes }: PreflightContext) {
+  const database = createDatabase(afterPreflight, runtime, settings);
+  const network = createNetwork(afterPreflight, runtime, settings, externalServers(settings));
+  return { runtime, volumes, database, network };
+}
+
+/** Creates what a restore authenticates with: the pods' ServiceAccount and the backup passwords. */
+export function createIdentity({ scope, settings, runtime, volumes }: BaseContext, core: Core) {
+  return {
+    ...core,
+    replicas: createReplicas(scope, runtime, volumes, withPodAccount(settings)),
+    backupPasswords: createPasswords(scope, settings.backup, settings.keyRotation),
+    machinesPassword: createMachinesPassword(scope, settings.vmBackup),
+  };
+}
+
+/** Creates the resources that restore a backup, if `restore` is set. */
+export function createRestoreSource(context: PreflightContext, identity: Identity) {
+  return createRestore(context.afterPreflight, context.runtime, context.settings, identity);
+}
+
+/** Creates the credentials, the configuration and the optional features. A disabled feature adds nothing to the pod. */
+export function createFeatures(context: BaseContext, identity: Identity, restore: RestoreSource) {
+  const { scope, settings, guards, runtime, volumes } = context;
+  const { network, replicas } = identity;
+  const credentials = createCredentials(scope, settings, restore.credentials);
+  const login = createLogin(scope, settings.login);
+  const changes = [...login.changes, ...costChanges(settings.showback.costs)];
+  const configuration = createConfiguration(scope, settings, credentials, changes);
+  const remotes = createRemotes(scope, settings.remotes);
+  const tls = createTls(scope, runtime, settings, network);
+  const backupResult = createBackupResult(scope, settings.backup);
+  const copyResult = createCopyResult(scope, settings);
+  // This order determines the order of containers and volumes, so changing it restarts the pods.
+  const podParts = [
+    tls,
+    remotes,
+    replicas,
+    restore,
+    createInternetProxy(settings, network),
+    createFederation(settings, network),
+    createMetrics(scope, runtime, settings, { volumes, tls, backupResult, copyResult }),
+    login,
+    createVmBackupVolume(scope, settings),
+    timeZonePart(settings),
+    startedMarkerPart(settings),
+  ];
+  createSunstone(scope, settings);
+  const prerequisites = [
+    labelNamespace(scope, settings, network.headlessService),
+    tls.certificate,
+    guards.checkVolumes(scope),
+  ];
+  const created = { credentials, configuration, remotes, tls, backupResult, copyResult };
+  return { ...identity, ...created, podParts, prerequisites };
+}
+
+/** Creates the StatefulSet, which waits for all checks, and the Job that waits for its pods to become ready. */
+export function createWorkload(preflight: PreflightContext, features: Features) {
+  const { afterPreflight, ...context } = preflight;
+  const { settings, guards, runtime } = context;
+  const databaseCheck = createDatabaseCheck(afterPreflight, runtime, settings, features.database);
+  const afterChecks = after(afterPreflight, ...features.prerequisites, databaseCheck);
+  const pods = createStatefulSet(
+    guards.guardStatefulSet(afterChecks, features.network.headlessService),
+    features,
+    settings,
+    features.podParts,
+  );
+  const start = createStartJob(afterChecks, runtime, pods, settings.startTimeoutSeconds);
+  const ready: ReadyContext = { ...context, afterStart: after(afterPreflight, start) };
+  return { ready, workload: { ...features, ...pods, start } };
+}
+
+/** Creates what needs a running front-end: host enrollment, VM high availability, backups and showback. */
+export function createMaintenanceJobs(context: ReadyContext, workload: Workload) {
+  const { afterStart, settings, runtime } = context;
+  reportMigration(afterStart, settings.database, workload.statefulSet);
+  const hypervisorStates = enrolHypervisors(afterStart, runtime, settings, workload);
+  createRecovery(afterStart, runtime, settings, workload);
+  const backups = createBackups(afterStart, runtime, settings.backup, workload);
+  const backupPassword = createVmBackup(afterStart, runtime, settings, {
+    ...workload,
+    backups,
+    keptPasswords: keptPasswords(afterStart),
+  });
+  createShowback(afterStart, runtime, settings.showback, workload);
+  return { ...workload, hypervisorStates, backups, backupPassword };
+}
