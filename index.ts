@@ -1,3 +1,5 @@
+// Public API of the package: the `OpenNebula` component, and the types and enums of its inputs and outputs.
+
 export { OpenNebula } from "./components/opennebula";
 export type { OpenNebulaArgs } from "./components/args";
 export type {

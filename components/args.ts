@@ -19,171 +19,176 @@ import type { SunstoneGateway, SunstoneIngress } from "./sunstone";
 import type { Tls } from "./tls";
 import type { VmBackup } from "./vmBackup";
 
-/** Arguments of a front-end. Only `version` has no default. */
+/** Inputs of the `OpenNebula` component. Only `version` is required. */
 export interface OpenNebulaArgs {
   /**
-   * OpenNebula version: "7.4" (moving) or "7.4.0" (exact), 7.0 or later. With `image.build` these packages are
-   * installed; with `image.reference` it says what the image holds. A newer version upgrades the database. An older
-   * version is refused at preview, except with a new `restore` and its `force`, and so is a version that skips a major
-   * one.
+   * OpenNebula version, 7.0 or later: a release series such as "7.4", or an exact release such as "7.4.0". With
+   * `image.build`, this version is installed. With `image.reference`, it must match the version in the image. Raising
+   * the version upgrades the database. The preview rejects an upgrade that skips a major version, and rejects a
+   * downgrade unless it comes with a new `restore` that sets `force`.
    */
   version: string;
   /**
-   * The image of the front-end: an existing image, or an image built from this package's Dockerfile. Default: the image
-   * published with this release.
+   * Container image of the front-end: an existing image, or one built from this package's Dockerfile. Default: the
+   * image published with this release.
    */
   image?: Image;
-  /** Namespace of everything that is deployed. Default: the component's name. */
+  /** Kubernetes namespace to deploy into. Default: the component's name. */
   namespace?: pulumi.Input<string>;
   /**
-   * Create the namespace, with Pod Security "restricted" enforced. An existing namespace is used as it is: it keeps its
-   * labels, and the preview fails if it can't take the pod. The cluster's own namespaces (`default`, `kube-...`) need
-   * `false`. Like the data volume in it, the namespace outlives `pulumi destroy` as long as `storage.retain` is on.
+   * Whether to create the namespace, with the "restricted" Pod Security Standard enforced. An existing namespace keeps
+   * its labels, and the preview fails if it would not admit the pod. Must be `false` for system namespaces (`default`,
+   * `kube-...`). While `storage.retain` is true, `pulumi destroy` retains the namespace along with the data volume.
    * Default: true.
    */
   createNamespace?: boolean;
   /**
-   * Number of pods that run the front-end: 1, or 3 or 5 of which one leads and the others follow, each with a volume of
-   * its own. More than half must run; the Service leads only to the leader. Even numbers are refused. An ordinary
-   * update changes the number. Default: 1. Ends in /etc/one/oned.conf, FEDERATION/SERVER_ID.
+   * Number of front-end pods: 1, or 3 or 5 for high availability. Replicas elect a leader, and each has a dedicated
+   * volume. A quorum (more than half) must be running, and the Service routes only to the leader. Even numbers are
+   * rejected. The number can be changed with a regular update. Default: 1. Sets `FEDERATION/SERVER_ID` in
+   * /etc/one/oned.conf.
    */
   replicas?: number;
-  /** Election of the leader among several pods. Default: within 2.5 seconds, the first pod preferred. */
+  /** Raft leader election among `replicas`. Default: failover within 2.5 seconds, preferring the first pod. */
   raft?: Raft;
   /**
-   * Seconds within which the pods must be ready; `up` fails afterwards, and they go on trying. A large database takes its
-   * time when a newer `version` upgrades it, and so do images that come back with `restore` or move to a volume of their
-   * own. From 60 to 86400. Default: 570, and 300 more for each further pod of `replicas`, which start one by one.
+   * How long `up` waits for the pods to become ready, from 60 to 86400 seconds. After that `up` fails, while the pods
+   * keep trying to start. Allow more time to upgrade a large database, to restore disk images, or to move them to a
+   * dedicated volume. Default: 570, plus 300 for each additional replica, because replicas start one at a time.
    */
   startTimeoutSeconds?: number;
   /**
-   * Time zone by its IANA name, such as "Europe/Berlin". It decides on which day OpenNebula carries out weekly and monthly
-   * actions, when a month of showback begins, and when schedules of this component are due. Default: UTC for OpenNebula, and
-   * for schedules the zone of the cluster's controllers.
+   * IANA time zone, such as "Europe/Berlin". Determines the day on which OpenNebula runs weekly and monthly actions,
+   * the start of a showback month, and when this component's schedules run. Default: UTC for OpenNebula, and the time
+   * zone of kube-controller-manager for schedules.
    */
   timeZone?: string;
-  /** DNS domain of the cluster. Default: "cluster.local". */
+  /** DNS domain of the Kubernetes cluster. Default: "cluster.local". */
   clusterDomain?: string;
   /**
-   * Host name or IPv4 address under which hypervisors, and the front-end itself, reach its SSH port 22 to copy images:
-   * a name they resolve, "auto" for OpenNebula's own choice, or unset: the load balancer's address with
-   * `expose.type` "LoadBalancer"; with "ClusterIP" and `hypervisors`, the Service's address in the cluster, which only its
-   * nodes reach; else the name of the pod in the cluster, or of the Service with several `replicas`, which hypervisors
-   * outside can't resolve. An address that no other machine can reach is refused: loopback, link-local,
-   * multicast and unspecified addresses, "localhost". Ends in /etc/one/oned.conf, HOSTNAME.
+   * DNS name or IPv4 address at which hypervisors, and the front-end itself, reach the front-end on SSH port 22 to copy
+   * disk images. Use "auto" to let OpenNebula detect it. Loopback, link-local, multicast and unspecified addresses and
+   * "localhost" are rejected. If unset, `expose.type` "LoadBalancer" uses the load balancer's address, and "ClusterIP"
+   * with `hypervisors` uses the Service's cluster IP, which only Kubernetes nodes can reach. Otherwise the in-cluster
+   * DNS name of the pod is used (of the Service, with multiple `replicas`), which external hypervisors can't resolve.
+   * Sets `HOSTNAME` in /etc/one/oned.conf.
    */
   hostname?: pulumi.Input<string>;
   /**
-   * DNS name or IP address to which hypervisors send monitoring data, by UDP and TCP at `monitorPort`; resolved on the
-   * hypervisor. "auto" is OpenNebula's own: the address the host saw the front-end's SSH connection come from. Unset:
-   * the load balancer's address with `expose.type` "LoadBalancer"; the Service's address in the cluster, if `hostname` is
-   * unset too and gets that; else "auto", or the Service's name with several `replicas`. The same addresses are refused as
-   * in `hostname`. Ends in /etc/one/monitord.conf, NETWORK/MONITOR_ADDRESS.
+   * DNS name or IP address to which hypervisors send monitoring data, over UDP and TCP on `monitorPort`. A name is
+   * resolved on the hypervisor. With "auto", each host uses the source address of the front-end's SSH connection. The
+   * addresses that `hostname` rejects are also rejected here. If unset, `expose.type` "LoadBalancer" uses the load
+   * balancer's address, and the Service's cluster IP is used if `hostname` also defaults to it. Otherwise "auto" is
+   * used, or the Service's DNS name with multiple `replicas`. Sets `NETWORK/MONITOR_ADDRESS` in /etc/one/monitord.conf.
    */
   monitorAddress?: pulumi.Input<string>;
   /**
-   * Port of monitoring data, UDP and TCP, the same in the pod, in the Services and on the hypervisors' side. With
-   * `expose.type` "NodePort" it must lie in the node port range. Default: 4124. Ends in /etc/one/monitord.conf,
-   * NETWORK/PORT.
+   * UDP and TCP port for monitoring data. The pod, the Services and the hypervisors all use the same number, so with
+   * `expose.type` "NodePort" it must be in the node port range. Default: 4124. Sets `NETWORK/PORT` in
+   * /etc/one/monitord.conf.
    */
   monitorPort?: number;
   /**
-   * URL of OneGate as virtual machines see it. Default: "http://169.254.16.9:5030" with the transparent proxy, else
-   * OneGate at the load balancer's address, else unset. Ends in /etc/one/oned.conf, ONEGATE_ENDPOINT.
+   * URL at which VMs reach OneGate. Default: "http://169.254.16.9:5030" with `tproxy`, otherwise OneGate at the load
+   * balancer's address if there is one, otherwise unset. Sets `ONEGATE_ENDPOINT` in /etc/one/oned.conf.
    */
   onegateEndpoint?: pulumi.Input<string>;
-  /** Transparent proxy on the hypervisors, by which virtual machines reach OneGate. Default: off. */
+  /** Transparent proxy on the hypervisors, through which VMs reach OneGate. Default: disabled. */
   tproxy?: TransparentProxy;
-  /** Switches and resources of the roles that run in the pod. Default: every role runs but OneForm and OneKS. */
+  /** Enables and configures the OpenNebula services in the pod. Default: all services except OneForm and OneKS. */
   services?: Services;
-  /** Access from outside the cluster. Default: a Service of type "ClusterIP". */
+  /** How the front-end is exposed outside the Kubernetes cluster. Default: a Service of type "ClusterIP". */
   expose?: Expose;
   /**
-   * TLS on every port that clients connect to. Connections without TLS are then refused. Default: none; passwords are
-   * readable on the network.
+   * Enables TLS on all client ports, which then reject unencrypted connections. Default: no TLS, so passwords cross the
+   * network unencrypted.
    */
   tls?: Tls;
   /**
-   * Address at which people open Sunstone, such as "https://cloud.example.net": scheme, DNS name and port if need be.
-   * Its name is in the certificate of `tls`, and the output `endpoints.fireedge` has it. Default: the address of the
+   * Public URL of Sunstone, such as "https://cloud.example.net": scheme, DNS name and optional port. The DNS name is
+   * added to the `tls` certificate, and the output `endpoints.fireedge` uses this URL. Default: the address of the
    * Service.
    */
   publicUrl?: pulumi.Input<string>;
-  /** An Ingress that leads from `publicUrl` to Sunstone. It can't be used together with `gateway`. Default: none. */
+  /** Creates an Ingress that routes `publicUrl` to Sunstone. Mutually exclusive with `gateway`. Default: none. */
   ingress?: SunstoneIngress;
-  /** A Gateway of the Gateway API, 1.2 or newer, that leads from `publicUrl` to Sunstone. Default: none. */
+  /** Gateway (Gateway API 1.2 or later) that routes `publicUrl` to Sunstone. Default: none. */
   gateway?: SunstoneGateway;
   /**
-   * Limits for connections to the front-end's ports and from its pods. Default: everybody who reaches the Services, and
-   * every pod in the cluster, can connect; the pods may connect to anything.
+   * Restricts ingress to the front-end's ports and egress from its pods. Default: unrestricted, so any pod and any
+   * client that reaches the Services can connect.
    */
   access?: Access;
-  /** The HTTP proxy by which OpenNebula reaches marketplaces and other images on the internet. Default: none. */
+  /** HTTP proxy through which OpenNebula reaches marketplaces and downloads disk images. Default: none. */
   internetProxy?: InternetProxy;
-  /** The volume that keeps database, images and keys. Default: a claim of 20Gi that outlives `pulumi destroy`. */
+  /**
+   * Persistent volume for the database, disk images and keys. Default: a 20Gi PersistentVolumeClaim that `pulumi
+   * destroy` retains.
+   */
   storage?: Storage;
-  /** Password and keys. Default: made once and kept in Pulumi's state, encrypted. */
+  /** Password of oneadmin, and SSH keys. Default: generated once and stored encrypted in the Pulumi state. */
   credentials?: Credentials;
-  /** Changes keys in two steps: which ones are valid, and which are in use. Default: one key of each kind. */
+  /** Rotates keys in two steps: first add a key as valid, then switch to it. Default: one key of each kind. */
   keyRotation?: KeyRotation;
-  /** An external MySQL or MariaDB. Default: SQLite on the data volume. */
+  /** MySQL or MariaDB database, external or bundled. Default: SQLite on the data volume. */
   database?: Database;
   /**
-   * Users whose accounts are in an LDAP directory or with an identity provider (SAML), and the second factor. Default: only
-   * users that OpenNebula keeps itself.
+   * LDAP authentication, SAML single sign-on and two-factor authentication. Default: only OpenNebula's built-in user
+   * accounts.
    */
   login?: Login;
-  /** Backups of the front-end, by a CronJob that talks to it over SSH. Default: none are made. */
+  /** Scheduled backups of the front-end, taken by a CronJob over SSH. Default: no backups. */
   backup?: Backup;
-  /** Backups of virtual machines' disks, by OpenNebula's own backup job. Default: none are made. */
+  /** Scheduled backups of VM disks, taken by an OpenNebula backup job. Default: no backups. */
   vmBackup?: VmBackup;
-  /** Cost of virtual machines, calculated by a CronJob that talks to the front-end over SSH. Default: once a day. */
+  /** Showback (VM cost reports), calculated by a CronJob over SSH. Default: once a day. */
   showback?: Showback;
-  /** A backup to restore. Default: none. */
+  /** Restores the front-end from a backup. Default: none. */
   restore?: Restore;
   /**
-   * A zone that shares users, groups, permissions and marketplaces with those of other front-ends. Default: none; the
-   * front-end has its own.
+   * Makes the front-end a zone of a federation, whose zones share users, groups, ACLs and marketplaces. Default: a
+   * standalone front-end.
    */
   federation?: Federation;
-  /** Metrics for Prometheus, with alerts and a dashboard. Default: none. */
+  /** Prometheus metrics, alerting rules and a Grafana dashboard. Default: none. */
   metrics?: Metrics;
-  /** Further settings of OpenNebula's configuration files, applied in this order after the component's own. */
+  /** Additional changes to OpenNebula's configuration files, applied in order after the component's changes. */
   settings?: Setting[];
   /**
-   * Drivers, hooks and probes of your own, and changed versions of packaged ones, such as "tm/shared/clone". Default:
-   * those of the packages.
+   * Custom drivers, hooks and probes, or overrides of packaged ones such as "tm/shared/clone". Default: only the
+   * packaged files.
    */
   remotes?: RemotesFile[];
   /**
-   * KVM hosts that this OpenNebula manages. They are added, changed and, when they leave the list, removed after the
-   * front-end is up. A new host that doesn't let the front-end in yet waits, and `up` prints the line to run there. A
-   * host with running virtual machines is never removed: `up` fails with their numbers. Unset: OpenNebula's hosts are
-   * left alone. An empty list removes the hosts that were listed before.
+   * KVM hosts to manage. Once the front-end is ready, hosts are added, updated and removed to match this list. A new
+   * host that hasn't authorized the front-end's SSH key stays pending, and `up` prints the command to run on it. A host
+   * with running VMs is never removed: `up` fails and lists the VM IDs. If unset, OpenNebula's hosts are not managed.
+   * An empty list removes the hosts that were listed before.
    */
   hypervisors?: pulumi.Input<Hypervisor[]>;
-  /** Setup of hypervisors by `up`. Default: `up` fails if a hypervisor isn't monitored within 300 seconds. */
+  /** How `up` sets up and enrolls `hypervisors`. Default: `up` fails if a host isn't monitored within 300 seconds. */
   enrolment?: Enrolment;
   /**
-   * Starts the virtual machines of a dead hypervisor on others, in seconds. It needs shared storage, and fencing:
-   * a `powerControl` for each hypervisor, or `recovery.lease`. `{}` switches it on. Default: they wait for their host.
+   * VM high availability: restarts the VMs of a failed host on other hosts within seconds. Requires shared storage and
+   * fencing, either a `powerControl` for each hypervisor or `recovery.lease`. Use `{}` to enable it with defaults.
+   * Default: disabled, so VMs wait for their host to return.
    */
   recovery?: Recovery;
   /**
-   * Encrypt monitoring data with an RSA key that is made once. The front-end still accepts data that isn't encrypted.
-   * Default: false. Ends in /etc/one/monitord.conf, NETWORK/PUBKEY and NETWORK/PRIKEY.
+   * Whether to encrypt monitoring data with a generated RSA key. The front-end still accepts unencrypted data. Default:
+   * false. Sets `NETWORK/PUBKEY` and `NETWORK/PRIKEY` in /etc/one/monitord.conf.
    */
   encryptMonitoring?: boolean;
   /**
-   * Limits for each container that has none of its own, also in Jobs and in the bundled database: "cpu", "memory" and
-   * "ephemeral-storage", such as { cpu: "2", memory: "2Gi" }. A container that requests more gets what it requests. A
-   * namespace with a quota on limits takes no container without them. Default: none.
+   * Resource limits for every container that doesn't set its own, including Jobs and the bundled database. The keys are
+   * "cpu", "memory" and "ephemeral-storage", as in { cpu: "2", memory: "2Gi" }. If a container requests more, its
+   * request becomes its limit. Required in a namespace with a ResourceQuota on limits. Default: none.
    */
   containerLimits?: Record<string, string>;
-  /** Placement of the pod. Default: anywhere. */
+  /** Scheduling constraints for the pods. Default: any node. */
   scheduling?: Scheduling;
-  /** Labels for every object and every pod, beside the component's own. */
+  /** Additional labels for all Kubernetes objects and pods. */
   labels?: Record<string, pulumi.Input<string>>;
-  /** Annotations for every object and every pod. */
+  /** Additional annotations for all Kubernetes objects and pods. */
   annotations?: Record<string, pulumi.Input<string>>;
 }

@@ -8,7 +8,7 @@ import { type Server, serverAt } from "./network";
 import type { Settings } from "./resolve";
 import { concatInputs, mapInput } from "./validation";
 
-/** Servers outside that the pods connect to because the settings name them. */
+/** Lists the external servers that the pods connect to, such as the database, backup repositories and LDAP. */
 export function externalServers({
   database,
   backup,

@@ -1,49 +1,49 @@
 import { readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 
-/** Variable with the file in which the command `up` tells what Jobs say. Without it nothing is shown. */
+/** Environment variable with the path of the file to which `up` writes Job progress. If unset, no progress is shown. */
 export const progressVariable = "OPENNEBULA_PROGRESS_FILE";
 
-/** Message of a Job, shown while an update waits for it. */
+/** A progress message from a Job that an update is waiting for. */
 export interface JobProgress {
   readonly urn: string;
-  /** URN of the component that declares it. */
+  /** URN of the component that declares the Job. */
   readonly parent: string;
   /** One line without control characters. */
   readonly text: string;
 }
 
-/** The line about it in the file. */
+/** Formats a message as a line of the progress file. */
 export function progressLine({ urn, parent, text }: JobProgress): string {
   return `${[urn, parent, text].join("\t")}\n`;
 }
 
-/** Makes Pulumi show each Job's messages in the row of the component, until the program ends. */
+/** Polls the progress file and logs the messages of the component's Jobs as Pulumi status messages. */
 export function showProgress(component: pulumi.Resource): void {
   const file = process.env[progressVariable];
   if (file === undefined || pulumi.runtime.isDryRun()) return;
-  component.urn.apply((own) => {
-    let shown = 0;
-    const show = (): void => {
-      const lines = linesOf(file);
+  component.urn.apply((componentUrn) => {
+    let shownCount = 0;
+    const poll = (): void => {
+      const lines = readLines(file);
       if (lines === undefined) {
         clearInterval(timer);
         return;
       }
-      for (const line of lines.slice(shown)) {
+      for (const line of lines.slice(shownCount)) {
         const [urn = "", parent, text = ""] = line.split("\t");
-        if (parent !== own) continue;
-        // The Job's own resource has no URN before the Job has ended.
+        if (parent !== componentUrn) continue;
+        // The Job resource's `urn` doesn't resolve until the Job has finished, so refer to the Job by its URN string.
         void pulumi.log.info(text, new pulumi.DependencyResource(urn), undefined, true);
       }
-      shown = lines.length;
+      shownCount = lines.length;
     };
-    const timer = setInterval(show, 500).unref();
+    const timer = setInterval(poll, 500).unref();
   });
 }
 
-/** The file's whole lines; undefined once the command has ended. */
-function linesOf(file: string): string[] | undefined {
+/** Returns the complete lines of the file, or undefined once `up` has removed it. */
+function readLines(file: string): string[] | undefined {
   try {
     return readFileSync(file, "utf8").split("\n").slice(0, -1);
   } catch {

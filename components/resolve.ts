@@ -36,13 +36,13 @@ import * as rules from "./validation";
 import { checkShape, checkInput, Problems } from "./validation";
 import { certificateFile, resolveVmBackup } from "./vmBackup";
 
-/** The component's name, and its arguments with all defaults filled in. */
+/** The component's name and validated inputs, with defaults applied. */
 export type Settings = ReturnType<typeof resolveArguments>;
 
-/** Applies defaults and checks every rule; throws one error that lists all problems. */
-export function resolveSettings(name: string, loose: OpenNebulaArgs): Settings {
+/** Validates the inputs and applies defaults. Throws a `ValidationError` that lists all problems. */
+export function resolveSettings(name: string, rawArgs: OpenNebulaArgs): Settings {
   const problems = new Problems();
-  const args = checkShape(problems, loose);
+  const args = checkShape(problems, rawArgs);
   problems.throwIfAny(name, args);
 
   problems.check("name", name, rules.componentNameRule);
@@ -66,11 +66,11 @@ export function resolveSettings(name: string, loose: OpenNebulaArgs): Settings {
   return settings;
 }
 
-type Resolved = "name" | "configurationChanges" | Exclude<keyof OpenNebulaArgs, "settings">;
+type SettingName = "name" | "configurationChanges" | Exclude<keyof OpenNebulaArgs, "settings">;
 
-/** Each argument has a line here. A missing line doesn't compile. */
+/** Resolves each input. The `satisfies` clause makes a missing input a compile error. */
 function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs) {
-  const hasMembers = (args.replicas ?? 1) > 1;
+  const hasReplicas = (args.replicas ?? 1) > 1;
   const vmBackup = resolveVmBackup(problems, args.vmBackup, args);
   return {
     name,
@@ -83,7 +83,7 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     database: resolveDatabase(problems, args.database, args.expose?.hostNetwork),
     credentials: resolveCredentials(problems, args.credentials),
     keyRotation: resolveKeyRotation(problems, args.keyRotation, args),
-    configurationChanges: resolveSettingList(problems, args.settings, hasMembers),
+    configurationChanges: resolveSettingList(problems, args.settings, hasReplicas),
     remotes: [...resolveRemotes(problems, args.remotes), ...certificateFile(vmBackup)],
     hypervisors: resolveHypervisors(problems, args.hypervisors, declaredDrivers(args.settings)),
     enrolment: resolveEnrolment(problems, args.enrolment, args.image?.build),
@@ -105,14 +105,14 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     ...resolveTimeZone(problems, args),
     labels: args.labels ?? {},
     annotations: args.annotations ?? {},
-  } satisfies Record<Resolved, unknown>;
+  } satisfies Record<SettingName, unknown>;
 }
 
 function resolveTimeZone(problems: Problems, { timeZone }: OpenNebulaArgs) {
   return rules.checkFields(problems, "", { timeZone }, { timeZone: rules.timeZoneRule });
 }
 
-/** Arguments of the network and of access to it, which depend on each other. */
+/** Resolves the networking inputs, which depend on each other. */
 function resolveNetwork(problems: Problems, args: OpenNebulaArgs) {
   const expose = resolveExpose(problems, args.expose);
   const access = resolveAccess(problems, args.access, expose, rules.getIfKnown(args.hypervisors));
@@ -139,7 +139,7 @@ function resolveNamespace(
   if (namespace !== undefined) {
     return { createNamespace, namespace: checkInput(problems, "namespace", namespace, rule) };
   }
-  // A wrong name is reported as one.
+  // The namespace defaults to the component name. Don't report an invalid name twice.
   if (rules.componentNameRule(name) === undefined) problems.check("namespace", name, rule);
   return { createNamespace, namespace: name };
 }
@@ -172,9 +172,7 @@ function checkNames(problems: Problems, settings: Settings): void {
 
 function checkSunstone(problems: Problems, { publicUrl, services }: Settings): void {
   if (publicUrl === undefined || daemonSettings(services, "fireedge").enabled) return;
-  problems.add(
-    "services.fireedge.enabled",
-    false,
-    "leaves `publicUrl` without Sunstone behind it; run FireEdge, or leave `publicUrl` out.",
-  );
+  const violation =
+    "disables Sunstone, which `publicUrl` points to. Enable FireEdge or remove `publicUrl`.";
+  problems.add("services.fireedge.enabled", false, violation, "Conflict");
 }

@@ -3,45 +3,47 @@ import type { OpenNebulaArgs } from "./args";
 import type { Hypervisor } from "./hypervisors";
 import { checkShape, isDeferred, mapInput, Problems, secretArguments } from "./validation";
 
-/** The arguments for Pulumi's state. Secret ones are marked, however they were given. */
-export function secretArgs(loose: OpenNebulaArgs): OpenNebulaArgs {
+/**
+ * Returns the inputs to store in the Pulumi state, with sensitive values marked as secret even if passed in plain text.
+ */
+export function secretArgs(rawArgs: OpenNebulaArgs): OpenNebulaArgs {
   const paths = secretArguments.map((property) => property.split("."));
-  const args = paths.reduce(withSecret, checkShape(new Problems(), loose));
+  const args = paths.reduce(withSecret, checkShape(new Problems(), rawArgs));
   const { settings, remotes, login, hypervisors } = args;
   return {
     ...args,
-    ...(settings && { settings: settings.map((one) => withSecretText(one, "value")) }),
-    ...(remotes && { remotes: remotes.map((one) => withSecretText(one, "content")) }),
+    ...(settings && { settings: settings.map((setting) => withSecretIfFlagged(setting, "value")) }),
+    ...(remotes && { remotes: remotes.map((file) => withSecretIfFlagged(file, "content")) }),
     ...(hypervisors && {
-      hypervisors: mapInput(hypervisors, (list) => list.map(withSecretControl)),
+      hypervisors: mapInput(hypervisors, (list) => list.map(withSecretPowerControl)),
     }),
     ...(login?.ldap && {
-      login: { ...login, ldap: login.ldap.map((one) => withSecret(one, ["password"])) },
+      login: { ...login, ldap: login.ldap.map((directory) => withSecret(directory, ["password"])) },
     }),
   };
 }
 
-function withSecretControl(hypervisor: Hypervisor): Hypervisor {
+function withSecretPowerControl(hypervisor: Hypervisor): Hypervisor {
   return ["password", "options"].reduce(
     (marked, key) => withSecret(marked, ["powerControl", key]),
     hypervisor,
   );
 }
 
-function withSecretText<T extends { readonly secret?: boolean }>(
+function withSecretIfFlagged<T extends { readonly secret?: boolean }>(
   item: T,
   key: keyof T & string,
 ): T {
   return item.secret === true ? withSecret(item, [key]) : item;
 }
 
-/** The same group, with the value at this path marked as secret if there is one. */
-function withSecret<T extends object>(group: T, [key = "", ...rest]: readonly string[]): T {
-  const value: unknown = Reflect.get(group, key);
-  if (value === undefined) return group;
-  const isGroup = rest.length > 0 && typeof value === "object" && value !== null;
+/** Returns a copy of an object with the value at the path, if any, marked as secret. */
+function withSecret<T extends object>(object: T, [key = "", ...rest]: readonly string[]): T {
+  const value: unknown = Reflect.get(object, key);
+  if (value === undefined) return object;
+  const isNested = rest.length > 0 && typeof value === "object" && value !== null;
   return {
-    ...group,
-    [key]: isGroup && !isDeferred(value) ? withSecret(value, rest) : pulumi.secret(value),
+    ...object,
+    [key]: isNested && !isDeferred(value) ? withSecret(value, rest) : pulumi.secret(value),
   };
 }

@@ -12,18 +12,18 @@ type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
 const readOnly = true;
 
-/** Credentials and settings for OpenNebula's files. Pulumi names their objects: other content has another name. */
+/** The Secrets and ConfigMap that configure OpenNebula. They are auto-named, so new content gets a new name. */
 export interface Configuration {
   /** Name of the Secret with the password and the SSH key of oneadmin. */
   readonly credentials: pulumi.Output<string>;
   /** Name of the Secret with the SSH host key. */
   readonly hostKey: pulumi.Output<string>;
-  /** Name of the Secret with keys that may be in use next; undefined unless a key changes. */
+  /** Name of the Secret with the upcoming keys. Undefined unless a key rotation is in progress. */
   readonly nextKeys: pulumi.Output<string> | undefined;
   readonly volumes: Volume[];
-  /** Mounts of `prepare`, which writes everything into OpenNebula's files. */
+  /** Mounts of the `prepare` init container, which writes OpenNebula's configuration files. */
   readonly volumeMounts: VolumeMount[];
-  /** Variables of `prepare` and of oned's container, which changes passwords in the database. */
+  /** Environment of `prepare` and of the oned container, which updates passwords in the database. */
   readonly env: EnvVar[];
 }
 
@@ -38,8 +38,8 @@ export const credentialsMount = {
 export const hostKeyMount = { name: "host-key", mountPath: "/etc/opennebula/hostkey", readOnly };
 
 /**
- * Writes credentials, host key and changes of OpenNebula's files into Secrets and a ConfigMap. The user's settings come after
- * the `changes` of other arguments.
+ * Creates the Secrets and the ConfigMap with the credentials, the host key and the configuration changes. The user's
+ * `settings` are applied after `changes`, which derive from other inputs.
  */
 export function createConfiguration(
   scope: Scope,
@@ -51,14 +51,14 @@ export function createConfiguration(
     "oneadmin-password": oneadminPassword,
     "ssh-private-key": ssh.inUse.privateKey,
     "ssh-public-key": ssh.inUse.publicKey,
-    ...furtherKeys(ssh.valid.slice(1)),
+    ...buildAdditionalKeys(ssh.valid.slice(1)),
   });
   const hostKey = createSecret(scope, `${scope.name}-host-key`, {
     ssh_host_key: host.inUse.privateKey,
     "ssh_host_key.pub": host.inUse.publicKey,
   });
   const configurationChanges = inOrder([...changes, ...settings.configurationChanges]);
-  const optional = optionalVolumes(scope, { ...settings, configurationChanges }, monitor);
+  const optional = createOptionalVolumes(scope, { ...settings, configurationChanges }, monitor);
   return {
     credentials,
     hostKey,
@@ -76,13 +76,13 @@ export function createConfiguration(
         readOnly,
       })),
     ],
-    env: rotationEnvironment(settings.keyRotation),
+    env: buildRotationEnv(settings.keyRotation),
   };
 }
 
 /**
- * Jobs and the recovery get their keys after the front-end has begun with the next one. If that update fails, they log in by these
- * until the next one.
+ * Creates the Secret with the upcoming keys of a rotation. Jobs and the recovery pod get new keys only after the
+ * front-end has switched. If that update fails, they log in with these keys until the next update.
  */
 function createNextKeys(
   scope: Scope,
@@ -101,8 +101,8 @@ function createNextKeys(
     : createSecret(scope, `${scope.name}-next-keys`, data);
 }
 
-/** Volumes by name, of what is there only if the user asks for it. */
-function optionalVolumes(
+/** Creates the Secrets and the ConfigMap that only some inputs need, and returns their volumes by name. */
+function createOptionalVolumes(
   scope: Scope,
   settings: LogSettings,
   monitor: Secrets["monitor"],
@@ -112,25 +112,30 @@ function optionalVolumes(
     volumes.set(name, secretVolume(name, createSecret(scope, `${scope.name}-${name}`, data)));
   };
   if (monitor !== undefined) addSecret("monitor-key", { "private-key": monitor.privateKey });
-  const open = openSettings(settings);
-  if (open.length > 0) {
-    const args = { metadata: autonamedMetadata(scope), data: { settings: settingLines(open) } };
+  const publicSettings = openSettings(settings);
+  if (publicSettings.length > 0) {
+    const args = {
+      metadata: autonamedMetadata(scope),
+      data: { settings: settingLines(publicSettings) },
+    };
     const { metadata } = new k8s.core.v1.ConfigMap(`${scope.name}-settings`, args, scope.opts);
     volumes.set("settings", { name: "settings", configMap: { name: metadata.name } });
   }
-  const hidden = settings.configurationChanges.filter(({ secret }) => secret);
-  if (hidden.length > 0) addSecret("secret-settings", { settings: settingLines(hidden) });
+  const secretSettings = settings.configurationChanges.filter(({ secret }) => secret);
+  if (secretSettings.length > 0) {
+    addSecret("secret-settings", { settings: settingLines(secretSettings) });
+  }
   return volumes;
 }
 
-// Without a further key there is no file: an empty one would restart the pods for nothing.
-function furtherKeys(keys: pulumi.Output<string>[]): Data {
+// Omit the file if there are no additional keys, because adding an empty one would restart the pods.
+function buildAdditionalKeys(keys: pulumi.Output<string>[]): Data {
   if (keys.length === 0) return {};
   return { "further-ssh-public-keys": pulumi.all(keys).apply((lines) => `${lines.join("\n")}\n`) };
 }
 
-// Nothing of a password that never changed, so that no pod restarts for it.
-function rotationEnvironment({ serveradminGeneration }: KeyRotationSettings): EnvVar[] {
+// Omit the variable until the first rotation, because adding it would restart the pods.
+function buildRotationEnv({ serveradminGeneration }: KeyRotationSettings): EnvVar[] {
   return serveradminGeneration === 1
     ? []
     : [{ name: "OPENNEBULA_SERVERADMIN_GENERATION", value: String(serveradminGeneration) }];

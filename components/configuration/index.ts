@@ -1,4 +1,4 @@
-// Content of OpenNebula's configuration files.
+// Changes to OpenNebula's configuration files, and the Secrets and ConfigMap that deliver them.
 export * from "./configuration";
 export { isWithin } from "./key";
 export { checkLogLevels } from "./logLevels";

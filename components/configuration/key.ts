@@ -1,43 +1,43 @@
 import type { Rule } from "../validation";
 
-/** A key of a configuration file, as `onecfg patch` reads it. */
+/** A key in a configuration file, as `onecfg patch` addresses it. */
 export interface Key {
   /** Names from the outermost block to the key itself. */
   readonly levels: readonly string[];
-  /** The word that stands for the key in a line of onecfg's. */
+  /** The key as a token in an `onecfg patch` line, quoted if necessary. */
   readonly word: string;
 }
 
-/** Reads a key: levels with "/" between them, in double quotes as a whole or without. */
+/** Parses a key path: levels separated by "/", optionally enclosed in double quotes. */
 export function keyOf(path: string): Key {
-  const plain = unquoted(path);
+  const plain = unquote(path);
   const levels = plain.split("/").filter((level) => level !== "");
   return { levels, word: needsQuotes(plain) ? `"${plain.replaceAll('"', '\\"')}"` : plain };
 }
 
-/** In files with oned's own syntax quotes belong to a name, such as 'IM_MAD/"kvm"/THREADS'; in others they don't. */
+/** Returns the rule for a key path. Only files in oned.conf syntax have quoted names, as in 'IM_MAD/"kvm"/THREADS'. */
 export function keyRule(hasQuotedNames: boolean): Rule<string> {
   return (path) => {
-    const plain = unquoted(path);
+    const plain = unquote(path);
     const [, name] = /^([\w/":]+?)\s*=/.exec(plain) ?? [];
-    if (name !== undefined) return `has a "=", and is only a name; write ${JSON.stringify(name)}.`;
+    if (name !== undefined) return `must be only a key, without "=". Use ${JSON.stringify(name)}.`;
     if (plain.length > 256 || plain.trim() !== plain || keyOf(path).levels.length === 0) {
-      return notAKey;
+      return invalidKey;
     }
-    // oxlint-disable-next-line no-control-regex -- these are what it looks for
-    if (/[\x00-\x1f\x7f]|[^\S ]/.test(plain)) return notAKey;
-    if (plain.includes("\\") && needsQuotes(plain)) return notAKey;
+    // oxlint-disable-next-line no-control-regex -- rejects control characters
+    if (/[\x00-\x1f\x7f]|[^\S ]/.test(plain)) return invalidKey;
+    if (plain.includes("\\") && needsQuotes(plain)) return invalidKey;
     return plain.includes('"') && !hasQuotedNames
-      ? 'has quotes around a part of the key; put them around the whole key, or leave them out, such as "server 1/:host".'
+      ? 'has quotes around part of the key. Quote the entire key or remove the quotes, as in "server 1/:host".'
       : undefined;
   };
 }
 
-const notAKey =
-  'is not a key as onecfg writes it; write levels with "/" between them, such as "LOG/DEBUG_LEVEL" or "server 1/:host".';
+const invalidKey =
+  'is not a valid onecfg key. Separate levels with "/", as in "LOG/DEBUG_LEVEL" or "server 1/:host".';
 
-// A path in quotes ends with the first quote that has no backslash before it.
-function unquoted(path: string): string {
+// A quoted path ends at the first unescaped quote.
+function unquote(path: string): string {
   const [, inner] = /^"((?:[^"\\]|\\.)*)"$/.exec(path) ?? [];
   return inner?.replaceAll('\\"', '"') ?? path;
 }
@@ -46,12 +46,12 @@ function needsQuotes(plain: string): boolean {
   return plain.includes(" ") || plain.startsWith('"');
 }
 
-/** True if a key lies in a block, or is the same key. oned ignores case and quotes in names. */
+/** Returns true if a key equals `block` or is nested in it. Like oned, ignores case and quotes. */
 export function isWithin(block: string, path: string): boolean {
-  const levels = keyOf(path).levels.map(comparable);
-  return keyOf(block).levels.every((level, index) => comparable(level) === levels[index]);
+  const levels = keyOf(path).levels.map(normalizeLevel);
+  return keyOf(block).levels.every((level, index) => normalizeLevel(level) === levels[index]);
 }
 
-function comparable(level: string): string {
+function normalizeLevel(level: string): string {
   return level.replaceAll(/^["':]+|["']+$/g, "").toLowerCase();
 }

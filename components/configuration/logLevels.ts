@@ -8,13 +8,13 @@ export interface LogSettings extends DaemonSettings {
   readonly configurationChanges: readonly ResolvedSetting[];
 }
 
-/** Settings for a ConfigMap: the user's own that aren't secret, then the log levels of the daemons. */
+/** Lists the settings for the ConfigMap: the user's non-secret settings, followed by the daemons' log levels. */
 export function openSettings({ configurationChanges, ...daemons }: LogSettings): ResolvedSetting[] {
-  // The image names a line that OpenNebula refuses by its number, so the user's own come first.
-  return [...configurationChanges.filter(({ secret }) => !secret), ...logSettings(daemons)];
+  // The image reports a rejected setting by its line number, so the user's settings come first.
+  return [...configurationChanges.filter(({ secret }) => !secret), ...listLogSettings(daemons)];
 }
 
-function logSettings(settings: DaemonSettings): ResolvedSetting[] {
+function listLogSettings(settings: DaemonSettings): ResolvedSetting[] {
   return enabledDaemons(settings).flatMap(({ name, configuration }) => {
     const { logLevel } = daemonSettings(settings.services, name);
     if (configuration?.log === undefined || logLevel === undefined) return [];
@@ -25,7 +25,7 @@ function logSettings(settings: DaemonSettings): ResolvedSetting[] {
   });
 }
 
-/** Refuses a level that `settings` sets too. */
+/** Rejects a `logLevel` that `settings` also sets. */
 export function checkLogLevels(
   problems: Problems,
   { configurationChanges, ...daemons }: LogSettings,
@@ -34,14 +34,11 @@ export function checkLogLevels(
     const { logLevel } = daemonSettings(daemons.services, name);
     const { file, log } = configuration ?? {};
     if (log === undefined || logLevel === undefined) continue;
-    const twice = configurationChanges.findIndex(
-      (one) => one.file === file && isWithin(log.path, one.path),
+    const index = configurationChanges.findIndex(
+      (setting) => setting.file === file && isWithin(log.path, setting.path),
     );
-    if (twice < 0) continue;
-    problems.add(
-      `services.${key}.logLevel`,
-      logLevel,
-      `is also set by \`settings[${twice}]\`; remove one of the two.`,
-    );
+    if (index < 0) continue;
+    const violation = `is also set by \`settings[${index}]\`. Remove one of the two.`;
+    problems.add(`services.${key}.logLevel`, logLevel, violation, "Conflict");
   }
 }

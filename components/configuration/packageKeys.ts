@@ -5,87 +5,83 @@ import { isWithin } from "./key";
 const oned = "/etc/one/oned.conf";
 const monitord = "/etc/one/monitord.conf";
 
-/** A key that the package sets, or whose packaged value it relies on. */
-interface PackageKey {
+/** A configuration key that the component sets, or whose packaged value it relies on. */
+interface ReservedKey {
   readonly file: string;
   /** Levels of the key, compared without case, quotes and colons. */
   readonly path: string;
-  /** Reason why users can't set the key here, and advice. */
-  readonly violation: Violation;
+  /** Why users can't set the key, and what to do instead. Completes a sentence about the key. */
+  readonly reason: string;
 }
 
 const reasons: Readonly<Record<FixedKey, string>> = {
-  inThePod: "the roles find each other in the pod by its packaged value",
-  served: "Services and probes lead to its packaged value",
-  toOutput: "logs go to the container's output",
+  inThePod: "the services in the pod use the packaged value to reach each other",
+  served: "Services and probes rely on the packaged value",
+  toOutput: "logs must go to the container's output",
 };
 
-const reservedKeys: readonly PackageKey[] = [
+const reservedKeys: readonly ReservedKey[] = [
   // Two sources for one key would contradict each other.
-  argument(oned, "HOSTNAME", "hostname"),
-  argument(oned, "ONEGATE_ENDPOINT", "onegateEndpoint"),
-  argument(oned, "DB", "database"),
-  argument(monitord, "NETWORK/MONITOR_ADDRESS", "monitorAddress"),
-  argument(monitord, "NETWORK/PORT", "monitorPort"),
-  argument(monitord, "NETWORK/PUBKEY", "encryptMonitoring"),
-  argument(monitord, "NETWORK/PRIKEY", "encryptMonitoring"),
-  argument("/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf", ":tproxy", "tproxy"),
-  fixed(oned, ["PORT", "GRPC_PORT", "LISTEN_ADDRESS", "GRPC_LISTEN_ADDRESS"], reasons.served),
-  fixed(oned, ["LOG/SYSTEM"], reasons.toOutput),
-  fixed(oned, ["DATASTORE_LOCATION"], "the data volume lies there"),
-  fixed(oned, ["FEDERATION/SERVER_ID"], "`replicas` decides it"),
-  fixed(oned, ["HM_MAD"], reasons.inThePod),
-  fixed(
+  reserveForInput(oned, "HOSTNAME", "hostname"),
+  reserveForInput(oned, "ONEGATE_ENDPOINT", "onegateEndpoint"),
+  reserveForInput(oned, "DB", "database"),
+  reserveForInput(monitord, "NETWORK/MONITOR_ADDRESS", "monitorAddress"),
+  reserveForInput(monitord, "NETWORK/PORT", "monitorPort"),
+  reserveForInput(monitord, "NETWORK/PUBKEY", "encryptMonitoring"),
+  reserveForInput(monitord, "NETWORK/PRIKEY", "encryptMonitoring"),
+  reserveForInput("/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf", ":tproxy", "tproxy"),
+  reserve(oned, ["PORT", "GRPC_PORT", "LISTEN_ADDRESS", "GRPC_LISTEN_ADDRESS"], reasons.served),
+  reserve(oned, ["LOG/SYSTEM"], reasons.toOutput),
+  reserve(oned, ["DATASTORE_LOCATION"], "the data volume is mounted there"),
+  reserve(oned, ["FEDERATION/SERVER_ID"], "`replicas` determines it"),
+  reserve(oned, ["HM_MAD"], reasons.inThePod),
+  reserve(
     oned,
     ["NAME", "EXECUTABLE", "ARGUMENTS"].flatMap((key) => [
       `IM_MAD/monitord/${key}`,
       `IM_MAD/${key}`,
     ]),
-    "monitorPort and monitorAddress reach the monitor daemon by it",
+    "`monitorPort` and `monitorAddress` are passed to the monitor daemon through it",
   ),
-  fixed(monitord, ["NETWORK/ADDRESS"], reasons.served),
-  fixed(monitord, ["LOG/SYSTEM"], "enrolment reads the log file to say why monitoring fails"),
-  fixed("/etc/one/guacd", ["OPTS"], "the role guacd is started without this file"),
-  ...daemons.map(fixedKeys),
+  reserve(monitord, ["NETWORK/ADDRESS"], reasons.served),
+  reserve(monitord, ["LOG/SYSTEM"], "enrollment reads the log file to report monitoring failures"),
+  reserve("/etc/one/guacd", ["OPTS"], "guacd is started without this file"),
+  ...daemons.map(listDaemonKeys),
 ].flat();
 
-/** With several replicas each pod has a value of its own, so that not all ask to lead at once. */
-const memberKeys: readonly PackageKey[] = [
-  argument(oned, "RAFT/ELECTION_TIMEOUT_MS", "raft.electionTimeoutMilliseconds"),
-  argument(oned, "RAFT/XMLRPC_TIMEOUT_MS", "raft.electionStaggerMilliseconds"),
+/** With multiple replicas, each pod gets a different timeout, so that they don't all start an election at once. */
+const raftKeys: readonly ReservedKey[] = [
+  reserveForInput(oned, "RAFT/ELECTION_TIMEOUT_MS", "raft.electionTimeoutMilliseconds"),
+  reserveForInput(oned, "RAFT/XMLRPC_TIMEOUT_MS", "raft.electionStaggerMilliseconds"),
 ].flat();
 
-/** Reason why users can't set this key, which the component needs itself; undefined if they can. */
+/** Returns a violation if the key, or a key nested in it, is reserved by the component. */
 export function packageKeyViolation(
   file: string,
   path: string,
-  hasMembers = false,
+  hasReplicas = false,
 ): Violation | undefined {
-  const keys = hasMembers ? [...reservedKeys, ...memberKeys] : reservedKeys;
-  for (const key of keys.filter((one) => one.file === file)) {
-    if (isWithin(key.path, path)) return key.violation;
+  const keys = hasReplicas ? [...reservedKeys, ...raftKeys] : reservedKeys;
+  for (const key of keys.filter((reserved) => reserved.file === file)) {
+    if (isWithin(key.path, path)) return `in ${file} ${key.reason}`;
     if (isWithin(path, key.path)) {
-      return `of ${file} is a whole block, and ${key.path} in it ${key.violation.replace(/^of \S+ /, "")} Name single keys of the block instead.`;
+      return `in ${file} is an entire block. Set its keys individually. Its key ${key.path} ${key.reason}`;
     }
   }
   return undefined;
 }
 
-function fixedKeys({ configuration }: Daemon): PackageKey[] {
+function listDaemonKeys({ configuration }: Daemon): ReservedKey[] {
   const { file = "", fixed: keys = {} } = configuration ?? {};
   return (["served", "inThePod", "toOutput"] as const).flatMap((reason) =>
-    fixed(file, keys[reason] ?? [], reasons[reason]),
+    reserve(file, keys[reason] ?? [], reasons[reason]),
   );
 }
 
-function argument(file: string, path: string, name: string): PackageKey[] {
-  return [{ file, path, violation: `of ${file} has an argument of its own; use \`${name}\`.` }];
+function reserveForInput(file: string, path: string, name: string): ReservedKey[] {
+  return [{ file, path, reason: `has a dedicated input. Use \`${name}\`.` }];
 }
 
-function fixed(file: string, paths: readonly string[], why: string): PackageKey[] {
-  return paths.map((path) => ({
-    file,
-    path,
-    violation: `of ${file} is fixed: ${why}; leave it out.`,
-  }));
+function reserve(file: string, paths: readonly string[], why: string): ReservedKey[] {
+  return paths.map((path) => ({ file, path, reason: `is reserved, because ${why}. Remove it.` }));
 }

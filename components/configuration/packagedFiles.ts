@@ -17,17 +17,17 @@ const remotes =
   "im/qemu-probes.d/pci.conf im/qemu-probes.d/probe_db.conf market/http/http.conf " +
   "tm/fs_lvm/fs_lvm.conf tm/ssh/sshrc vmm/kvm/kvmrc vmm/lxc/lxcrc vnm/OpenNebulaNetwork.conf";
 
-const added: readonly (readonly [file: string, since: string])[] = [
+const addedFiles: readonly (readonly [file: string, since: string])[] = [
   ["/etc/one/auth/saml_auth.conf", "7.2"],
   ["/var/lib/one/remotes/etc/im/lxc-probes.d/pci.conf", "7.2"],
   ["/var/lib/one/remotes/etc/im/qemu-probes.d/forecast.conf", "7.2"],
 ];
 
-// Folders of many files, whose names differ from version to version.
-const openFolder =
+// Directories whose file names vary between versions, so any file in them is accepted.
+const variableDirectories =
   /^\/etc\/one\/(cli|fireedge\/sunstone)\/|^\/var\/lib\/one\/remotes\/etc\/vmm\/lxc\/profiles\//;
 
-/** Keys that the packaged file of any of these versions sets or explains. */
+/** The keys that each packaged file sets or documents in any of these versions. */
 export const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   Object.entries({
     "/etc/one/oned.conf":
@@ -71,7 +71,9 @@ export const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
     .map(([file, keys]) => [file, new Set(keys.split(" "))]),
 );
 
-/** The configuration files that a version's packages bring, beside those of open folders; undefined if not known. */
+/**
+ * Lists the configuration files of a version, except those in `variableDirectories`. Undefined for an unknown version.
+ */
 export function packagedFiles(version: string): readonly string[] | undefined {
   if (!isAtLeast(version, "7.0") || isAtLeast(version, "7.5")) return undefined;
   return [
@@ -80,49 +82,51 @@ export function packagedFiles(version: string): readonly string[] | undefined {
     ...daemons
       .filter(({ optIn }) => optIn !== true)
       .flatMap(({ configuration }) => configuration?.file ?? []),
-    ...added.filter(([, since]) => isAtLeast(version, since)).map(([file]) => file),
+    ...addedFiles.filter(([, since]) => isAtLeast(version, since)).map(([file]) => file),
   ];
 }
 
-/** Files of former versions, and what has their settings now. */
-const formerFiles: Readonly<Record<string, string>> = {
+/** Files of earlier OpenNebula versions, and the files that replace them. */
+const legacyFiles: Readonly<Record<string, string>> = {
   "sched.conf": "/etc/one/schedulers/rank.conf",
   "sunstone-server.conf": "/etc/one/fireedge-server.conf",
 };
 
-/** The path of a file that somebody calls by its name alone, or by a former one. */
+/** Suggests the full path for a bare or legacy file name. */
 export function wholePath(file: string): string {
   const name = file.split("/").at(-1) ?? "";
   const found = packagedFiles("7.4")?.find((path) => path.endsWith(`/${name}`));
-  return formerFiles[name] ?? found ?? `/etc/one/${name}`;
+  return legacyFiles[name] ?? found ?? `/etc/one/${name}`;
 }
 
-/** Problem of a file that neither the packages of this version nor those installed on demand bring. */
+/** Returns a violation if the file is neither in this version's packages nor in `additionalFiles`. */
 export function unknownFile(
   version: string,
   file: string,
-  further: readonly string[] = [],
+  additionalFiles: readonly string[] = [],
 ): Violation | undefined {
-  const files = packagedFiles(version)?.concat(further);
-  return files === undefined || files.includes(file) || openFolder.test(file)
+  const files = packagedFiles(version)?.concat(additionalFiles);
+  return files === undefined || files.includes(file) || variableDirectories.test(file)
     ? undefined
-    : `isn't among the files of OpenNebula ${version}, and the pod stops at a file that is missing; ${wholePath(file) === file ? "check its name" : `write "${wholePath(file)}"`}.`;
+    : `is not a file of OpenNebula ${version}, and a missing file stops the pod from starting. ${wholePath(file) === file ? "Check the name" : `Use "${wholePath(file)}"`}.`;
 }
 
-/** Problem of a key that the packaged file doesn't mention: OpenNebula ignores keys that it doesn't know. */
+/** Returns a violation if the packaged file doesn't mention the key. OpenNebula silently ignores unknown keys. */
 export function unknownKey(version: string, file: string, path: string): Violation | undefined {
   const known = packagedFiles(version) === undefined ? undefined : knownKeys.get(file);
-  const level = keyOf(path).levels.find((one) => known?.has(one) === false && !one.includes('"'));
+  const level = keyOf(path).levels.find(
+    (name) => known?.has(name) === false && !name.includes('"'),
+  );
   if (level === undefined) return undefined;
-  const meant = keyMeant(path, level, [...(known ?? [])]);
-  const advice = meant === undefined ? "check its spelling and case" : `write ${meant}`;
-  return `has "${level}", which ${file} of OpenNebula ${version} doesn't mention, and unknown keys have no effect; ${advice}.`;
+  const suggestion = suggestKey(path, level, [...(known ?? [])]);
+  const hint = suggestion === undefined ? "Check its spelling and case" : `Use ${suggestion}`;
+  return `contains "${level}", which is unknown in ${file} of OpenNebula ${version} and has no effect. ${hint}.`;
 }
 
-/** The key with a point for a slash, without the quotes of a driver's name, or with a mistyped name. */
-function keyMeant(path: string, level: string, known: readonly string[]): string | undefined {
+/** Suggests a correction for a dot instead of a slash, an unquoted driver name, or a typo. */
+function suggestKey(path: string, level: string, known: readonly string[]): string | undefined {
   if (level.includes(".")) return `"${path.replaceAll(".", "/")}"`;
   if (packagedDrivers.includes(level)) return `'${path.replace(level, `"${level}"`)}'`;
-  const near = nearestName(level, known);
-  return near && `"${path.replace(level, near)}"`;
+  const nearest = nearestName(level, known);
+  return nearest && `"${path.replace(level, nearest)}"`;
 }

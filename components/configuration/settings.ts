@@ -14,33 +14,32 @@ import { packageKeyViolation } from "./packageKeys";
 
 /** Actions of `onecfg patch` on a key. */
 export const SettingAction = {
-  /** Gives an existing key of the packaged file a new value. */
+  /** Changes the value of a key that exists in the packaged file. */
   Set: "set",
-  /** Adds a key that the packaged file lacks, or an element to a list. */
+  /** Adds a key that the packaged file doesn't have, or an element to a list. */
   Insert: "ins",
   /** Removes a key, or an element from a list. */
   Remove: "rm",
 } as const;
 export type SettingAction = (typeof SettingAction)[keyof typeof SettingAction];
 
-/** One change of a configuration file, made by OpenNebula's own `onecfg patch` at each start of the pod. */
+/** A change to an OpenNebula configuration file, applied with `onecfg patch` each time the pod starts. */
 export interface Setting {
-  /** File below /etc/one or /var/lib/one/remotes/etc, such as "/etc/one/oned.conf". */
+  /** Path of a file under /etc/one or /var/lib/one/remotes/etc, such as "/etc/one/oned.conf". */
   file: string;
   /**
-   * Key, with "/" between levels as onecfg writes it: "LOG/DEBUG_LEVEL", ":log/:level", "server 1/:host",
-   * 'VM_MAD/"kvm"/THREADS'. Keys that the package relies on, such as ports, are refused.
+   * Key in onecfg notation, with "/" between levels: "LOG/DEBUG_LEVEL", ":log/:level", "server 1/:host" or
+   * 'VM_MAD/"kvm"/THREADS'. Keys that the component relies on, such as ports, are rejected.
    */
   path: string;
   /**
-   * The new value. A number, true, false, and a list or map in JSON keep their type, everything else is a text. With
-   * "rm" it is the element to remove from a list, such as one VM_RESTRICTED_ATTR; without a value, "rm" removes the
-   * key.
+   * New value. Numbers, booleans, and JSON arrays and objects keep their type. Anything else is a string. With action
+   * "rm", this is the list element to remove, such as one VM_RESTRICTED_ATTR. Omit it to remove the key.
    */
   value?: pulumi.Input<string>;
-  /** "set" (the key exists), "ins" (it doesn't) or "rm". Default: "set". */
+  /** "set" changes an existing key, "ins" adds a key, and "rm" removes one. Default: "set". */
   action?: SettingAction;
-  /** Keep the value in a Secret instead of a ConfigMap. Needed for a value that is a Pulumi secret. Default: false. */
+  /** Whether to store the value in a Secret instead of a ConfigMap. Required for a Pulumi secret. Default: false. */
   secret?: boolean;
 }
 
@@ -54,25 +53,22 @@ const fileRule: Rule<string> = (value) =>
   !/\/\.{1,2}(\/|$)/.test(value)
     ? undefined
     : /^[\w.-]+\.(conf|yaml)$/.test(value)
-      ? `isn't a configuration file of OpenNebula; name its whole path, "${wholePath(value)}".`
-      : "isn't a configuration file of OpenNebula; name one below /etc/one or /var/lib/one/remotes/etc.";
+      ? `is not an OpenNebula configuration file. Use the full path, "${wholePath(value)}".`
+      : "is not an OpenNebula configuration file. Use a path under /etc/one or /var/lib/one/remotes/etc.";
 
-/** Checks the settings and fills in what was left out. */
+/** Validates the `settings` input and applies defaults. */
 export function resolveSettingList(
   problems: Problems,
   settings: readonly Setting[] = [],
-  hasMembers = false,
+  hasReplicas = false,
 ): ResolvedSetting[] {
   const resolved = settings.map((setting, index) => {
     const property = `settings[${index}]`;
-    checkKey(problems, property, setting, hasMembers);
+    checkKey(problems, property, setting, hasReplicas);
     const { action = SettingAction.Set, secret = false } = setting;
     if (setting.value === undefined && action !== SettingAction.Remove) {
-      problems.add(
-        `${property}.action`,
-        action,
-        "needs a value; write `value: …`, or `action: rm`.",
-      );
+      const violation = "requires `value`. Set it, or use `action: rm`.";
+      problems.add(`${property}.action`, action, violation, "Required");
     }
     return { ...setting, action, secret };
   });
@@ -80,39 +76,42 @@ export function resolveSettingList(
 }
 
 /**
- * The pod applies the ConfigMap first and the Secret after it. So what comes after a secret change of the same key joins it.
+ * Marks a setting as secret if it follows a secret setting of the same key. The pod applies the ConfigMap before the
+ * Secret, so this keeps the two in order.
  */
 export function inOrder(settings: readonly ResolvedSetting[]): ResolvedSetting[] {
-  const hidden: ResolvedSetting[] = [];
+  const secretSettings: ResolvedSetting[] = [];
   return settings.map((setting) => {
     const { file, path } = setting;
-    const isLater = hidden.some(
+    const followsSecret = secretSettings.some(
       (other) => other.file === file && (isWithin(other.path, path) || isWithin(path, other.path)),
     );
-    if (!setting.secret && !isLater) return setting;
-    const joined = { ...setting, secret: true };
-    hidden.push(joined);
-    return joined;
+    if (!setting.secret && !followsSecret) return setting;
+    const secretSetting = { ...setting, secret: true };
+    secretSettings.push(secretSetting);
+    return secretSetting;
   });
 }
 
-/** Warnings for a preview about settings that this version of OpenNebula probably doesn't know. */
+/** Returns warnings about files and keys that this OpenNebula version probably doesn't have. */
 export function unknownSettings(
   version: string,
   settings: readonly ResolvedSetting[],
   daemons: DaemonSettings,
 ): readonly string[] {
-  const further = addedDaemons(daemons).flatMap(({ configuration }) => configuration?.file ?? []);
+  const additionalFiles = addedDaemons(daemons).flatMap(
+    ({ configuration }) => configuration?.file ?? [],
+  );
   return settings.flatMap(({ file, path }, index) => {
     const property = `settings[${index}]`;
-    const noFile = unknownFile(version, file, further);
-    if (noFile !== undefined) return [errorMessage(`${property}.file`, file, noFile)];
-    const noKey = unknownKey(version, file, path);
-    return noKey === undefined ? [] : [errorMessage(`${property}.path`, path, noKey)];
+    const fileViolation = unknownFile(version, file, additionalFiles);
+    if (fileViolation !== undefined) return [errorMessage(`${property}.file`, file, fileViolation)];
+    const keyViolation = unknownKey(version, file, path);
+    return keyViolation === undefined ? [] : [errorMessage(`${property}.path`, path, keyViolation)];
   });
 }
 
-/** Kinds of drivers that the user's settings add to OpenNebula's own. */
+/** Returns which kinds of custom drivers the user's settings declare. */
 export function declaredDrivers(settings: readonly Setting[] = []): DeclaredDrivers {
   const packaged = packagedDrivers.join("|");
   const declares = (file: string, block: string): boolean =>
@@ -128,7 +127,7 @@ export function declaredDrivers(settings: readonly Setting[] = []): DeclaredDriv
   };
 }
 
-/** Kinds of drivers that a user has added. */
+/** The kinds of custom drivers that the user has declared. */
 export interface DeclaredDrivers {
   /** Monitoring, in monitord.conf. */
   readonly im: boolean;
@@ -136,58 +135,59 @@ export interface DeclaredDrivers {
   readonly vm: boolean;
 }
 
-/** A key of a configuration file that an argument sets. */
+/** A configuration key that an input sets. */
 export interface ArgumentKey {
   readonly file: string;
   readonly path: string;
-  /** Name of the argument, such as "showback.costs.cpu". */
+  /** Path of the input, such as "showback.costs.cpu". */
   readonly argument: string;
 }
 
-/** Refuses a key in `settings` that an argument sets too: the later one would silently win. */
+/** Rejects a key in `settings` that an input also sets, because one value would silently override the other. */
 export function refuseSecondSource(
   problems: Problems,
   settings: readonly ResolvedSetting[],
   keys: readonly ArgumentKey[],
 ): void {
   for (const { file, path, argument } of keys) {
-    const twice = settings.findIndex(
-      (one) => one.file === file && (isWithin(path, one.path) || isWithin(one.path, path)),
+    const index = settings.findIndex(
+      (setting) =>
+        setting.file === file && (isWithin(path, setting.path) || isWithin(setting.path, path)),
     );
-    if (twice < 0) continue;
-    const violation = `is also set by \`${argument}\`; remove one of the two.`;
-    problems.add(`settings[${twice}].path`, settings[twice]?.path, violation);
+    if (index < 0) continue;
+    const violation = `is also set by \`${argument}\`. Remove one of the two.`;
+    problems.add(`settings[${index}].path`, settings[index]?.path, violation, "Conflict");
   }
 }
 
-/** The lines for `onecfg patch`; secret if a setting is. */
+/** Formats the input for `onecfg patch`. The result is secret if any setting is. */
 export function settingLines(settings: readonly ResolvedSetting[]): pulumi.Output<string> {
   const lines = settings.map((setting) =>
-    valueOf(setting).apply((value) => settingLine(setting, value)),
+    resolveValue(setting).apply((value) => settingLine(setting, value)),
   );
   return pulumi.all(lines).apply((all) => all.map((line) => `${line}\n`).join(""));
 }
 
-/** One line of `onecfg patch`'s line format. */
+/** Formats one setting in the line format of `onecfg patch`. */
 export function settingLine(setting: ResolvedSetting, value: string | undefined): string {
   const { file, action, path } = setting;
   const line = `${file} ${action} ${keyOf(path).word}`;
-  return value === undefined ? line : `${line} ${literal(file, value)}`;
+  return value === undefined ? line : `${line} ${formatValue(file, value)}`;
 }
 
 function checkKey(
   problems: Problems,
   property: string,
   { file, path }: Setting,
-  hasMembers: boolean,
+  hasReplicas: boolean,
 ): void {
   problems.check(`${property}.file`, file, fileRule);
   problems.check(`${property}.path`, path, keyRule(quotedFiles.test(file)));
-  problems.check(`${property}.path`, path, (key) => packageKeyViolation(file, key, hasMembers));
+  problems.check(`${property}.path`, path, (key) => packageKeyViolation(file, key, hasReplicas));
 }
 
-// A ConfigMap is readable for more people than a Secret: a secret value must be declared so.
-function valueOf({
+// More users can read a ConfigMap than a Secret, so reject a secret value unless the setting is marked `secret`.
+function resolveValue({
   file,
   path,
   secret,
@@ -199,25 +199,25 @@ function valueOf({
   return pulumi.all([output, pulumi.output(pulumi.isSecret(output))]).apply(([text, isSecret]) => {
     if (!isSecret) return text;
     const violation =
-      "is a Pulumi secret and would land in a ConfigMap; set `secret: true` on the setting.";
+      "is a Pulumi secret and would be stored in a ConfigMap. Set `secret: true` on the setting.";
     throw new Error(secretErrorMessage(`settings: ${file} ${path}`, violation));
   });
 }
 
-// In the files with oned's own syntax a text keeps its quotes, so they are part of onecfg's JSON string.
+// Files in oned.conf syntax, where strings are quoted. The quotes must be part of the JSON string passed to onecfg.
 const quotedFiles =
   /^\/etc\/one\/(oned|monitord|schedulers\/rank|vmm_exec\/vmm_exec_[a-z]+)\.conf$/;
 
-function literal(file: string, value: string): string {
-  const parsed = parsedJson(value);
-  // Kept as written: JavaScript would change "1.10" and numbers of many digits.
+function formatValue(file: string, value: string): string {
+  const parsed = tryParseJson(value);
+  // Keep the original digits, because JavaScript would alter "1.10" and large integers.
   if (typeof parsed === "number") return value.trim();
   if (parsed !== undefined && typeof parsed !== "string") return JSON.stringify(parsed);
   const text = parsed ?? value;
   return JSON.stringify(quotedFiles.test(file) ? `"${text}"` : text);
 }
 
-function parsedJson(value: string): unknown {
+function tryParseJson(value: string): unknown {
   try {
     return JSON.parse(value);
   } catch {

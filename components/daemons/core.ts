@@ -1,38 +1,35 @@
 import type { Daemon, DaemonPort } from "./daemon";
 import { answers, healthProbe, patient } from "./probes";
 
-// The daemons without which there is no front-end, and TLS before the others.
+// The daemons that can't be disabled, and the TLS proxy.
 
-/** The monitoring port of OpenNebula's packages. */
+/** OpenNebula's default monitoring port. */
 export const defaultMonitorPort = 4124;
 
-/**
- * Patience for six hours: oned's container upgrades the schema first, which takes long for a large database, and
- * mustn't be cut.
- */
-const morePatient = { ...patient, failureThreshold: 6 * 3600 };
+/** Allows six hours, because the oned container first upgrades the database schema, which must not be interrupted. */
+const schemaUpgradeTiming = { ...patient, failureThreshold: 6 * 3600 };
 
 export const oned = {
   name: "oned",
   key: "oned",
   requests: { cpu: "250m", memory: "512Mi" },
-  configuration: { file: "/etc/one/oned.conf", log: { path: "LOG/DEBUG_LEVEL", most: 5 } },
+  configuration: { file: "/etc/one/oned.conf", log: { path: "LOG/DEBUG_LEVEL", max: 5 } },
   needs: ["database"],
   ports: [
     {
       name: "oned",
       number: 2633,
       usedBy: "XML-RPC clients: CLI, Sunstone, tools",
-      place: 1,
-      tls: { place: 9, speaks: "xml-rpc" },
+      order: 1,
+      tls: { order: 9, speaks: "xml-rpc" },
       endpoint: { key: "xmlrpc", address: (at, scheme) => `${scheme}://${at}/RPC2` },
     },
     {
       name: "grpc",
       number: 2634,
       usedBy: "gRPC clients",
-      place: 2,
-      tls: { place: 10, speaks: "h2" },
+      order: 2,
+      tls: { order: 10, speaks: "h2" },
       since: "7.2",
       endpoint: { key: "grpc", address: (at) => at },
     },
@@ -41,7 +38,7 @@ export const oned = {
       number: defaultMonitorPort,
       usedBy: "hypervisors: VM state changes",
       audience: "hypervisors",
-      place: 6,
+      order: 6,
       monitoring: true,
     },
     {
@@ -50,15 +47,15 @@ export const oned = {
       protocol: "UDP",
       usedBy: "hypervisors: metrics and beacons",
       audience: "hypervisors",
-      place: 7,
+      order: 7,
       monitoring: true,
     },
   ],
   probes: {
-    startupProbe: healthProbe("oned", morePatient),
-    // Without its database oned lives and answers nothing: known within half a minute.
+    startupProbe: healthProbe("oned", schemaUpgradeTiming),
+    // Without its database, oned keeps running but stops responding. This detects it within 30 seconds.
     readinessProbe: healthProbe("oned", { periodSeconds: 10, failureThreshold: 2 }),
-    // An oned that hangs doesn't end when it is asked to.
+    // A hung oned ignores SIGTERM, so keep the grace period short.
     livenessProbe: healthProbe("oned-lives", {
       ...{ periodSeconds: 20, failureThreshold: 6 },
       terminationGracePeriodSeconds: 20,
@@ -66,7 +63,7 @@ export const oned = {
   },
 } as const satisfies Daemon;
 
-/** None of OpenNebula's daemons speaks TLS. */
+/** The TLS proxy. OpenNebula's daemons don't support TLS themselves. */
 export const tls = {
   name: "tls",
   key: "tls",
@@ -76,7 +73,7 @@ export const tls = {
   probes: answers("tls", 20),
 } as const satisfies Daemon;
 
-/** In the sidecar of sshd: the pod starts its init containers and sidecars one by one, each about a second late. */
+/** Shares the sshd container, because init containers and sidecars start sequentially and each adds about a second. */
 export const sshAgent = {
   name: "ssh-agent",
   key: "sshAgent",
@@ -87,8 +84,8 @@ export const sshAgent = {
 } as const satisfies Daemon;
 
 /**
- * sshd is up within a second, long before oned first needs it. A startup probe would delay oned by two seconds, and a
- * probe that connects to sshd writes two lines into its log each time.
+ * sshd has no probes. It starts within a second, long before oned needs it. A startup probe would delay oned by two
+ * seconds, and each probe connection would add two lines to the log.
  */
 export const sshd = {
   name: "sshd",
@@ -102,14 +99,14 @@ export const sshd = {
       number: 22,
       usedBy: "hypervisors: images",
       audience: "hypervisors",
-      place: 8,
+      order: 8,
       endpoint: { key: "ssh", address: (at) => `ssh://oneadmin@${at}` },
     },
   ],
   probes: {},
 } as const satisfies Daemon;
 
-/** The port on which TLS listens before a plain one; none if its daemon has none. */
+/** Returns the TLS port in front of a plain port, or an empty list if the port has no TLS variant. */
 export function tlsPorts({ name, number, tls, audience, since }: DaemonPort): DaemonPort[] {
   if (tls === undefined) return [];
   const usedBy = `the clients of ${name}, with \`tls\``;

@@ -10,7 +10,7 @@ export interface Probes {
   readonly livenessProbe?: Probe;
 }
 
-/** Transport of a port, in Kubernetes' words. */
+/** Transport protocol of a port. */
 export type Protocol = "TCP" | "UDP";
 
 /** A port that a daemon listens on. */
@@ -20,86 +20,85 @@ export interface DaemonPort {
   readonly number: number;
   /** Default: TCP. */
   readonly protocol?: Protocol;
-  /** Clients of the port, as the documentation names them. */
+  /** Description of the port's clients, for the documentation. */
   readonly usedBy: string;
-  /** The group that connects to it. Default: clients. */
+  /** Which kind of client connects to the port. Default: "clients". */
   readonly audience?: Audience;
-  /** Its place among all ports, in the Services and in the manual. Default: behind those that have one, as in the table. */
-  readonly place?: number;
-  /** First OpenNebula version that listens, "major.minor". */
+  /** Sort position in the Services and the documentation. Default: last, in the order of the daemons. */
+  readonly order?: number;
+  /** First OpenNebula version that listens on the port, as "major.minor". */
   readonly since?: string;
-  /**
-   * True if `monitorPort` sets the number of this port. With another number than the default, the port's name contains
-   * it.
-   */
+  /** Whether `monitorPort` sets the port number. A non-default number becomes part of the port name. */
   readonly monitoring?: boolean;
-  /** The output that leads clients there, written from "host:port" and the scheme. */
+  /** The entry of the `endpoints` output for this port. */
   readonly endpoint?: {
     readonly key: keyof Endpoints;
-    /** Default: scheme, host and port. */
+    /** Formats the endpoint. Default: `scheme://host:port`. */
     readonly address?: (hostAndPort: string, scheme: Scheme) => string;
   };
-  /** The port before it with TLS, 10000 further on: its place, and what is spoken within unless it is HTTP/1.1. */
-  readonly tls?: Pick<DaemonPort, "place" | "speaks">;
-  /** Name of the plain port behind it, if it is one of TLS. */
+  /** If set, the TLS proxy serves this port at the port number plus 10000. */
+  readonly tls?: Pick<DaemonPort, "order" | "speaks">;
+  /** For a TLS port, the name of the plain port that it forwards to. */
   readonly secures?: string;
+  /** Application protocol of a TLS port. Default: HTTP/1.1. */
   readonly speaks?: "h2" | "xml-rpc";
 }
 
-/** Clients of a port: hypervisors with their virtual machines, or people and tools that manage the cloud. */
+/** Who connects to a port: hypervisors and their VMs, or users and management tools. */
 export type Audience = "hypervisors" | "clients";
 
 /** Scheme of a URL. */
 export type Scheme = "http" | "https";
 
 /**
- * Parts that a daemon needs beside home, configuration and drivers: the database with its password, the host key of
- * SSH, or the file of hypervisors' names that enrolment keeps up to date.
+ * What a daemon needs besides its home directory, configuration and drivers: the database credentials, the SSH host
+ * key, or the hosts file that enrollment maintains.
  */
 export type DaemonNeed = "database" | "hostKey" | "hosts";
 
-/** The configuration file of a daemon, which its package brings. */
+/** The packaged configuration file of a daemon. */
 export interface DaemonConfiguration {
   readonly file: string;
-  /** Key of its log level, and the highest level. */
-  readonly log?: { readonly path: string; readonly most: number };
-  /** Keys that users can't set, by the reason. */
+  /** Key of the log level, and its maximum value. */
+  readonly log?: { readonly path: string; readonly max: number };
+  /** Keys that users can't set, grouped by reason. */
   readonly fixed?: Readonly<Partial<Record<FixedKey, readonly string[]>>>;
-  /** Names of the keys that the packaged file sets or explains, of all versions, with blanks between them. */
+  /** Space-separated keys that the packaged file sets or documents in any version. */
   readonly keys?: string;
 }
 
 /**
- * Reasons why a key is fixed: Services lead to its value, daemons find each other by it, or logs go to the output by
- * it.
+ * Why a key is reserved: Services route to its value, daemons use it to reach each other, or it directs logs to stdout.
  */
 export type FixedKey = "served" | "inThePod" | "toOutput";
 
-/** Record of a daemon. Arguments, pod, Services, outputs, settings and the picture in the manual follow from it. */
+/**
+ * Definition of a daemon. Inputs, containers, Services, outputs, settings and the architecture diagram derive from it.
+ */
 export interface Daemon<Name extends string = string> {
-  /** Name of its container; docker/entrypoint starts it by this name. */
+  /** Name of the container, and the command that docker/entrypoint runs. */
   readonly name: Name;
-  /** Its key in `services`, by which users switch it and set its resources. */
+  /** Key of the daemon in the `services` input. */
   readonly key: keyof Services;
-  /** True if it runs only where users switch it on. The image then has its package only if it was built for that. */
+  /** Whether the daemon is disabled by default. Its package is installed only in images built with it enabled. */
   readonly optIn?: true;
-  /** First OpenNebula version that has it, "major.minor". */
+  /** First OpenNebula version that includes the daemon, as "major.minor". */
   readonly since?: string;
-  /** Warning at preview: features that need more than the image has, and what to do. */
-  readonly lacks?: string;
-  /** Names of ports that its virtual machines reach by the transparent proxy. */
+  /** Warning about features that the built image can't support, shown if the daemon is enabled. */
+  readonly warning?: string;
+  /** Names of the ports that the daemon's VMs reach through the transparent proxy. */
   readonly proxied?: readonly string[];
-  /** True if it must start before oned and stop after it, so that running transfers finish. */
+  /** Whether the daemon must start before oned and stop after it, so that running transfers can finish. */
   readonly sidecar?: true;
-  /** The argument without which it doesn't run. That feature adds its container to the pod. */
+  /** The input that enables the daemon. That feature adds the container to the pod. */
   readonly runsWith?: "tls";
-  /** The daemon whose container it runs in, if it has none of its own. */
+  /** Name of the daemon whose container this daemon shares. */
   readonly within?: string;
-  /** What its container requests, in Kubernetes quantities. */
+  /** Default resource requests of the container. */
   readonly requests?: { readonly cpu: string; readonly memory: string };
   readonly ports: readonly DaemonPort[];
   readonly needs?: readonly DaemonNeed[];
   readonly configuration?: DaemonConfiguration;
-  /** Cheap enough to run for ever. A daemon that ends is restarted without a probe. */
+  /** Probes must be cheap, because they run continuously. A daemon that exits is restarted even without a probe. */
   readonly probes: Probes;
 }

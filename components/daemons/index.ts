@@ -1,4 +1,4 @@
-// Daemons in the pod, and the ports that they listen on: one record for each daemon.
+// Definitions of the daemons in the front-end pod and of their ports.
 export * from "./settings";
 export { defaultMonitorPort } from "./core";
 export type * from "./daemon";

@@ -1,106 +1,108 @@
 import type * as k8s from "@pulumi/kubernetes";
 
-/** Result of `up` when a part of the deployment fails. */
+/** How `up` handles the failure of a service or hypervisor. */
 export const FailurePolicy = {
-  /** `up` fails, with the reason. */
+  /** `up` fails and reports the reason. */
   Fail: "fail",
-  /** `up` goes on; the reason is in logs and events, and for a hypervisor in `hypervisorStates`. */
+  /** `up` continues. The reason appears in logs and events, and for a hypervisor in `hypervisorStates`. */
   Warn: "warn",
 } as const;
 export type FailurePolicy = (typeof FailurePolicy)[keyof typeof FailurePolicy];
 
-// Arguments and outputs of the daemons. They are written out, because Pulumi reads the package's schema from them.
+// These types are spelled out rather than derived from the daemon definitions, because the Pulumi schema is generated
+// from them.
 
-/** A role that always runs. */
+/** Settings of a service that can't be disabled. */
 export interface Role {
-  /** CPU (Kubernetes quantity of cores) and memory (of bytes) of the container. Default: modest requests, no limits. */
+  /** CPU and memory requests and limits of the container. Default: small requests and no limits. */
   resources?: k8s.types.input.core.v1.ResourceRequirements;
 }
 
-/** A role that can be switched off. */
+/** Settings of a service that can be disabled. */
 export interface OptionalRole extends Role {
-  /** Run the role, with its port in the Services. Default: true. */
+  /** Whether to run the service and expose its port. Default: true. */
   enabled?: boolean;
   /**
-   * "fail" or "warn", when the role fails. With "warn" the pod is ready without it and `up` goes on; the role starts again
-   * in its container, and events of the pod say why it is down. Default: "fail".
+   * What happens if the service fails: "fail" or "warn". With "warn", the pod becomes ready without the service and
+   * `up` continues. The service is restarted inside its container, and pod events report why it is down. Default:
+   * "fail".
    */
   onFailure?: FailurePolicy;
 }
 
-/** The core, with a log level. */
+/** Settings of oned, the core daemon. */
 export interface CoreRole extends Role {
   /**
-   * LOG/DEBUG_LEVEL of /etc/one/oned.conf: 0 (errors), 1 (warnings), 2 (information), 3 (debugging), or 4 and 5 with more
-   * of that. Monitord keeps its own, since enrolment reads its log. Default: the package's, 3; 2 with several `replicas`.
+   * Log level: 0 (error), 1 (warning), 2 (info), 3 (debug), or 4 and 5 for more detail. Doesn't apply to monitord,
+   * whose log is read during enrollment. Default: OpenNebula's level 3, or 2 with multiple `replicas`. Sets
+   * `LOG/DEBUG_LEVEL` in /etc/one/oned.conf.
    */
   logLevel?: number;
 }
 
-/** A role that can be switched off and has a log level. */
+/** Settings of a service that can be disabled and has a log level. */
 export interface OptionalLoggingRole extends OptionalRole {
   /**
-   * 0 (errors), 1 (warnings), 2 (information) or 3 (debugging; 5 for FireEdge): :debug_level of
-   * /etc/one/onehem-server.conf, debug_level of /etc/one/fireedge-server.conf, :log/:level of
-   * /etc/one/oneflow-server.conf and the files of OneGate, OneForm and OneKS. Default: the package's, 2 or 3.
+   * Log level: 0 (error), 1 (warning), 2 (info) or 3 (debug), and up to 5 for FireEdge. Default: OpenNebula's level, 2
+   * or 3. Sets `:debug_level` in /etc/one/onehem-server.conf, `debug_level` in /etc/one/fireedge-server.conf, or
+   * `:log/:level` in /etc/one/oneflow-server.conf and the equivalent files of OneGate, OneForm and OneKS.
    */
   logLevel?: number;
 }
 
-/** A role that runs only if it is switched on, and has a log level. */
+/** Settings of a service that is disabled by default. */
 export interface AdditionalRole extends OptionalLoggingRole {
   /**
-   * Run the role, with its port in the Services. The image that `image.build` makes then has its package. Default:
-   * false.
+   * Whether to run the service and expose its port. If true, `image.build` also installs its package. Default: false.
    */
   enabled?: boolean;
 }
 
-/** Switches, resources and log levels of the daemons. */
+/** Enables the OpenNebula services, and sets their resources and log levels. */
 export interface Services {
-  /** oned with monitord, scheduler and drivers. */
+  /** oned, the core daemon, including monitord, the scheduler and the drivers. */
   oned?: CoreRole;
-  /** Hook execution manager: runs the hooks that users define. */
+  /** Hook Execution Manager, which runs user-defined hooks. */
   hem?: OptionalLoggingRole;
-  /** FireEdge: the Sunstone web interface. */
+  /** FireEdge, which serves the Sunstone web interface. */
   fireedge?: OptionalLoggingRole;
-  /** guacd: consoles (VNC, SSH, RDP) of virtual machines in Sunstone. */
+  /** guacd, which provides VM consoles (VNC, SSH, RDP) in Sunstone. */
   guacd?: OptionalRole;
-  /** OneFlow: services of several virtual machines. */
+  /** OneFlow, which manages multi-VM services. */
   oneflow?: OptionalLoggingRole;
-  /** OneGate: virtual machines report to and ask OpenNebula. */
+  /** OneGate, the API through which VMs query and report to OpenNebula. */
   onegate?: OptionalLoggingRole;
-  /** OneForm: provisions clusters of hosts, by Terraform and Ansible. Needs OpenNebula 7.2 or later. */
+  /** OneForm, which provisions host clusters with Terraform and Ansible. Requires OpenNebula 7.2 or later. */
   oneform?: AdditionalRole;
   /**
-   * OneKS: Kubernetes clusters of virtual machines, which reach OpenNebula by the transparent proxy. Needs `tproxy` and
-   * OpenNebula 7.4 or later.
+   * OneKS, which runs Kubernetes clusters on VMs. Requires OpenNebula 7.4 or later, and `tproxy`, through which those
+   * VMs reach OpenNebula.
    */
   oneks?: AdditionalRole;
-  /** TLS before the ports of the others. It runs only with `tls`. */
+  /** Proxy that terminates TLS for the other services. Runs only if `tls` is set. */
   tls?: Role;
-  /** The SSH server that images are copied through, and the SSH agent, in one container. */
+  /** Container with the SSH server for disk image transfers, and the SSH agent. */
   sshd?: Role;
-  /** Holds oneadmin's key for the drivers. It runs in the container of `sshd`, whose resources are for both. */
+  /** SSH agent that holds oneadmin's key for the drivers. It shares the container and resources of `sshd`. */
   sshAgent?: Role;
 }
 
-/** Addresses of the roles, for clients of the external Service. A role that doesn't run has none. */
+/** Endpoints of the OpenNebula services, for clients of the external Service. Disabled services are omitted. */
 export interface Endpoints {
-  /** XML-RPC API, as ONE_XMLRPC takes it. */
+  /** URL of the XML-RPC API, for `ONE_XMLRPC`. */
   xmlrpc: string;
-  /** gRPC API, host and port. */
+  /** Host and port of the gRPC API. */
   grpc?: string;
-  /** Sunstone in the browser. */
+  /** URL of the Sunstone web interface. */
   fireedge?: string;
-  /** OneFlow API, as ONEFLOW_URL takes it. */
+  /** URL of the OneFlow API, for `ONEFLOW_URL`. */
   oneflow?: string;
-  /** OneGate API. */
+  /** URL of the OneGate API. */
   onegate?: string;
-  /** OneForm API, as ONEFORM_URL takes it. */
+  /** URL of the OneForm API, for `ONEFORM_URL`. */
   oneform?: string;
-  /** OneKS API, as the option --server of `oneks` takes it. */
+  /** URL of the OneKS API, for `oneks --server`. */
   oneks?: string;
-  /** SSH server of oneadmin. */
+  /** SSH URL for logging in as oneadmin. */
   ssh: string;
 }

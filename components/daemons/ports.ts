@@ -3,9 +3,9 @@ import type { Audience, DaemonPort, Protocol } from "./daemon";
 import { type DaemonName, daemons } from "./registry";
 import { type DaemonSettings, enabledDaemons } from "./settings";
 
-/** One port of the front-end. */
+/** A port of the front-end, with defaults applied. */
 export interface Port extends DaemonPort {
-  /** Daemon whose container listens. */
+  /** The daemon that listens on the port. */
   readonly daemon: DaemonName;
   readonly protocol: Protocol;
   readonly audience: Audience;
@@ -13,7 +13,7 @@ export interface Port extends DaemonPort {
 
 const last = Number.MAX_SAFE_INTEGER;
 
-/** All ports, in the order that Services and documentation have them. */
+/** All ports, in the order used by the Services and the documentation. */
 export const portTable: readonly Port[] = daemons
   .flatMap(({ name, ports }) =>
     ports.map((port) => {
@@ -21,15 +21,15 @@ export const portTable: readonly Port[] = daemons
       return { ...port, daemon: name, protocol, audience };
     }),
   )
-  .sort((a, b) => (a.place ?? last) - (b.place ?? last));
+  .sort((a, b) => (a.order ?? last) - (b.order ?? last));
 
-/** The settings that decide which ports a front-end listens on. */
+/** The settings that determine which ports a front-end listens on. */
 export interface PortSettings extends DaemonSettings {
   readonly version: string;
   readonly monitorPort: number;
 }
 
-/** The ports that the front-end listens on with these settings. */
+/** Lists the ports that the front-end listens on with these settings. */
 export function listeningPorts({ version, monitorPort, ...settings }: PortSettings): Port[] {
   const running = enabledDaemons(settings).map(({ name }) => name);
   const ports = portTable.filter(
@@ -37,20 +37,20 @@ export function listeningPorts({ version, monitorPort, ...settings }: PortSettin
   );
   return ports
     .filter(({ secures }) => secures === undefined || ports.some(({ name }) => name === secures))
-    .map((port) => (port.monitoring === true ? monitoringPort(port, monitorPort) : port));
+    .map((port) => (port.monitoring === true ? withMonitorPort(port, monitorPort) : port));
 }
 
-// The API server joins lists of ports by their numbers, and for a preview it keeps the old number beside the new one:
-// two ports of one name are refused then. 15 characters are all that a port's name may have.
-function monitoringPort(port: Port, number: number): Port {
+// The API server merges port lists by number, so a preview keeps the old port next to the new one, and rejects the
+// duplicate name. Including the number avoids that. Port names are limited to 15 characters.
+function withMonitorPort(port: Port, number: number): Port {
   return number === port.number
     ? port
     : { ...port, name: `mon-${port.protocol.toLowerCase()}-${number}`, number };
 }
 
-/** Number of a port that users can't move. */
+/** Returns the number of a port that isn't configurable. */
 export function portNumber(name: string): number {
-  const port = portTable.find((one) => one.name === name);
-  if (port === undefined) throw new Error(`there is no port "${name}".`);
+  const port = portTable.find((candidate) => candidate.name === name);
+  if (port === undefined) throw new Error(`Unknown port "${name}".`);
   return port.number;
 }

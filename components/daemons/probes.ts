@@ -5,18 +5,18 @@ import { FailurePolicy } from "./interfaces";
 type Probe = k8s.types.input.core.v1.Probe;
 
 /**
- * A probe that asks in the container itself, by a word that `healthy` knows, and with the times of another. Every probe
- * of the front-end is one: the kubelet doesn't reach what listens only on the pod's loopback, and the API server refuses
- * a preview that makes a probe of one kind of another kind.
+ * Builds an exec probe that runs a check of the image's `healthy` script. All front-end probes are exec probes: the
+ * kubelet can't reach ports bound to the pod's loopback interface, and the API server rejects a preview that changes a
+ * probe's type.
  */
-export function healthProbe(word: string, times: Probe): Probe {
-  return { timeoutSeconds: 10, ...times, exec: { command: ["/usr/local/bin/healthy", word] } };
+export function healthProbe(check: string, timing: Probe): Probe {
+  return { timeoutSeconds: 10, ...timing, exec: { command: ["/usr/local/bin/healthy", check] } };
 }
 
-/** Every second, for ten minutes: a cold volume takes its time, a normal start doesn't wait. */
+/** Probes every second for ten minutes, which tolerates a slow volume without delaying a normal start. */
 export const patient = { periodSeconds: 1, failureThreshold: 600, timeoutSeconds: 5 };
 
-/** The probes of a daemon that has a port: `healthy` asks it. */
+/** Builds the startup and readiness probes of a daemon that listens on a port. */
 export function answers(daemon: string, periodSeconds: number): Probes {
   return {
     startupProbe: healthProbe(daemon, patient),
@@ -24,13 +24,13 @@ export function answers(daemon: string, periodSeconds: number): Probes {
   };
 }
 
-/** The largest number that Kubernetes takes: at every 30 seconds, two thousand years. */
-const never = 2 ** 31 - 1;
+/** The largest threshold that Kubernetes accepts. At one probe every 30 seconds, it lasts 2,000 years. */
+const maxFailureThreshold = 2 ** 31 - 1;
 
-/** Kubernetes' probes of a daemon's container, as far as the pod depends on the daemon. */
+/** Returns the probes of a daemon's container. With the "warn" policy, they don't affect the pod's readiness. */
 export function probesFor({ name, probes }: Daemon, onFailure: FailurePolicy): Probes {
   if (onFailure === FailurePolicy.Fail) return probes;
-  // A liveness probe that fails makes an event and, long before its threshold, nothing else.
-  const times = { initialDelaySeconds: 30, periodSeconds: 30, timeoutSeconds: 15 };
-  return { livenessProbe: healthProbe(name, { ...times, failureThreshold: never }) };
+  // Until it reaches its threshold, a failing liveness probe only emits events.
+  const timing = { initialDelaySeconds: 30, periodSeconds: 30, timeoutSeconds: 15 };
+  return { livenessProbe: healthProbe(name, { ...timing, failureThreshold: maxFailureThreshold }) };
 }

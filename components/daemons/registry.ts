@@ -5,8 +5,8 @@ import { answers } from "./probes";
 /** Path of Sunstone in FireEdge. */
 export const sunstonePath = "/fireedge/sunstone";
 
-/** OpenNebula's servers in Ruby, each of which has its API at one port and the same form of settings. */
-function apiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks">(
+/** Defines one of OpenNebula's Ruby API servers, which all have a single port and the same configuration layout. */
+function defineApiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks">(
   name: Name,
   port: Omit<DaemonPort, "name">,
   { fixed, keys }: Pick<DaemonConfiguration, "fixed" | "keys">,
@@ -17,7 +17,7 @@ function apiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks">(
     requests: { cpu: "25m", memory: "64Mi" },
     configuration: {
       file: `/etc/one/${name}-server.conf`,
-      log: { path: ":log/:level", most: 3 },
+      log: { path: ":log/:level", max: 3 },
       fixed: { ...fixed, toOutput: [":log/:system"] },
       keys,
     },
@@ -27,8 +27,8 @@ function apiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks">(
 }
 
 /**
- * The daemons that run as long as the pod. A new one is a record here, a script in docker/library/roles, and what Pulumi's
- * schema has of it in `interfaces`.
+ * The long-running daemons of the pod. To add one, define it here, add a script in docker/library/roles, and add its
+ * inputs and endpoint to `Services` and `Endpoints`.
  */
 const daemonTable = [
   oned,
@@ -38,7 +38,7 @@ const daemonTable = [
     requests: { cpu: "25m", memory: "64Mi" },
     configuration: {
       file: "/etc/one/onehem-server.conf",
-      log: { path: ":debug_level", most: 3 },
+      log: { path: ":debug_level", max: 3 },
       fixed: { inThePod: [":subscriber_endpoint", ":replier_endpoint"] },
       keys: ":concurrency :debug_level :hook_base_path :remote_hook_base_path :replier_endpoint :subscriber_endpoint",
     },
@@ -51,7 +51,7 @@ const daemonTable = [
     requests: { cpu: "50m", memory: "384Mi" },
     configuration: {
       file: "/etc/one/fireedge-server.conf",
-      log: { path: "debug_level", most: 5 },
+      log: { path: "debug_level", max: 5 },
       fixed: {
         served: ["host", "port"],
         inThePod: [
@@ -70,11 +70,11 @@ const daemonTable = [
         name: "fireedge",
         number: 2616,
         usedBy: "browsers: Sunstone",
-        place: 3,
-        tls: { place: 11 },
+        order: 3,
+        tls: { order: 11 },
         endpoint: {
           key: "fireedge",
-          address: (at, scheme) => `${scheme}://${at}${sunstonePath}`,
+          address: (hostAndPort, scheme) => `${scheme}://${hostAndPort}${sunstonePath}`,
         },
       },
     ],
@@ -88,9 +88,9 @@ const daemonTable = [
     ports: [],
     probes: {},
   },
-  apiServer(
+  defineApiServer(
     "oneflow",
-    { number: 2474, usedBy: "clients of multi-VM services", place: 4, tls: { place: 12 } },
+    { number: 2474, usedBy: "clients of multi-VM services", order: 4, tls: { order: 12 } },
     {
       fixed: {
         served: [":host", ":port"],
@@ -102,14 +102,14 @@ const daemonTable = [
         ":vm_name_template :vn_name_template :wait_timeout",
     },
   ),
-  apiServer(
+  defineApiServer(
     "onegate",
     {
       number: 5030,
       usedBy: "virtual machines, by the transparent proxy",
       audience: "hypervisors",
-      place: 5,
-      tls: { place: 13 },
+      order: 5,
+      tls: { order: 13 },
     },
     {
       fixed: {
@@ -123,7 +123,7 @@ const daemonTable = [
     },
   ),
   {
-    ...apiServer(
+    ...defineApiServer(
       "oneform",
       { number: 13013, usedBy: "clients of provisions" },
       {
@@ -133,11 +133,11 @@ const daemonTable = [
     ),
     optIn: true,
     since: "7.2",
-    lacks:
-      "runs OneForm without Ansible and one-deploy, which OpenNebula's packages don't bring, so provisions fail at the configuration of their hosts; add both to an image of your own and name it in `image.reference`.",
+    warning:
+      "runs OneForm without Ansible and one-deploy, which OpenNebula's packages don't include, so provisions fail when they configure their hosts. Add both to a custom image and set `image.reference`.",
   },
   {
-    ...apiServer(
+    ...defineApiServer(
       "oneks",
       { number: 10780, usedBy: "clients of Kubernetes clusters" },
       {
@@ -164,7 +164,7 @@ const plainPorts = daemonTable.flatMap(({ ports }): readonly DaemonPort[] => por
 
 export type DaemonName = (typeof daemonTable)[number]["name"];
 
-/** Every daemon, in the order of its containers. TLS has a port for each that asks for one. */
+/** All daemons, in container order. The TLS proxy gets a port for each port that declares `tls`. */
 export const daemons: readonly Daemon<DaemonName>[] = daemonTable.map(
   (daemon: Daemon<DaemonName>) =>
     daemon.name === "tls" ? { ...daemon, ports: plainPorts.flatMap(tlsPorts) } : daemon,

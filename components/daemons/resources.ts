@@ -12,70 +12,66 @@ type ResourceRequirements = k8s.types.input.core.v1.ResourceRequirements;
 
 type Amounts = ReadonlyMap<string, string>;
 
-/** Resources of which a node may promise more than it has. */
-const overcommitted = ["cpu", "memory", "ephemeral-storage"];
+/** Resources that Kubernetes can overcommit. */
+const overcommittable = ["cpu", "memory", "ephemeral-storage"];
 
 const hugePages = "hugepages-";
 
-/** Checks what a container asks for, and what it is limited to. Values that are known later aren't looked at. */
+/** Validates a container's resource requests and limits. Outputs are skipped. */
 export function checkResources(
   problems: Problems,
   property: string,
   { requests, limits }: ResourceRequirements,
 ): void {
-  const asked = known(requests);
-  const limited = known(limits);
-  checkAmounts(problems, `${property}.requests`, asked);
+  const requested = getKnownAmounts(requests);
+  const limited = getKnownAmounts(limits);
+  checkAmounts(problems, `${property}.requests`, requested);
   checkAmounts(problems, `${property}.limits`, limited);
-  for (const [name, amount] of asked) {
+  for (const [name, amount] of requested) {
     problems.check(`${property}.requests.${name}`, amount, () =>
-      limitViolation(name, amount, limited.get(name)),
+      checkRequestAgainstLimit(name, amount, limited.get(name)),
     );
   }
-  const names = [...asked.keys(), ...limited.keys()];
-  if (names.some((name) => name.startsWith(hugePages)) && !names.some(isComputing)) {
-    problems.addWithoutValue(
-      property,
-      "has huge pages without cpu or memory; give one of the two as well.",
-    );
+  const names = [...requested.keys(), ...limited.keys()];
+  if (names.some((name) => name.startsWith(hugePages)) && !names.some(isCpuOrMemory)) {
+    const violation = "has huge pages but no cpu or memory. Add one of the two.";
+    problems.addWithoutValue(property, violation, "Required");
   }
 }
 
-/** Checks limits that hold for several containers. */
+/** Validates default limits that apply to all containers. */
 export function checkLimits(
   problems: Problems,
   property: string,
   limits: Readonly<Record<string, string>>,
 ): void {
   for (const [name, amount] of Object.entries(limits)) {
-    problems.check(property, name, (value) =>
-      overcommitted.includes(value)
-        ? undefined
-        : `can't be limited for every container; give ${overcommitted.join(", ")}, and others in \`services\`.`,
-    );
-    if (overcommitted.includes(name)) {
+    if (overcommittable.includes(name)) {
       problems.check(`${property}.${name}`, amount, resourceRule(name));
+    } else {
+      const violation = `can't be limited for all containers. Use ${overcommittable.join(", ")}, and set other resources in \`services\`.`;
+      problems.add(property, name, violation, "NotSupported");
     }
   }
 }
 
-function isComputing(name: string): boolean {
+function isCpuOrMemory(name: string): boolean {
   return name === "cpu" || name === "memory";
 }
 
-function limitViolation(
+function checkRequestAgainstLimit(
   name: string,
   amount: string,
   limit: string | undefined,
 ): Violation | undefined {
   if (
-    !overcommitted.includes(name) &&
+    !overcommittable.includes(name) &&
     (limit === undefined || amountOf(amount) !== amountOf(limit))
   ) {
-    return "must be the limit as well, since a node can't promise it twice; give both the same amount.";
+    return "must equal the limit, because this resource can't be overcommitted. Set both to the same amount.";
   }
   return limit !== undefined && amountOf(amount) > amountOf(limit)
-    ? `is more than the limit of ${limit}; lower the request or raise the limit.`
+    ? `exceeds the limit of ${limit}. Lower the request or raise the limit.`
     : undefined;
 }
 
@@ -86,28 +82,26 @@ function checkAmounts(problems: Problems, property: string, amounts: Amounts): v
     problems.check(
       `${property}.${name}`,
       amount,
-      (value) => resourceRule(name)(value) ?? unitViolation(name, amountOf(value)),
+      (value) => resourceRule(name)(value) ?? checkWholeUnits(name, amountOf(value)),
     );
   }
 }
 
 const nameRule: Rule<string> = (name) =>
-  overcommitted.includes(name) ||
+  overcommittable.includes(name) ||
   (name.startsWith(hugePages) && amountOf(name.slice(hugePages.length)) > 0) ||
   (name.includes("/") && !name.startsWith("requests.") && labelKeyRule(name) === undefined)
     ? undefined
-    : 'is not a resource of a container; give "cpu", "memory", "ephemeral-storage", or one with its domain such as "example.net/gpu".';
+    : 'is not a container resource. Use "cpu", "memory", "ephemeral-storage", or an extended resource such as "example.net/gpu".';
 
-// Devices and pages come in pieces.
-function unitViolation(name: string, amount: number): Violation | undefined {
-  if (overcommitted.includes(name)) return undefined;
+// Devices and huge pages can only be allocated in whole units.
+function checkWholeUnits(name: string, amount: number): Violation | undefined {
+  if (overcommittable.includes(name)) return undefined;
   const unit = name.startsWith(hugePages) ? amountOf(name.slice(hugePages.length)) : 1;
-  return amount % unit === 0
-    ? undefined
-    : `is not a whole number of pieces of ${unit}; give a multiple of it.`;
+  return amount % unit === 0 ? undefined : `must be a multiple of ${unit}.`;
 }
 
-function known(amounts: ResourceRequirements["requests"]): Amounts {
+function getKnownAmounts(amounts: ResourceRequirements["requests"]): Amounts {
   const entries = Object.entries(amounts ?? {}).flatMap(
     ([name, amount]: [string, unknown]): [string, string][] =>
       typeof amount === "string" ? [[name, amount]] : [],

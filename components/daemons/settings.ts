@@ -4,74 +4,75 @@ import { FailurePolicy, type OptionalLoggingRole, type Services } from "./interf
 import { type DaemonName, daemons } from "./registry";
 import { checkResources } from "./resources";
 
-/** Settings of a daemon, with defaults filled in. */
-type DaemonChoices = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;
+/** The inputs of a daemon, with defaults applied. */
+type ResolvedDaemonArgs = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;
 
-/** Checks what each daemon may use, and fills in what the user left out. */
+/** Validates the `services` input and applies defaults. */
 export function resolveDaemons(problems: Problems, services: Services = {}): Services {
   const resolved = daemons.map((daemon) => {
-    const choices = decided(daemon, services);
-    checkResources(problems, `services.${daemon.key}.resources`, choices.resources);
-    checkLogLevel(problems, daemon, choices);
-    return [daemon.key, choices] as const;
+    const args = applyDefaults(daemon, services);
+    checkResources(problems, `services.${daemon.key}.resources`, args.resources);
+    checkLogLevel(problems, daemon, args);
+    return [daemon.key, args] as const;
   });
   return Object.fromEntries(resolved);
 }
 
-/** The record of a daemon. */
+/** Returns the definition of a daemon. */
 export function daemonNamed(name: DaemonName): Daemon<DaemonName> {
-  const daemon = daemons.find((one) => one.name === name);
-  if (daemon === undefined) throw new Error(`there is no daemon "${name}".`);
+  const daemon = daemons.find((candidate) => candidate.name === name);
+  if (daemon === undefined) throw new Error(`Unknown daemon "${name}".`);
   return daemon;
 }
 
-/** Settings of one daemon, with defaults filled in. */
-export function daemonSettings(services: Services, name: DaemonName): DaemonChoices {
-  return decided(daemonNamed(name), services);
+/** Returns the inputs of a daemon, with defaults applied. */
+export function daemonSettings(services: Services, name: DaemonName): ResolvedDaemonArgs {
+  return applyDefaults(daemonNamed(name), services);
 }
 
-/** The settings that decide which daemons run. */
+/** The settings that determine which daemons run. */
 export interface DaemonSettings {
   readonly services: Services;
   readonly tls?: object;
 }
 
-/** The daemons that run, in the order of their containers. */
+/** Lists the enabled daemons, in container order. */
 export function enabledDaemons({ services, tls }: DaemonSettings): readonly Daemon<DaemonName>[] {
   return daemons.filter(
     (daemon) =>
-      decided(daemon, services).enabled && (daemon.runsWith === undefined || tls !== undefined),
+      applyDefaults(daemon, services).enabled &&
+      (daemon.runsWith === undefined || tls !== undefined),
   );
 }
 
-/** Daemons that run because users have switched them on: the image needs their packages. */
+/** Lists the enabled opt-in daemons, whose packages the image must include. */
 export function addedDaemons(settings: DaemonSettings): readonly Daemon<DaemonName>[] {
   return enabledDaemons(settings).filter(({ optIn }) => optIn === true);
 }
 
-/** Refuses daemons that this OpenNebula doesn't have yet. */
+/** Rejects enabled daemons that this OpenNebula version doesn't include. */
 export function checkVersions(
   problems: Problems,
   { version, ...settings }: DaemonSettings & { readonly version: string },
 ): void {
   for (const { key, since } of addedDaemons(settings)) {
     if (since === undefined || isAtLeast(version, since)) continue;
-    const violation = `needs OpenNebula ${since} or later, and \`version\` is ${version}; leave it out until then.`;
-    problems.add(`services.${key}.enabled`, true, violation);
+    const violation = `requires OpenNebula ${since} or later, but \`version\` is ${version}. Upgrade or disable the service.`;
+    problems.add(`services.${key}.enabled`, true, violation, "NotSupported");
   }
 }
 
 function checkLogLevel(
   problems: Problems,
   { key, configuration }: Daemon,
-  { logLevel }: DaemonChoices,
+  { logLevel }: ResolvedDaemonArgs,
 ): void {
   if (configuration?.log === undefined || logLevel === undefined) return;
-  const rule = wholeNumberRule(`a level of ${configuration.file}`, 0, configuration.log.most);
+  const rule = wholeNumberRule(`a log level of ${configuration.file}`, 0, configuration.log.max);
   problems.check(`services.${key}.logLevel`, logLevel, rule);
 }
 
-function decided({ key, optIn, requests }: Daemon, services: Services): DaemonChoices {
+function applyDefaults({ key, optIn, requests }: Daemon, services: Services): ResolvedDaemonArgs {
   return {
     enabled: optIn !== true,
     onFailure: FailurePolicy.Fail,
