@@ -29,21 +29,21 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 22
           cache: npm
       - run: npm ci
       - run: .github/image opennebula:audit
-      - uses: anchore/sbom-action@v0
+      - uses: anchore/sbom-action@e22c389904149dbc22b58101806040fa8d37a610 # v0.24.0
         with:
           image: opennebula:audit
           format: spdx-json
           artifact-name: opennebula-image.spdx.json
-      # By its commit, and Trivy by its version: in March 2026 somebody moved this action's tags.
+      # Trivy's version is pinned too, because this action's tags were compromised in March 2026.
       - uses: aquasecurity/trivy-action@57a97c7e7821a5776cebc9bb87c984fa69cba8f1 # v0.35.0
         env:
           TRIVY_IGNOREFILE: .github/known-vulnerabilities.yaml

@@ -31,28 +31,28 @@ jobs:
       OPENNEBULA_TEST_REPOSITORY: ${{ matrix.packages == 'OpenNebula' && 'https://downloads.opennebula.io/repo' || '' }}
       OPENNEBULA_TEST_VERSION: 7.4.0
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 22
           cache: npm
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
         if: matrix.level == 'component'
         with:
           go-version: stable
           cache: false
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         if: matrix.level == 'component'
         with:
           python-version: "3.13"
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         if: matrix.level == 'component'
         with:
           distribution: temurin
           java-version: 21
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@26b0ec14cb23fa6904739307f278c14f94c95bf1 # v5.4.0
         if: matrix.level == 'component'
         with:
           dotnet-version: 8.0.x
@@ -62,14 +62,14 @@ jobs:
           sudo apt-get update -qq
           sudo apt-get install -qq -y --no-install-recommends \
             qemu-system-x86 libvirt-daemon-driver-qemu
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         if: matrix.level == 'component'
       - name: Install stores of backups, power controls and what else tests call
         if: matrix.level == 'component'
         run: .ci/tools >> "$GITHUB_PATH"
       - run: npm ci
       # Without a command it only brings the released CLI.
-      - uses: pulumi/actions@v7
+      - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         if: matrix.level == 'component' || matrix.level == 'engine'
       - run: pulumi install --no-dependencies
         if: matrix.level == 'engine'
@@ -91,16 +91,16 @@ jobs:
       OPENNEBULA_TEST_REPOSITORY: https://downloads.opennebula.io/repo
       OPENNEBULA_TEST_VERSION: 7.4.0
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 22
           cache: npm
       - run: npm ci
       # Without a command, the action only installs the CLI.
-      - uses: pulumi/actions@v7
+      - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       - run: pulumi install --no-dependencies
       - run: .github/kind >> "$GITHUB_ENV"
       - run: npm test -- cluster engine

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { projectFolder } from "../support/projectFiles";
+import { projectFolder, workflows } from "../support/projectFiles";
 
 interface Job {
   readonly permissions: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ interface Workflow {
 }
 
 function read(path: string): string {
-  return readFileSync(join(projectFolder, path), "utf8");
+  return readFileSync(resolve(projectFolder, path), "utf8");
 }
 
 function step({ steps }: Job, action: string): Job["steps"][number] {
@@ -30,6 +30,17 @@ function step({ steps }: Job, action: string): Job["steps"][number] {
   if (found === undefined) throw new Error(`no step uses ${action}`);
   return found;
 }
+
+describe("GitHub workflows", () => {
+  it("pin every third-party action by commit, with its version in a comment", () => {
+    const references = [...workflows(), "action.yml"].flatMap(
+      (file) => read(file).match(/(?<=uses: )[^.].*/g) ?? [],
+    );
+    expect(references).not.to.be.empty;
+    for (const reference of references)
+      expect(reference).to.match(/@[0-9a-f]{40} # v\d+\.\d+\.\d+$/);
+  });
+});
 
 describe("the audit of the image", () => {
   const { permissions, jobs } = load(read(".github/workflows/image.yml")) as Workflow;
@@ -78,7 +89,7 @@ describe("a release", () => {
         new RegExp(`@changesets/cli@3\\.\\d+\\.\\d+ ${key}`),
       );
     }
-    expect(release.uses).to.equal("changesets/action@v2");
+    expect(read(".github/workflows/release.yml")).to.match(/changesets\/action@\w+ # v2\./);
   });
 
   it("comes after the tests", () => {
