@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { addedDaemons, type DaemonSettings } from "../daemons";
+import { CodedError } from "../util";
 import {
   secretErrorMessage,
   isDeferred,
@@ -200,7 +201,10 @@ function resolveValue({
     if (!isSecret) return text;
     const violation =
       "is a Pulumi secret and would be stored in a ConfigMap. Set `secret: true` on the setting.";
-    throw new Error(secretErrorMessage(`settings: ${file} ${path}`, violation));
+    throw new CodedError(
+      "InvalidInput",
+      secretErrorMessage(`settings: ${file} ${path}`, violation),
+    );
   });
 }
 

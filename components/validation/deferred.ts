@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { CodedError } from "../util";
 import { Problems } from "./problems";
 
 /** Returns true for an Output or a Promise. */
@@ -49,7 +50,9 @@ export function checkWhenKnown(
   return pulumi.all([output, pulumi.isSecret(output)]).apply(([value, isSecret]) => {
     const deferredProblems = new Problems(isSecret);
     const checked = check(deferredProblems, value);
-    if (deferredProblems.all.length > 0) throw new Error(deferredProblems.all.join("\n"));
+    if (deferredProblems.all.length > 0) {
+      throw new CodedError("InvalidInput", deferredProblems.all.join("\n"));
+    }
     return checked;
   });
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { CodedError } from "../util";
 import { checkWhenKnown, isDeferred } from "./deferred";
 import {
   errorMessage,
@@ -49,7 +50,8 @@ export function checkDeferredInput(
     // An Output from another language or from untyped code can resolve to any type.
     const violation = typeof value === "string" ? rule(value) : "must be a string.";
     if (typeof value === "string" && violation === undefined) return value;
-    throw new Error(
+    throw new CodedError(
+      "InvalidInput",
       isSecret
         ? secretErrorMessage(property, violation ?? "")
         : errorMessage(property, value, violation ?? ""),
