@@ -1,53 +1,53 @@
 import type { Setting } from "../../index";
 import { itDeploys } from "../support/deploys";
 
-const open: Setting = { file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "4" };
-const hidden: Setting = {
+const publicSetting: Setting = { file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "4" };
+const secretSetting: Setting = {
   file: "/etc/one/oneflow-server.conf",
   path: ":core_auth",
   value: "canary",
   secret: true,
 };
-const inOpen = { "data.settings": "/etc/one/oned.conf set LOG/DEBUG_LEVEL 4\n" };
+const inConfigMap = { "data.settings": "/etc/one/oned.conf set LOG/DEBUG_LEVEL 4\n" };
 const inSecret = {
   "stringData.settings": '/etc/one/oneflow-server.conf set :core_auth "canary"\n',
 };
 
-/** With another name for other content, the pod starts again. */
-const namedByPulumi = { "metadata.name": undefined };
+/** New content gets a new name, which restarts the pod. */
+const autoNamed = { "metadata.name": undefined };
 
-const mounted = (volume: string): string => `containers.prepare.volumeMounts.${volume}.mountPath`;
+const mountPath = (volume: string): string => `containers.prepare.volumeMounts.${volume}.mountPath`;
 
-describe("settings", () => {
+describe("the settings input", () => {
   itDeploys({
-    "have no object and no mount where there are none": {
+    "creates no object and no mount if it is empty": {
       objects: {
         "ConfigMap one-settings": undefined,
         "Secret one-secret-settings": undefined,
         "StatefulSet one": {
-          [mounted("settings")]: undefined,
-          [mounted("secret-settings")]: undefined,
+          [mountPath("settings")]: undefined,
+          [mountPath("secret-settings")]: undefined,
         },
       },
     },
-    "stand in a ConfigMap, and secret ones in a Secret, where `prepare` reads them": {
-      args: { settings: [open, hidden] },
+    "is mounted into `prepare` from a ConfigMap, and from a Secret for secret settings": {
+      args: { settings: [publicSetting, secretSetting] },
       objects: {
-        "ConfigMap one-settings": { ...inOpen, ...namedByPulumi },
-        "Secret one-secret-settings": { ...inSecret, ...namedByPulumi },
+        "ConfigMap one-settings": { ...inConfigMap, ...autoNamed },
+        "Secret one-secret-settings": { ...inSecret, ...autoNamed },
         "StatefulSet one": {
-          [mounted("settings")]: "/etc/opennebula/settings",
-          [mounted("secret-settings")]: "/etc/opennebula/secret-settings",
+          [mountPath("settings")]: "/etc/opennebula/settings",
+          [mountPath("secret-settings")]: "/etc/opennebula/secret-settings",
         },
       },
     },
-    "have no ConfigMap where all are secret": {
-      args: { settings: [hidden] },
+    "creates no ConfigMap if all settings are secret": {
+      args: { settings: [secretSetting] },
       objects: { "ConfigMap one-settings": undefined, "Secret one-secret-settings": inSecret },
     },
-    "may be the levels of logs": {
+    "also carries the log levels": {
       args: { services: { oned: { logLevel: 3 } } },
-      objects: { "StatefulSet one": { [mounted("settings")]: "/etc/opennebula/settings" } },
+      objects: { "StatefulSet one": { [mountPath("settings")]: "/etc/opennebula/settings" } },
     },
   });
 });

@@ -7,7 +7,7 @@ import { minimal } from "../support/scenarios";
 
 type Args = Partial<OpenNebulaArgs>;
 
-/** An argument, a bad value, what is said of it, and the other arguments that it needs. */
+/** An input path, an invalid value, a fragment of its violation, and the other inputs that it requires. */
 type Case = readonly [path: string, bad: string, sentence: string, others?: Args];
 
 const tproxy = { enabled: true, onegateRemoteAddr: "192.0.2.1" };
@@ -19,98 +19,102 @@ const scheduling = { tolerations: [{ operator: "Exists" }] };
 const balanced = { expose: { type: "LoadBalancer" } } as const;
 const settings = [{ file: "/etc/one/oned.conf", path: "A", value: "" }];
 
-/** By what uses the value: none of these may be registered. */
+/** Cases grouped by the resources that use the value, none of which may be registered. */
 const cases: readonly (readonly [gated: readonly string[], ...Case[]])[] = [
   [
     ["StatefulSet"],
-    ["hostname", "a b", "neither a DNS name"],
-    ["monitorAddress", "a b", "neither a DNS name"],
+    ["hostname", "a b", "not a DNS name"],
+    ["monitorAddress", "a b", "not a DNS name"],
     ["onegateEndpoint", "gate", "not an http"],
-    ["image.reference", "a b", "not an image"],
-    ["image.pullSecrets.0", "A", "not the"],
-    ["storage.existingClaim", "A", "not the name"],
-    ["credentials.oneadminPassword", "canary canary", "can't be a password"],
-    ["credentials.sshPrivateKey", "canary", "not a private key"],
-    ["credentials.sshHostKey", "canary", "not a private key"],
-    ["database.host", "tcp://db", "is more than", { database: { existingSecret: "a" } }],
-    ["database.existingSecret", "A", "not the", { database: { host: "a" } }],
-    ["tproxy.onegateRemoteAddr", "fd00::1", "neither an IPv4", { tproxy }],
-    ["tproxy.entries.0.remoteAddr", "a b", "neither an IPv4", { tproxy: { ...tproxy, entries } }],
+    ["image.reference", "a b", "image"],
+    ["image.pullSecrets.0", "A", "object name"],
+    ["storage.existingClaim", "A", "object name"],
+    ["credentials.oneadminPassword", "canary canary", "password"],
+    ["credentials.sshPrivateKey", "canary", "private key"],
+    ["credentials.sshHostKey", "canary", "private key"],
+    ["database.host", "tcp://db", "only a name or address", { database: { existingSecret: "a" } }],
+    ["database.existingSecret", "A", "object name", { database: { host: "a" } }],
+    ["tproxy.onegateRemoteAddr", "fd00::1", "not an IPv4", { tproxy }],
+    ["tproxy.entries.0.remoteAddr", "a b", "not an IPv4", { tproxy: { ...tproxy, entries } }],
     ["expose.externalIPs.0", "a.b", "not an IP address"],
-    ["scheduling.tolerations.0.effect", "Never", "not an effect of taints", { scheduling }],
+    ["scheduling.tolerations.0.effect", "Never", "NoSchedule", { scheduling }],
   ],
   [
     ["NamespacePatch", ...inNamespace],
-    ["namespace", "Cloud", "not a Kub"],
+    ["namespace", "Cloud", "Kubernetes name"],
   ],
-  [inNamespace, ["namespace", "Cloud", "not a Kub", { createNamespace: false }]],
+  [inNamespace, ["namespace", "Cloud", "Kubernetes name", { createNamespace: false }]],
   [
     ["Image", "StatefulSet"],
-    ["image.build.password", "", "is empty", { image: { build } }],
+    ["image.build.password", "", "empty", { image: { build } }],
   ],
   [
     ["PersistentVolumeClaimPatch", "StatefulSet"],
-    ["storage.size", "big", "not a size"],
-    ["storage.storageClass", "A", "not the name"],
+    ["storage.size", "big", "not a valid size"],
+    ["storage.storageClass", "A", "object name"],
   ],
   [
     ["Service one", "StatefulSet one"],
-    ["expose.loadBalancerSourceRanges.0", "a/8", "not a range", balanced],
+    ["expose.loadBalancerSourceRanges.0", "a/8", "not a CIDR range", balanced],
   ],
   [
     ["Job one-hypervisors"],
-    ["hypervisors.0.address", "a b", "neither a DNS name nor an IP address", { hypervisors }],
-    ["hypervisors.0.sshHostKey", "AAAA", "not a public key", { hypervisors }],
+    ["hypervisors.0.address", "a b", "not a DNS name or IP address", { hypervisors }],
+    ["hypervisors.0.sshHostKey", "AAAA", "public key", { hypervisors }],
   ],
 ];
 
-/** The value with another one at the place of these keys. */
-function withAt(value: unknown, [key, ...keys]: readonly string[], late: unknown): unknown {
-  if (key === undefined) return late;
-  if (key === "0") return [withAt(Array.isArray(value) ? value[0] : undefined, keys, late)];
+/** Returns a copy of a value with `replacement` at a path. */
+function setAt(value: unknown, [key, ...keys]: readonly string[], replacement: unknown): unknown {
+  if (key === undefined) return replacement;
+  if (key === "0") return [setAt(Array.isArray(value) ? value[0] : undefined, keys, replacement)];
   const object = (value ?? {}) as Record<string, unknown>;
-  return { ...object, [key]: withAt(object[key], keys, late) };
+  return { ...object, [key]: setAt(object[key], keys, replacement) };
 }
 
-async function expectRefusal(args: Args, sentence: RegExp, gated: readonly string[]) {
+async function expectRejected(args: Args, violation: RegExp, gated: readonly string[]) {
   const { errors, resources } = await deploy({ ...minimal, ...args });
-  expect(errors.join("\n")).to.match(sentence).and.not.to.contain("canary");
-  const made = resources.map(titleOf).flatMap((title) => [title, title.split(" ")[0]]);
-  for (const kind of gated) expect(made).not.to.include(kind);
+  expect(errors.join("\n")).to.match(violation).and.not.to.contain("canary");
+  const registered = resources.map(titleOf).flatMap((title) => [title, title.split(" ")[0]]);
+  for (const kind of gated) expect(registered).not.to.include(kind);
 }
 
-describe("a bad value that is only known at update", () => {
+describe("an invalid value in an Output", () => {
   for (const [gated, ...values] of cases) {
-    for (const [path, bad, sentence, others] of values) {
-      it(`stops ${gated.join()}, and is named: ${path} ${JSON.stringify(others ?? {})}`, async () => {
-        const args = withAt({ ...minimal, ...others }, path.split("."), pulumi.output(bad)) as Args;
-        const place = path.replace(/\.0/, "\\[0\\]");
-        await expectRefusal(args, new RegExp(`${place}: .*${sentence}`), gated);
+    for (const [path, invalid, violation, others] of values) {
+      it(`blocks ${gated.join()} and is reported at ${path} ${JSON.stringify(others ?? {})}`, async () => {
+        const args = setAt(
+          { ...minimal, ...others },
+          path.split("."),
+          pulumi.output(invalid),
+        ) as Args;
+        const pathPattern = path.replace(/\.0/, "\\[0\\]");
+        await expectRejected(args, new RegExp(`${pathPattern}: .*${violation}`), gated);
       });
     }
   }
 
-  it("may be the lack of an address for the proxy, or a secret among the open settings", async () => {
+  it("is reported for a missing proxy address, and for a secret in a non-secret setting", async () => {
     const auto = { tproxy: { enabled: true }, monitorAddress: pulumi.output("auto") };
-    await expectRefusal(auto, /onegateRemoteAddr: "" is neither an IPv4/, ["StatefulSet"]);
+    await expectRejected(auto, /onegateRemoteAddr: "" is not an IPv4/, ["StatefulSet"]);
     const secret = settings.map((setting) => ({ ...setting, value: pulumi.secret("canary") }));
-    const sentence =
+    const violation =
       /settings: \/etc\/one\/oned\.conf A: the value \(not shown\) is a Pulumi secret/;
-    await expectRefusal({ settings: secret }, sentence, ["ConfigMap", "StatefulSet"]);
+    await expectRejected({ settings: secret }, violation, ["ConfigMap", "StatefulSet"]);
   });
 });
 
-describe("a good value that is only known at update", () => {
-  it("goes where a plain one would", async () => {
+describe("a valid value in an Output", () => {
+  it("produces the same resources as a plain value", async () => {
     const plain = { hostname: "one.example.net", namespace: "cloud", storage: { size: "5Gi" } };
-    const later = {
+    const deferred = {
       hostname: pulumi.output("one.example.net"),
       namespace: Promise.resolve("cloud"),
       storage: { size: pulumi.output("5Gi") },
     };
     const [first, second] = [
       await deploy({ ...minimal, ...plain }),
-      await deploy({ ...minimal, ...later }),
+      await deploy({ ...minimal, ...deferred }),
     ].map(({ resources }) =>
       resources
         .map(({ name, type, inputs }) => ({ key: `${type} ${name}`, inputs }))

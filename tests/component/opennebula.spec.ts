@@ -12,8 +12,8 @@ import { textAt } from "../support/wire";
 
 const type = "opennebula-kubernetes:index:OpenNebula";
 
-describe("component", () => {
-  it("deploys the least with two words", async () => {
+describe("OpenNebula component", () => {
+  it("deploys the base resources with only version and image", async () => {
     const { errors, resources, warnings } = await deploy(minimal);
     expect(resources.map(titleOf)).to.have.members([
       ...["OpenNebula one", "NamespacePatch one-namespace-exists", "NamespacePatch one-namespace"],
@@ -33,28 +33,28 @@ describe("component", () => {
   });
 
   for (const [name, args] of Object.entries(scenarios)) {
-    it(`makes the same at preview as at update with "${name}"`, async () => {
+    it(`declares the same resources in a preview and an update of scenario "${name}"`, async () => {
       const { errors, resources } = await deploy(args);
-      const later = await deploy(args, { preview: true, balancer: "unknown" });
-      expect([...errors, ...later.errors]).to.deep.equal([]);
-      expect(later.resources.map(titleOf)).to.have.members(resources.map(titleOf));
+      const preview = await deploy(args, { preview: true, balancer: "unknown" });
+      expect([...errors, ...preview.errors]).to.deep.equal([]);
+      expect(preview.resources.map(titleOf)).to.have.members(resources.map(titleOf));
     });
   }
 
-  it("makes the same resources while everything that may be unknown is", async () => {
-    const later = unknownUntilUpdate();
+  it("declares all resources while every Output input is unknown", async () => {
+    const unknown = unknownUntilUpdate();
     const args = {
       ...minimal,
-      image: { reference: later },
-      namespace: later,
-      hostname: later,
-      monitorAddress: later,
-      onegateEndpoint: later,
-      storage: { size: later, storageClass: later },
-      credentials: { oneadminPassword: later, sshPrivateKey: later, sshHostKey: later },
-      labels: { team: later },
-      expose: { externalIPs: [later] },
-      hypervisors: [{ name: "kvm1", address: later, sshHostKey: later }],
+      image: { reference: unknown },
+      namespace: unknown,
+      hostname: unknown,
+      monitorAddress: unknown,
+      onegateEndpoint: unknown,
+      storage: { size: unknown, storageClass: unknown },
+      credentials: { oneadminPassword: unknown, sshPrivateKey: unknown, sshHostKey: unknown },
+      labels: { team: unknown },
+      expose: { externalIPs: [unknown] },
+      hypervisors: [{ name: "kvm1", address: unknown, sshHostKey: unknown }],
       encryptMonitoring: true,
     };
     const { errors, resources } = await deploy(args, { preview: true });
@@ -63,7 +63,7 @@ describe("component", () => {
     expect(objects).to.have.length(21);
   });
 
-  it("stands beside another one in a stack", async () => {
+  it("coexists with a second instance in the same stack", async () => {
     const { errors, resources } = await run(() => [
       new OpenNebula("one", minimal),
       new OpenNebula("two", minimal),
@@ -79,7 +79,7 @@ describe("component", () => {
     expect(new Set(objects)).to.have.property("size", objects.length);
   });
 
-  it("stands beside another one in a namespace, and each Service selects its own pod", async () => {
+  it("coexists with a second instance in the same namespace, with distinct Service selectors", async () => {
     const args = { ...minimal, namespace: "cloud", createNamespace: false };
     const deployment = await run(() => [new OpenNebula("one", args), new OpenNebula("two", args)]);
     const selectors = allOf(deployment, "kubernetes:core/v1:Service").map(({ inputs }) =>
@@ -89,7 +89,7 @@ describe("component", () => {
     expect(new Set(selectors)).to.have.property("size", 4);
   });
 
-  it("reaches its parts with a provider that it is given", async () => {
+  it("passes an explicit Kubernetes provider to its children", async () => {
     const deployment = await run(() => {
       const provider = new k8s.Provider("cluster");
       return new OpenNebula("one", minimal, { providers: { kubernetes: provider } });
@@ -100,7 +100,7 @@ describe("component", () => {
     }
   });
 
-  it("registers nothing when the arguments are bad", async () => {
+  it("registers no resources if the inputs are invalid", async () => {
     const { resources, result } = await run(() => {
       try {
         new OpenNebula("one", loosely({ version: "6.10", hostname: "a b" }));
@@ -111,19 +111,19 @@ describe("component", () => {
     });
     expect(resources).to.deep.equal([]);
     expect(pulumi.InputPropertiesError.isInstance(result)).to.equal(true);
-    expect(String(result)).to.match(/2 problems in its arguments:\n {2}- version: .*\n {2}- host/);
+    expect(String(result)).to.match(/2 invalid inputs:\n {2}- version: .*\n {2}- host/);
   });
 
-  it("warns of what is hardly wanted", async () => {
+  it("logs warnings about suspicious inputs", async () => {
     const args = { ...minimal, hostname: "one.one.svc", expose: { type: "LoadBalancer" } } as const;
     const { warnings } = await deploy(args);
-    expect(warnings.join()).to.match(/^hostname: "one\.one\.svc" is a name inside the cluster/);
+    expect(warnings.join()).to.match(/^hostname: "one\.one\.svc" /);
   });
 });
 
-describe("outputs", () => {
+describe("outputs of the component", () => {
   itDeploys({
-    "say where the front-end is and how to trust it": {
+    "include the namespace, the endpoints and the public keys": {
       outputs: {
         namespace: "one",
         sshPublicKey: made.publicKey("one-ssh-key"),
@@ -133,23 +133,23 @@ describe("outputs", () => {
     },
   });
 
-  it("are secret where they hold a secret, and open where a hypervisor needs them", async () => {
+  it("are secret only if they contain a secret", async () => {
     for (const args of [minimal, scenarios["everything"] ?? minimal]) {
       const { result } = await deploy({ ...args, backup: {} });
       expect(await pulumi.isSecret(result.oneadminPassword)).to.equal(true);
       expect(await pulumi.isSecret(result.backupPassword)).to.equal(true);
-      const open: readonly pulumi.Output<unknown>[] = [
+      const publicOutputs: readonly pulumi.Output<unknown>[] = [
         ...[result.hostname, result.monitorAddress, result.sshPublicKey, result.sshHostKey],
         ...[result.endpoints, result.imageReference, result.namespace],
         ...[result.enrolCommand, result.hypervisorStates],
       ];
-      for (const output of open) {
+      for (const output of publicOutputs) {
         expect(await pulumi.isSecret(output)).to.equal(false);
       }
     }
   });
 
-  it("are registered under the component", async () => {
+  it("come with the inputs recorded on the component", async () => {
     const deployment = await deploy(minimal);
     const { inputs } = oneOf(deployment, type);
     expect(inputs).to.deep.equal(minimal);

@@ -4,43 +4,43 @@ import { Stub } from "./listen";
 interface Comment {
   readonly id: number;
   body: string;
-  /** As GitHub names its users. */
+  /** The author in GitHub's format. */
   readonly user?: { readonly login: string };
-  /** As GitLab does. */
+  /** The author in GitLab's format. */
   readonly author?: { readonly username: string };
 }
 
-/** Stands in for the comments of one pull request, on GitHub and on GitLab. */
+/** A fake GitHub and GitLab API for the comments of one pull request. */
 export class Forum extends Stub {
   readonly comments: Comment[] = [{ id: 1, body: "looks good", ...by("reviewer") }];
-  /** Without those that only read. */
+  /** The write requests received so far. */
   readonly requests: string[] = [];
-  /** The newest commit of the pull request, where it is told. */
+  /** Head commit of the pull request, if the API reports one. */
   head: string | undefined;
-  /** Status with which it refuses to write. */
+  /** HTTP status with which write requests fail. */
   refuses: number | undefined;
-  /** Number of requests that it puts off, since there were too many. */
+  /** Number of upcoming requests to reject with a rate limit error. */
   busy = 0;
-  /** Environment of a GitHub job; of a GitLab job, as far as it differs. */
+  /** Environment variables of a GitHub Actions job and of a GitLab CI job. */
   github: Record<string, string> = {};
   gitlab: Record<string, string> = {};
 
   protected override answer(
     request: IncomingMessage,
     response: ServerResponse,
-    sent: string,
+    requestBody: string,
   ): void {
     if (this.busy > 0) {
       this.busy -= 1;
       response.writeHead(403, { "retry-after": "0" }).end('{"message":"rate limit"}');
       return;
     }
-    const answer = this.answerTo(request.method ?? "", request.url ?? "", sent);
-    const status = answer === undefined ? (this.refuses ?? 422) : 200;
-    response.writeHead(status).end(JSON.stringify(answer ?? { message: "no room" }));
+    const result = this.answerTo(request.method ?? "", request.url ?? "", requestBody);
+    const status = result === undefined ? (this.refuses ?? 422) : 200;
+    response.writeHead(status).end(JSON.stringify(result ?? { message: "no room" }));
   }
 
-  private answerTo(method: string, url: string, sent: string): unknown {
+  private answerTo(method: string, url: string, requestBody: string): unknown {
     const { pathname, searchParams } = new URL(url, "http://forum");
     if (pathname === "/graphql") return { data: { viewer: { login: "robot[bot]" } } };
     if (pathname === "/user") return { username: "robot[bot]" };
@@ -52,8 +52,8 @@ export class Forum extends Stub {
       return this.comments.slice(end - 100, end);
     }
     this.requests.push(`${method} ${pathname}`);
-    const { body } = JSON.parse(sent) as { body: string };
-    // GitHub takes no longer one.
+    const { body } = JSON.parse(requestBody) as { body: string };
+    // GitHub's maximum comment length.
     if (this.refuses !== undefined || body.length > 65_536) return undefined;
     const id = Number(pathname.split("/").at(-1));
     const found = this.comments.find((comment) => comment.id === id);
@@ -62,7 +62,7 @@ export class Forum extends Stub {
     return this.comments.at(-1);
   }
 
-  /** `event` is the file that tells a GitHub job of its pull request. */
+  /** Starts the server. `event` is the path of the GitHub event file that identifies the pull request. */
   override async start(event = ""): Promise<string> {
     const address = `http://${await super.start()}`;
     this.github = {
@@ -85,7 +85,7 @@ export class Forum extends Stub {
   }
 }
 
-/** Who has written a comment, as both platforms say it. */
+/** Builds the author fields of a comment for both platforms. */
 export function by(name: string): Pick<Comment, "user" | "author"> {
   return { user: { login: name }, author: { username: name } };
 }

@@ -1,30 +1,88 @@
 import type { Values } from "./ruleTable";
 
-const long = (length: number): string => "a".repeat(length);
+const stringOfLength = (length: number): string => "a".repeat(length);
 
-/** Values of which Kubernetes is the judge: the unit tests ask our rules, the cluster tests ask an API server. */
+/**
+ * Values that Kubernetes accepts and rejects. Unit tests check them against the rules, and cluster tests against an API
+ * server.
+ */
 export const kubernetesValues = {
   labelKey: {
     allowed: [
-      ...["team", "a", "A", "9", "a_b.c-d", "example.net/team", "example.net/a_b", long(63)],
-      ...["x.y.z/a", "0/a", `${long(63)}.${long(63)}/a`],
+      ...[
+        "team",
+        "a",
+        "A",
+        "9",
+        "a_b.c-d",
+        "example.net/team",
+        "example.net/a_b",
+        stringOfLength(63),
+      ],
+      ...["x.y.z/a", "0/a", `${stringOfLength(63)}.${stringOfLength(63)}/a`],
     ],
     refused: [
-      ...["", " ", "a b", "-a", "a-", "a/", "/a", "a/b/c", "Example.net/a", "a:b", "ä", long(64)],
-      ...["example..net/a", "_example/a", `${long(254)}/a`, "a\n"],
+      ...[
+        "",
+        " ",
+        "a b",
+        "-a",
+        "a-",
+        "a/",
+        "/a",
+        "a/b/c",
+        "Example.net/a",
+        "a:b",
+        "ä",
+        stringOfLength(64),
+      ],
+      ...["example..net/a", "_example/a", `${stringOfLength(254)}/a`, "a\n"],
     ],
   },
   labelValue: {
-    allowed: ["", "a", "A1", "7.4.0", "a_b-c.d", "1", "true", long(63)],
-    refused: [" ", "a b", "-a", "a-", ".a", "a.", "a/b", "a:b", "ä", "a\n", long(64), "a,b"],
+    allowed: ["", "a", "A1", "7.4.0", "a_b-c.d", "1", "true", stringOfLength(63)],
+    refused: [
+      " ",
+      "a b",
+      "-a",
+      "a-",
+      ".a",
+      "a.",
+      "a/b",
+      "a:b",
+      "ä",
+      "a\n",
+      stringOfLength(64),
+      "a,b",
+    ],
   },
   annotationKey: {
     allowed: ["owner", "example.net/owner", "Example.net/owner", "a_b", "9", "example.net/A.b"],
-    refused: ["", "a b", "-a", "a/", "/a", "a/b/c", "a:b", long(64), "ä", "exa_mple.net/a"],
+    refused: [
+      "",
+      "a b",
+      "-a",
+      "a/",
+      "/a",
+      "a/b/c",
+      "a:b",
+      stringOfLength(64),
+      "ä",
+      "exa_mple.net/a",
+    ],
   },
   objectName: {
-    allowed: ["a", "1", "a.b-c.1", "registry-login", "0.0", long(63), `${long(200)}.a`, long(253)],
-    refused: ["A", "a..b", ".a", "a.", "a/b", "a_b", "-a", "a-", "a b", long(254), "ä"],
+    allowed: [
+      "a",
+      "1",
+      "a.b-c.1",
+      "registry-login",
+      "0.0",
+      stringOfLength(63),
+      `${stringOfLength(200)}.a`,
+      stringOfLength(253),
+    ],
+    refused: ["A", "a..b", ".a", "a.", "a/b", "a_b", "-a", "a-", "a b", stringOfLength(254), "ä"],
   },
   size: {
     allowed: [
@@ -39,7 +97,18 @@ export const kubernetesValues = {
   },
   loadBalancerClass: {
     allowed: ["internal", "example.net/balancer", "service.k8s.aws/nlb", "a_b", "A", "tailscale"],
-    refused: ["a b", "/a", "a/", "a/b/c", "-a", "Example.net/a", long(64), "a:b", "ä", "a/b_"],
+    refused: [
+      "a b",
+      "/a",
+      "a/",
+      "a/b/c",
+      "-a",
+      "Example.net/a",
+      stringOfLength(64),
+      "a:b",
+      "ä",
+      "a/b_",
+    ],
   },
   externalIP: {
     allowed: ["192.0.2.10", "10.0.0.1", "172.16.0.1", "198.51.100.7", "100.64.0.1", "240.0.0.1"],
@@ -49,8 +118,30 @@ export const kubernetesValues = {
     ],
   },
   serviceName: {
-    allowed: ["a", "one", "one-2", "a1", "o-n-e", long(42), "one-headless", "z9", "x-0", "kvm"],
-    refused: ["", "One", "one.two", "1one", "-one", "one-", "one_2", "one 2", "ä", long(64)],
+    allowed: [
+      "a",
+      "one",
+      "one-2",
+      "a1",
+      "o-n-e",
+      stringOfLength(42),
+      "one-headless",
+      "z9",
+      "x-0",
+      "kvm",
+    ],
+    refused: [
+      "",
+      "One",
+      "one.two",
+      "1one",
+      "-one",
+      "one-",
+      "one_2",
+      "one 2",
+      "ä",
+      stringOfLength(64),
+    ],
   },
   sourceRange: {
     allowed: [
@@ -64,7 +155,7 @@ export const kubernetesValues = {
   },
 } satisfies Readonly<Record<string, Values<string>>>;
 
-/** Node ports in the range that clusters have by default; 0 leaves the choice to Kubernetes. */
+/** Node ports inside and outside the default range. 0 lets Kubernetes choose. */
 export const nodePortValues: Values<number> = {
   allowed: [0, 30000, 30001, 31124, 31633, 32000, 32766, 32767],
   refused: [-1, 1, 22, 80, 4124, 29999, 32768, 40000, 65535, 65536],

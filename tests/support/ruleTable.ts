@@ -16,12 +16,12 @@ export function itDecides<T>(
 ): void {
   describe(subject, () => {
     for (const value of allowed) {
-      it(`accepts ${shown(value)}`, () => {
+      it(`accepts ${abbreviate(value)}`, () => {
         expect(rule(value)).to.equal(undefined);
       });
     }
     for (const value of refused) {
-      it(`rejects ${shown(value)}`, () => {
+      it(`rejects ${abbreviate(value)}`, () => {
         expect(rule(value)).to.match(/^[a-z]\S* .+[.?]$/s);
       });
     }
@@ -39,12 +39,12 @@ export function itJudges(
 ): void {
   describe(subject, () => {
     for (const value of table.allowed ?? []) {
-      it(`may be ${shown(value)}`, () => {
+      it(`may be ${abbreviate(value)}`, () => {
         expect(problemsOf(argsOf(value))).to.deep.equal([]);
       });
     }
     for (const [value, words] of table.refused) {
-      it(`can't be ${shown(value)}: ${words}`, () => {
+      it(`can't be ${abbreviate(value)}: ${words}`, () => {
         const problems = problemsOf(argsOf(value));
         expect(problems).to.have.length(1);
         expect(problems[0]).to.contain(words).and.not.to.contain("canary");
@@ -53,7 +53,7 @@ export function itJudges(
   });
 }
 
-function shown(value: unknown): string {
+function abbreviate(value: unknown): string {
   const text = typeof value === "number" ? String(value) : JSON.stringify(value);
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;
 }

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import { refusalOf } from "../../support/refusals";
 import { scenarios } from "../../support/scenarios";
+import { expectProblems, validate } from "../../support/validation";
 
-const groups = Object.values(scenarios).flatMap((args) => Object.keys(args));
-const members = [
+const inputNames = Object.values(scenarios).flatMap((args) => Object.keys(args));
+const propertyNames = [
   ...Object.values(scenarios).flatMap((args) =>
     Object.values(args).flatMap((group: unknown) => Object.keys(Object(group) as object)),
   ),
@@ -19,39 +19,46 @@ const anyValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
     fc.integer(),
     fc.boolean(),
     fc.constantFrom(null, undefined, NaN, "auto", "ClusterIP", "7.4", "1Gi"),
-    fc.dictionary(fc.constantFrom(...members), tie("value"), { maxKeys: 4 }),
+    fc.dictionary(fc.constantFrom(...propertyNames), tie("value"), { maxKeys: 4 }),
     fc.array(tie("value"), { maxLength: 3 }),
   ),
 })).value;
 
-/** Arguments of any kind: some members right, others anything at all. */
-const wildArgs = fc
+/** The inputs of a valid scenario, with some replaced by arbitrary values. */
+const fuzzedArgs = fc
   .tuple(
     fc.constantFrom(...Object.values(scenarios)),
-    fc.dictionary(fc.oneof(fc.constantFrom(...groups), fc.string()), anyValue, { maxKeys: 4 }),
+    fc.dictionary(fc.oneof(fc.constantFrom(...inputNames), fc.string()), anyValue, { maxKeys: 4 }),
   )
-  .map(([good, wild]) => ({ ...good, ...wild }));
+  .map(([valid, wild]) => ({ ...valid, ...wild }));
 
-describe("with any arguments at all", () => {
-  it("there are settings, or the same error each time, of sentences that show no secret", () => {
+describe("validation of fuzzed inputs", () => {
+  it("succeeds, or deterministically reports complete messages without secrets", () => {
     const canary = "canary canary";
     const credentials = { oneadminPassword: canary, sshPrivateKey: canary, sshHostKey: canary };
-    const property = fc.property(wildArgs, fc.string(), fc.boolean(), (wild, name, hasSecrets) => {
-      const args = hasSecrets ? { ...wild, credentials } : wild;
-      const refusal = refusalOf(args, name);
-      expect(refusal).to.equal(refusalOf(args, name));
-      if (refusal === "") return;
-      expect(refusal).to.match(/^OpenNebula .* has (a problem|\d+ problems) in its arguments:\n/s);
-      expect(refusal).not.to.contain(canary);
-      for (const problem of refusal.split("\n  - ").slice(1)) {
-        expect(problem).to.match(/^[^]*: [^]+[.?]$/);
-      }
-    });
+    const property = fc.property(
+      fuzzedArgs,
+      fc.string(),
+      fc.boolean(),
+      (fuzzed, name, hasSecrets) => {
+        const args = hasSecrets ? { ...fuzzed, credentials } : fuzzed;
+        const problems = validate(args, name);
+        expect(problems).to.deep.equal(validate(args, name));
+        for (const { message } of problems) {
+          expect(message)
+            .to.match(/^[^]*: [^]+[.?]$/)
+            .and.not.to.contain(canary);
+        }
+      },
+    );
     fc.assert(property, { numRuns: 300, seed: 7 });
   });
 
-  it("a list may have empty places, and what has no text is refused like all others", () => {
-    expect(refusalOf({ hypervisors: [undefined, { name: "kvm1" }] })).to.equal("");
-    expect(refusalOf({ services: [Object.create(null), false] })).to.contain("services: is a list");
+  it("ignores undefined list elements, and rejects an object that has no toString", () => {
+    expectProblems(validate({ hypervisors: [undefined, { name: "kvm1" }] }));
+    expectProblems(validate({ services: [Object.create(null), false] }), [
+      "TypeInvalid",
+      "services",
+    ]);
   });
 });

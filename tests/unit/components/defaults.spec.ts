@@ -8,7 +8,7 @@ import { exportedDocstrings } from "../../../scripts/docs/docComments";
 import { type PropertySpec, readSchema, shortName } from "../../../scripts/docs/schema";
 import { sampleKeys } from "../../support/sampleKeys";
 
-const front = { version: "7.4.0", image: { build: { registry: "registry.example.net" } } };
+const base = { version: "7.4.0", image: { build: { registry: "registry.example.net" } } };
 const password = "a-password-of-it";
 const keys = { accessKeyId: "id", secretAccessKey: "a-secret-key" };
 const s3 = { s3: { bucket: "backups", ...keys } };
@@ -23,10 +23,10 @@ const sftp = {
   },
 };
 
-/** The least of each group, so that every default shows in one of them. */
-const least: readonly OpenNebulaArgs[] = [
+/** Minimal inputs for each feature, so that every default applies in at least one of them. */
+const minimalInputs: readonly OpenNebulaArgs[] = [
   {
-    ...front,
+    ...base,
     tproxy: {
       enabled: true,
       onegateRemoteAddr: "192.0.2.1",
@@ -46,7 +46,7 @@ const least: readonly OpenNebulaArgs[] = [
     login: { ldap: [{ hosts: ["ldap.example.net"], base: "dc=example,dc=net" }] },
   },
   {
-    ...front,
+    ...base,
     expose: { type: ServiceType.LoadBalancer },
     tproxy: {},
     database: { bundled: {} },
@@ -56,7 +56,7 @@ const least: readonly OpenNebulaArgs[] = [
     tls: { issuer: { name: "internal" } },
   },
   {
-    ...front,
+    ...base,
     backup: { repository: sftp, copy: { ...sftp, locked: false } },
     restore: { repository: sftp, password },
     publicUrl: "https://cloud.example.net",
@@ -75,45 +75,45 @@ const least: readonly OpenNebulaArgs[] = [
   },
 ];
 
-interface Stated {
-  /** Where the input stands, such as "settings[].action". */
+interface DocumentedDefault {
+  /** Path of the input, such as "settings[].action". */
   readonly path: string;
   readonly value: unknown;
 }
 
-/** Every default that a docstring states as a value. */
-function statedDefaults(): Stated[] {
+/** Lists the defaults that doc comments state as literals. */
+function listDocumentedDefaults(): DocumentedDefault[] {
   const { inputs, types } = readSchema();
-  const ours = exportedDocstrings();
-  const of = (path: string, spec: PropertySpec): Stated[] => {
+  const packageTypes = exportedDocstrings();
+  const collect = (path: string, spec: PropertySpec): DocumentedDefault[] => {
     const value = literal(splitDefault((spec.description ?? "").replace(/\s+/g, " ")).value);
     const inner = spec.items ?? spec;
     const type = shortName(inner.$ref ?? "");
-    const at = spec.items === undefined ? path : `${path}[]`;
-    const members = ours.has(type) ? Object.entries(types.get(type)?.properties ?? {}) : [];
+    const elementPath = spec.items === undefined ? path : `${path}[]`;
+    const members = packageTypes.has(type) ? Object.entries(types.get(type)?.properties ?? {}) : [];
     return [
       ...(value === undefined ? [] : [{ path, value }]),
-      ...members.flatMap(([name, member]) => of(`${at}.${name}`, member)),
+      ...members.flatMap(([name, member]) => collect(`${elementPath}.${name}`, member)),
     ];
   };
-  return Object.entries(inputs).flatMap(([name, spec]) => of(name, spec));
+  return Object.entries(inputs).flatMap(([name, spec]) => collect(name, spec));
 }
 
-describe("defaults that docstrings state", () => {
-  const settings = least.map((args) => {
+describe("documented defaults", () => {
+  const settings = minimalInputs.map((args) => {
     const resolved = resolveSettings("one", args);
     return { ...resolved, settings: resolved.configurationChanges };
   });
-  const stated = statedDefaults();
+  const defaults = listDocumentedDefaults();
 
-  it("are many", () => {
-    expect(stated.length).to.be.greaterThan(30);
+  it("are found for more than 30 inputs", () => {
+    expect(defaults.length).to.be.greaterThan(30);
   });
 
-  for (const { path, value } of stated) {
-    it(`${path} is ${JSON.stringify(value)} when it's left out`, () => {
+  for (const { path, value } of defaults) {
+    it(`${path} defaults to ${JSON.stringify(value)}`, () => {
       const keys = path.replaceAll("[]", ".0").split(".");
-      expect(settings.map((one) => valueAt(one, keys))).to.include(value);
+      expect(settings.map((candidate) => valueAt(candidate, keys))).to.include(value);
     });
   }
 });

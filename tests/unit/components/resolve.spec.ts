@@ -1,13 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
-import { problemsOf } from "../../support/refusals";
-import { itJudges } from "../../support/ruleTable";
 import { minimal, scenarios } from "../../support/scenarios";
 import { valueOf } from "../../support/settle";
+import { describeValidation, validate } from "../../support/validation";
 
-describe("resolved settings", () => {
-  it("keep what the user gave", async () => {
+describe("resolveSettings", () => {
+  it("keeps the values that the user set", async () => {
     const everything = scenarios["everything"] ?? minimal;
     const settings = await valueOf(pulumi.output(resolveSettings("one", everything)));
     const { storage, credentials, settings: list, ...given } = everything;
@@ -17,7 +16,7 @@ describe("resolved settings", () => {
     expect(settings.configurationChanges).to.containSubset(list);
   });
 
-  it("don't change the arguments", () => {
+  it("doesn't mutate its inputs", () => {
     for (const args of Object.values(scenarios)) {
       const before = structuredClone(args);
       resolveSettings("one", args);
@@ -26,39 +25,39 @@ describe("resolved settings", () => {
   });
 });
 
-itJudges("arguments that stand by themselves", (args) => args, {
-  allowed: [{ startTimeoutSeconds: 60 }, { startTimeoutSeconds: 86_400 }],
-  refused: [
-    [{ hostname: "one:22" }, 'hostname: "one:22" is'],
-    [{ monitorAddress: "a b" }, 'monitorAddress: "a b" is'],
-    [{ onegateEndpoint: "gate" }, 'onegateEndpoint: "gate" is'],
-    [{ monitorPort: 0 }, "monitorPort: 0 is"],
-    [{ startTimeoutSeconds: 59 }, "startTimeoutSeconds: 59 is not a time to wait; give"],
-    [{ clusterDomain: ".local" }, 'clusterDomain: ".local" is'],
-    [{ timeZone: "Mars/Base" }, 'timeZone: "Mars/Base" is not a time zone'],
-    [{ showback: { costs: { cpu: -1 } } }, "showback.costs.cpu: -1 is"],
+describeValidation("top-level inputs", (args) => args, {
+  valid: [{ startTimeoutSeconds: 60 }, { startTimeoutSeconds: 86_400 }],
+  invalid: [
+    [{ hostname: "one:22" }, "Invalid", "hostname"],
+    [{ monitorAddress: "a b" }, "Invalid", "monitorAddress"],
+    [{ onegateEndpoint: "gate" }, "Invalid", "onegateEndpoint"],
+    [{ monitorPort: 0 }, "Invalid", "monitorPort"],
+    [{ startTimeoutSeconds: 59 }, "Invalid", "startTimeoutSeconds"],
+    [{ clusterDomain: ".local" }, "Invalid", "clusterDomain"],
+    [{ timeZone: "Mars/Base" }, "Invalid", "timeZone"],
+    [{ showback: { costs: { cpu: -1 } } }, "Invalid", "showback.costs.cpu"],
   ],
 });
 
-itJudges(
-  "settings beside the costs of showback",
+describeValidation(
+  "settings combined with showback costs",
   (setting) => ({
     showback: { costs: { cpu: 1 } },
     settings: [{ file: "/etc/one/oned.conf", value: "2", ...setting }],
   }),
   {
-    allowed: [{ path: "DEFAULT_COST/DISK_COST" }, { path: "LOG/DEBUG_LEVEL" }],
-    refused: ["DEFAULT_COST/CPU_COST", "default_cost/cpu_cost", "DEFAULT_COST"].map((path) => [
+    valid: [{ path: "DEFAULT_COST/DISK_COST" }, { path: "LOG/DEBUG_LEVEL" }],
+    invalid: ["DEFAULT_COST/CPU_COST", "default_cost/cpu_cost", "DEFAULT_COST"].map((path) => [
       { path },
-      "is also set by `showback.costs.cpu`; remove one of the two.",
+      "Conflict",
+      "settings[0].path",
     ]),
   },
 );
 
-it("bad arguments are all refused at once, whatever group they are in", () => {
+it("validation reports the problems of all inputs at once", () => {
   const args = { version: "6.10", monitorPort: 0, storage: { size: "big" }, database: {} };
-  const named = problemsOf(args, "One").map((problem) => problem.split(":")[0]);
-  expect(named).to.have.members([
+  expect(validate(args, "One").map(({ propertyPath }) => propertyPath)).to.have.members([
     ...["name", "version", "monitorPort", "storage.size", "database.host"],
     "database.existingSecret",
   ]);
@@ -66,24 +65,24 @@ it("bad arguments are all refused at once, whatever group they are in", () => {
 
 const tproxy = { enabled: true };
 const onegateRemoteAddr = "192.0.2.1";
-const off = { onegate: { enabled: false } };
-const isMissing = 'tproxy.onegateRemoteAddr: is missing, and with expose.type "ClusterIP"';
+const withoutOnegate = { onegate: { enabled: false } };
 
-itJudges("where hypervisors reach OneGate", (args) => ({ tproxy, ...args }), {
-  allowed: [
+describeValidation("the OneGate address for hypervisors", (args) => ({ tproxy, ...args }), {
+  valid: [
     { monitorAddress: onegateRemoteAddr },
     { monitorAddress: "one.example.net" },
     { tproxy: { ...tproxy, onegateRemoteAddr } },
     { expose: { type: "LoadBalancer" } },
-    { tproxy: { ...tproxy, onegate: false }, services: off },
+    { tproxy: { ...tproxy, onegate: false }, services: withoutOnegate },
   ],
-  refused: [
-    [{}, isMissing],
-    [{ monitorAddress: "auto" }, isMissing],
-    [{ monitorAddress: "fd00::1" }, "tproxy.onegateRemoteAddr: "],
+  invalid: [
+    [{}, "Required", "tproxy.onegateRemoteAddr"],
+    [{ monitorAddress: "auto" }, "Required", "tproxy.onegateRemoteAddr"],
+    [{ monitorAddress: "fd00::1" }, "Required", "tproxy.onegateRemoteAddr"],
     [
-      { tproxy: { ...tproxy, onegateRemoteAddr }, services: off },
-      "services.onegate.enabled: false leaves the transparent proxy",
+      { tproxy: { ...tproxy, onegateRemoteAddr }, services: withoutOnegate },
+      "Conflict",
+      "services.onegate.enabled",
     ],
   ],
 });

@@ -11,38 +11,40 @@ import { valueOf } from "../../support/settle";
 
 const { publicKey } = sampleKeys.openssh;
 
-/** Whether the part that this function picks is secret in Pulumi's state. */
+/** Returns whether a value is marked as secret. */
 function isSecret(value: pulumi.Input<unknown>): Promise<boolean> {
   return pulumi.isSecret(pulumi.output(value));
 }
 
-/** All texts in a value that aren't secret. */
-async function openTexts(value: unknown): Promise<string[]> {
+/** Lists all strings in a value that aren't marked as secret. */
+async function listPlainStrings(value: unknown): Promise<string[]> {
   if (isDeferred(value)) {
-    return (await isSecret(value)) ? [] : openTexts(await valueOf(value));
+    return (await isSecret(value)) ? [] : listPlainStrings(await valueOf(value));
   }
   if (typeof value !== "object" || value === null) return [String(value)];
-  return (await Promise.all(Object.values(value).map(openTexts))).flat();
+  return (await Promise.all(Object.values(value).map(listPlainStrings))).flat();
 }
 
-/** The paths of a type's properties, and of theirs. */
-function pathsOf({ properties = {} }: ObjectSpec = {}, parent = ""): string[] {
+/** Lists the paths of a type's properties, recursively. */
+function listPaths({ properties = {} }: ObjectSpec = {}, parent = ""): string[] {
   return Object.entries(properties).flatMap(([name, { $ref }]) => [
     `${parent}${name}`,
-    ...($ref === undefined ? [] : pathsOf(referredType($ref), `${parent}${name}.`)),
+    ...($ref === undefined ? [] : listPaths(referredType($ref), `${parent}${name}.`)),
   ]);
 }
 
-describe("arguments in Pulumi's state", () => {
-  it("are all secret that are called like one, but for public keys", () => {
-    const secret = pathsOf(argsSpec()).filter((path) => /(password|key|keyId|token)$/i.test(path));
+describe("inputs in the Pulumi state", () => {
+  it("are secret if they are named like a password, key or token, except public keys", () => {
+    const secret = listPaths(argsSpec()).filter((path) =>
+      /(password|key|keyId|token)$/i.test(path),
+    );
     const isKnown = (path: string): boolean =>
       secretArguments.includes(path) || /\.(hostKey|packageKey)$/.test(path);
     expect(secret).not.to.be.empty;
     expect(secret.filter((path) => !isKnown(path))).to.deep.equal([]);
   });
 
-  it("have every secret marked, however it was given, as the settings have", async () => {
+  it("have every secret marked, whether passed as a string, Output or Promise", async () => {
     for (const defer of [String, pulumi.output, (text: string) => Promise.resolve(text)]) {
       const password = defer("canary-password-123");
       const key = defer(sampleKeys.openssh.privateKey);
@@ -62,7 +64,7 @@ describe("arguments in Pulumi's state", () => {
           login: { ldap: [{ hosts: ["h"], base: "dc=a", user: "u", password }] },
         };
         for (const marked of [secretArgs(args), resolveSettings("one", args)]) {
-          const texts = (await openTexts(marked)).join();
+          const texts = (await listPlainStrings(marked)).join();
           expect(texts)
             .to.contain("bucket")
             .and.not.to.match(/canary|PRIVATE/);
@@ -71,7 +73,7 @@ describe("arguments in Pulumi's state", () => {
     }
   });
 
-  it("have the value of a secret setting marked, and no other", async () => {
+  it("have the value of a setting marked only if the setting is secret", async () => {
     const { settings = [] } = secretArgs(scenarios["everything"] ?? minimal);
     expect(await Promise.all(settings.map(({ value }) => isSecret(value)))).to.deep.equal([
       false,
@@ -79,7 +81,7 @@ describe("arguments in Pulumi's state", () => {
     ]);
   });
 
-  it("are else as the user gave them", () => {
+  it("are otherwise unchanged", () => {
     expect(secretArgs(minimal)).to.deep.equal(minimal);
     const removal = { file: "/etc/one/oned.conf", path: "A", action: "rm", secret: true } as const;
     expect(secretArgs({ ...minimal, settings: [removal] }).settings).to.deep.equal([removal]);

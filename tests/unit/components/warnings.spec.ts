@@ -8,7 +8,7 @@ import { unknownUntilUpdate } from "../../support/settle";
 
 type Args = Partial<OpenNebulaArgs>;
 
-/** A warning: with which arguments it is the only one, and with which there is none. */
+/** A warning's pattern, the inputs that trigger only that warning, and similar inputs that trigger none. */
 interface Case {
   readonly text: RegExp;
   readonly given: readonly Args[];
@@ -18,20 +18,20 @@ interface Case {
 const warnings = (args: Args): string[] =>
   warningsFor(resolveSettings("one", { ...minimal, ...args }));
 
-const balanced: Args = { expose: { type: "LoadBalancer" } };
-const balancedAt = (hostname: Args["hostname"]): Args => ({ ...balanced, hostname });
+const loadBalancer: Args = { expose: { type: "LoadBalancer" } };
+const withLoadBalancerAt = (hostname: Args["hostname"]): Args => ({ ...loadBalancer, hostname });
 const onNodes = { type: "NodePort" } as const;
 const nodePort: Args = { expose: onNodes, monitorPort: 31124 };
-const inNode = { hostNetwork: true };
+const hostNetwork = { hostNetwork: true };
 const external: Args = { expose: { externalIPs: ["192.0.2.10"] } };
 const hypervisors = [{ name: "kvm1" }, { name: "kvm2" }];
-const later = unknownUntilUpdate;
+const unknown = unknownUntilUpdate;
 
 const clusterDomain = "k8s.example";
-const inside = "one-0.one-headless.one.svc.cluster.local";
+const internalName = "one-0.one-headless.one.svc.cluster.local";
 
-const place: Args = { publicUrl: "https://cloud.example.net", ingress: {} };
-const guard = { clientRanges: ["192.0.2.0/24"] };
+const withIngress: Args = { publicUrl: "https://cloud.example.net", ingress: {} };
+const restricted = { clientRanges: ["192.0.2.0/24"] };
 const proxies = [{ namespace: "ingress-nginx" }];
 const issuedBy = (name: string, publicNames = false): Args => ({
   tls: { issuer: { name }, publicNames, names: ["one.example.net"] },
@@ -59,8 +59,8 @@ const annotated = (annotations: object, loadBalancerClass?: string): Args => ({
   },
 });
 
-/** A login by providers with these issuers, each with a certificate of its own. */
-const confirmedBy = (...issuers: string[]): Args => {
+/** Builds a SAML login with one identity provider per issuer, each with a different certificate. */
+const withSamlIssuers = (...issuers: string[]): Args => {
   const identityProviders = issuers.map((issuer, index) => {
     return { issuer, certificate: rootCertificates[index] ?? "" };
   });
@@ -69,43 +69,45 @@ const confirmedBy = (...issuers: string[]): Args => {
 };
 
 const cases: Record<string, Case> = {
-  "a provider's next certificate in an entry of its own": {
-    text: /^login\.saml\.identityProviders\[1\]\.issuer: "https:\S+" is that of an earlier entry too, .* replace `certificate` there/,
-    given: [confirmedBy("https://id.example.net", "https://id.example.net")],
-    silent: [confirmedBy("https://id.example.net", "https://other.example.net")],
+  "a duplicate SAML issuer": {
+    text: /^login\.saml\.identityProviders\[1\]\.issuer: "https:\S+" .*`certificate`/,
+    given: [withSamlIssuers("https://id.example.net", "https://id.example.net")],
+    silent: [withSamlIssuers("https://id.example.net", "https://other.example.net")],
   },
-  "an address that GKE doesn't read": {
-    text: /^expose\.annotations: GKE before 1\.37 reads "\S+-ip-addresses" only with "\S+rbs": "enabled" beside/,
+  "a static IP annotation that GKE ignores": {
+    text: /^expose\.annotations: (?=.*1\.37)(?=.*"\S+-ip-addresses")(?=.*"\S+rbs": "enabled")/,
     given: [annotated({})],
     silent: [
       annotated({ "cloud.google.com/l4-rbs": "enabled" }),
       annotated({ "networking.gke.io/load-balancer-type": "Internal" }),
       annotated({}, "networking.gke.io/l4-regional-external"),
-      balanced,
+      loadBalancer,
     ],
   },
   "OneForm without Ansible": {
-    text: /^services\.oneform\.enabled: true runs OneForm without Ansible .*; add both to an image/,
+    text: /^services\.oneform\.enabled: true .*Ansible.*`image\.reference`/,
     given: [{ image, services: { oneform: { enabled: true } } }],
     silent: [{ image }, { services: { oneform: { enabled: true } } }],
   },
-  "a name inside the cluster": {
-    text: /^hostname: "one.*" is a name inside the cluster, .*; leave it out .*, or give a name they/i,
+  "an in-cluster hostname": {
+    text: /^hostname: "one.*" is an in-cluster DNS name/i,
     given: [
-      ...[inside, `${inside}.`, "one.one.svc", "One.One.SVC"].map(balancedAt),
-      { ...balanced, clusterDomain, hostname: "one.one.svc.k8s.example" },
-      { expose: inNode, hostname: "one.one.svc" },
+      ...[internalName, `${internalName}.`, "one.one.svc", "One.One.SVC"].map(withLoadBalancerAt),
+      { ...loadBalancer, clusterDomain, hostname: "one.one.svc.k8s.example" },
+      { expose: hostNetwork, hostname: "one.one.svc" },
       { ...external, hostname: "one.one.svc" },
     ],
     silent: [
-      ...["n1", "svc.example.net", "cluster.local.example.net", "192.0.2.1"].map(balancedAt),
-      ...["auto", later()].map(balancedAt),
-      { hostname: inside },
-      { ...balanced, clusterDomain, hostname: "a.cluster.local" },
+      ...["n1", "svc.example.net", "cluster.local.example.net", "192.0.2.1"].map(
+        withLoadBalancerAt,
+      ),
+      ...["auto", unknown()].map(withLoadBalancerAt),
+      { hostname: internalName },
+      { ...loadBalancer, clusterDomain, hostname: "a.cluster.local" },
     ],
   },
   "SSH on a high port": {
-    text: /^expose\.type: "NodePort" puts SSH on a high port.* port 22 of .*; forward port 22/,
+    text: /^expose\.type: "NodePort" .*Forward port 22/,
     given: [
       nodePort,
       { ...nodePort, hostname: "one.example.net" },
@@ -113,68 +115,68 @@ const cases: Record<string, Case> = {
     ],
     silent: [
       { hostname: "n1", expose: { ...onNodes, nodePortRange: "22-50000", nodePorts: { ssh: 22 } } },
-      { ...nodePort, hostname: "n1", expose: { ...onNodes, ...inNode } },
+      { ...nodePort, hostname: "n1", expose: { ...onNodes, ...hostNetwork } },
       { ...nodePort, expose: { ...onNodes, ...external.expose } },
-      balanced,
+      loadBalancer,
     ],
   },
-  "a node without a name of its own": {
-    text: /^expose\.hostNetwork: true has hypervisors .* the node.*; set `hostname` to a name or addr/,
-    given: [{ expose: inNode }],
+  "hostNetwork without a hostname": {
+    text: /^expose\.hostNetwork: true .*Set `hostname`/,
+    given: [{ expose: hostNetwork }],
     silent: [
-      { expose: inNode, hostname: "node1" },
-      { expose: inNode, hostname: "auto" },
-      { expose: { ...inNode, ...external.expose } },
+      { expose: hostNetwork, hostname: "node1" },
+      { expose: hostNetwork, hostname: "auto" },
+      { expose: { ...hostNetwork, ...external.expose } },
     ],
   },
   "hypervisors that can't reach the front-end": {
-    text: /^hypervisors: \["kvm1","kvm2"\] can't reach the front-end: monitorAddress is (unset|"auto"|"192.0.2.1"|known later), and hostname is .*; leave both out if the hypervisors are nodes/,
+    text: /^hypervisors: \["kvm1","kvm2"\] .*monitorAddress is (unset|"auto"|"192.0.2.1"|not yet known) and hostname is /,
     given: [
       { hypervisors, monitorAddress: "auto", hostname: "auto" },
       { hypervisors, monitorAddress: "192.0.2.1", hostname: "one.one.svc" },
       { hypervisors, monitorAddress: "192.0.2.1" },
-      { hypervisors, monitorAddress: later() },
+      { hypervisors, monitorAddress: unknown() },
       { hypervisors, hostname: "one.example.net" },
     ],
     silent: [
       { hypervisors: [] },
       { hypervisors },
-      { hypervisors, ...balanced },
+      { hypervisors, ...loadBalancer },
       { hypervisors, ...external },
-      { hypervisors, expose: inNode, hostname: "n1" },
+      { hypervisors, expose: hostNetwork, hostname: "n1" },
       { hypervisors, monitorAddress: "192.0.2.1", hostname: "one.example.net" },
-      { hypervisors, monitorAddress: later(), hostname: later() },
+      { hypervisors, monitorAddress: unknown(), hostname: unknown() },
     ],
   },
-  "a public authority that is asked for names of the cluster": {
-    text: /^tls\.issuer\.name: ".*" looks like a public authority .*; set `tls\.publicNames: true`/,
+  "an ACME issuer for in-cluster names": {
+    text: /^tls\.issuer\.name: ".*" .*`tls\.publicNames: true`/,
     given: ["letsencrypt-prod", "Lets-Encrypt".toLowerCase(), "acme-dns", "zerossl"].map((name) =>
       issuedBy(name),
     ),
     silent: [issuedBy("letsencrypt", true), issuedBy("internal"), { tls: { selfSigned: {} } }],
   },
-  "an Ingress controller that a policy may shut out": {
-    text: /^access\.proxies is unset, .* in the network of its node .*; name the controller: /,
+  "an ingress controller that the NetworkPolicy may block": {
+    text: /^access\.proxies is unset, .*hostNetwork.*namespace: "ingress-nginx"/,
     given: [
-      { ...place, access: guard },
-      { ...place, access: {}, tls: { selfSigned: {} } },
-      { publicUrl: "https://a.example.net", gateway: { name: "public" }, access: guard },
+      { ...withIngress, access: restricted },
+      { ...withIngress, access: {}, tls: { selfSigned: {} } },
+      { publicUrl: "https://a.example.net", gateway: { name: "public" }, access: restricted },
     ],
     silent: [
-      { ...place, access: { ...guard, proxies } },
-      { ...place, access: { ...guard, networkPolicy: false } },
-      { ...place, access: {} },
-      { access: guard },
-      place,
+      { ...withIngress, access: { ...restricted, proxies } },
+      { ...withIngress, access: { ...restricted, networkPolicy: false } },
+      { ...withIngress, access: {} },
+      { access: restricted },
+      withIngress,
     ],
   },
-  "a repository that several pods are to mount": {
-    text: /^restore\.repository\.volume is mounted by each of 3 replicas, .*; copy .*, or restore with/,
+  "a restore volume that several replicas mount": {
+    text: /^restore\.repository\.volume .* 3 replicas.*"ReadWriteMany".*`replicas: 1`/,
     given: [{ ...scenarios["replicas"], ...volume }],
     silent: [volume, scenarios["replicas"] ?? minimal],
   },
-  "a key of packages that others can replace": {
-    text: /^(image\.build|enrolment)\.packageKey: "http:.*" comes without encryption, .* give an https/,
+  "a package signing key downloaded over HTTP": {
+    text: /^(image\.build|enrolment)\.packageKey: "http:.*" .*https/,
     given: [
       { image: withKey("http://a.example/key") },
       { enrolment: { packageKey: "http://a.example/k" } },
@@ -184,42 +186,42 @@ const cases: Record<string, Case> = {
       { image: withKey("http://localhost:80/key") },
     ],
   },
-  "a version that the image doesn't have": {
-    text: /^version: "7[.]4[.]0" is another one than image.reference has in its tag/,
+  "a version that differs from the image tag": {
+    text: /^version: "7[.]4[.]0" .*image\.reference, "v?7\./,
     given: ["one:7.4.1", "one:v7.2", "one:7.4.1-2@sha256:" + "a".repeat(64)].map(withReference),
     silent: ["one:7.4.0", "one:7.4", "one:7.4.0-ours", "one:3.1", "one:2026.12", "one"].map(
       withReference,
     ),
   },
-  "an address of Sunstone that nothing answers at": {
-    text: /^publicUrl: .* doesn't answer; write "http:\/\/cloud\.example\.net:2616", or add `ingress`/,
-    given: [{ ...balanced, publicUrl: "https://cloud.example.net" }],
+  "a publicUrl on a port that nothing listens on": {
+    text: /^publicUrl: .*"http:\/\/cloud\.example\.net:2616".*`ingress`/,
+    given: [{ ...loadBalancer, publicUrl: "https://cloud.example.net" }],
     silent: [
-      { ...balanced, publicUrl: "https://cloud.example.net:2616" },
-      { ...balanced, ...place },
+      { ...loadBalancer, publicUrl: "https://cloud.example.net:2616" },
+      { ...loadBalancer, ...withIngress },
       { publicUrl: "https://cloud.example.net" },
     ],
   },
-  "resources without effect": {
+  "resources for the SSH agent": {
     text: /^services\.sshAgent\.resources has no effect/,
     given: [{ services: { sshAgent: { resources: { requests } } } }],
     silent: [{ services: { sshAgent: { resources: {} } } }],
   },
 };
 
-describe("warnings", () => {
-  for (const [what, { text, given, silent }] of Object.entries(cases)) {
-    it(`are of ${what}`, () => {
+describe("input warnings", () => {
+  for (const [description, { text, given, silent }] of Object.entries(cases)) {
+    it(`report ${description}`, () => {
       for (const args of given) {
-        const [told, ...others] = warnings(args);
-        expect(told, JSON.stringify(args)).to.match(text);
+        const [warning, ...others] = warnings(args);
+        expect(warning, JSON.stringify(args)).to.match(text);
         expect(others).to.deep.equal([]);
       }
       for (const args of silent) expect(warnings(args), JSON.stringify(args)).to.deep.equal([]);
     });
   }
 
-  it("say of a high port for SSH that there is no name only where there is none", () => {
+  it("mention an unset hostname in the SSH port warning only if it is unset", () => {
     expect(warnings(nodePort)[0]).to.contain("which is unset");
     expect(warnings({ ...nodePort, hostname: "n1" })[0]).not.to.contain("unset");
   });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { keyOf, keyRule } from "../../../../components/configuration/key";
 
-describe("A key of a configuration file", () => {
-  for (const [path, levels, word] of [
+describe("onecfg key", () => {
+  for (const [path, levels, token] of [
     ["PORT", ["PORT"], "PORT"],
     ["LOG/DEBUG_LEVEL", ["LOG", "DEBUG_LEVEL"], "LOG/DEBUG_LEVEL"],
     ["/LOG//DEBUG_LEVEL/", ["LOG", "DEBUG_LEVEL"], "/LOG//DEBUG_LEVEL/"],
@@ -16,8 +16,8 @@ describe("A key of a configuration file", () => {
     ['"TM_MAD_CONF/\\"a b\\"/X"', ["TM_MAD_CONF", '"a b"', "X"], '"TM_MAD_CONF/\\"a b\\"/X"'],
     ["größe/wert", ["größe", "wert"], "größe/wert"],
   ] as const) {
-    it(`${path} is read and written as onecfg does`, () => {
-      expect(keyOf(path)).to.deep.equal({ levels, word });
+    it(`parses and formats ${path}`, () => {
+      expect(keyOf(path)).to.deep.equal({ levels, word: token });
       expect(keyRule(true)(path)).to.equal(undefined);
     });
   }
@@ -25,14 +25,14 @@ describe("A key of a configuration file", () => {
   for (const path of [
     ...["", "/", "//", '""', " ", " A", "A ", "A\nB", "A\tB", "A\u00a0B", "a \\b", "x".repeat(257)],
   ]) {
-    it(`isn't ${JSON.stringify(path).slice(0, 20)}`, () => {
-      expect(keyRule(true)(path)).to.match(/^is not a key as onecfg writes it; write levels/);
+    it(`rejects ${JSON.stringify(path).slice(0, 20)}`, () => {
+      expect(keyRule(true)(path)).to.match(/^is not a valid onecfg key/);
     });
   }
 
-  it("has quotes inside in files of oned's syntax alone", () => {
+  it("allows quoted names only in files with oned.conf syntax", () => {
     for (const path of ['"server 1"/:host', 'a/"b"', '"a"b']) {
-      expect(keyRule(false)(path), path).to.match(/^has quotes around a part of the key; put/);
+      expect(keyRule(false)(path), path).to.match(/^has quotes around part of the key/);
     }
     expect(keyRule(false)('"server 1/:host"')).to.equal(undefined);
   });

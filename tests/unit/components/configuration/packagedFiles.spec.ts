@@ -5,14 +5,14 @@ const oned = "/etc/one/oned.conf";
 const [flow, gate] = ["/etc/one/oneflow-server.conf", "/etc/one/onegate-server.conf"];
 const fireedge = "/etc/one/fireedge-server.conf";
 
-/** What a preview says of a setting; "" if that is nothing. */
-function told(version: string, file: string, path = "A"): string {
+/** Returns the warning about a setting, or "" if there is none. */
+function getWarning(version: string, file: string, path = "A"): string {
   const setting = { file, path, value: "1", action: "set", secret: false } as const;
   return unknownSettings(version, [setting], { services: { oneks: { enabled: true } } }).join();
 }
 
-describe("What a version's packages bring", () => {
-  it("is known of each file, or nothing is said", () => {
+describe("warnings about unknown settings", () => {
+  it("accept a packaged file, and any file of an unknown version", () => {
     for (const [version, file] of [
       ["7.0", oned],
       ["7.4.0", "/etc/one/auth/ldap_auth.conf"],
@@ -27,12 +27,12 @@ describe("What a version's packages bring", () => {
       ["7.10", "/etc/one/anything.conf"],
       ["8.0", "/etc/one/anything.conf"],
     ] as const) {
-      expect(told(version, file), `${version} ${file}`).not.to.contain("isn't among the files");
+      expect(getWarning(version, file), `${version} ${file}`).not.to.contain("settings[0].file");
     }
-    expect(told("7.6", oned)).to.equal("");
+    expect(getWarning("7.6", oned)).to.equal("");
   });
 
-  it("lacks files with a wrong name, and those of other versions", () => {
+  it("report a misnamed file and a file of another version", () => {
     const names = ["sched.conf", "sunstone-server.conf", "Oned.conf", "oned", "ldap_auth.conf"];
     const files = [...names, "onegate.conf", "monitord", "oneform-server.conf"].map(
       (name) => `/etc/one/${name}`,
@@ -44,14 +44,14 @@ describe("What a version's packages bring", () => {
       ...[...files, ...remotes].map((path) => ["7.4", path] as const),
       ["7.0.1", "/etc/one/auth/saml_auth.conf"] as const,
     ]) {
-      expect(told(version, file), file).to.match(
-        /^settings\[0\]\.file: "\S+" isn't among the files of OpenNebula 7\..*; (check its name|write "\S+")\.$/,
+      expect(getWarning(version, file), file).to.match(
+        /^settings\[0\]\.file: "\S+" is not a file of OpenNebula 7\..*(Check the name|Use "\S+")\.$/,
       );
     }
   });
 
-  it("is known of each key, and the part of one that is odd is named", () => {
-    for (const [file, path, odd] of [
+  it("name the unknown level of a key", () => {
+    for (const [file, path, unknownLevel] of [
       [oned, "LOG/DEBUG_LEVEL"],
       [oned, 'VM_MAD/"kvm"/THREADS'],
       [oned, 'TM_MAD_CONF/"my tm"/LN_TARGET'],
@@ -73,9 +73,13 @@ describe("What a version's packages bring", () => {
       [gate, ":permission/:vm/:update", ":permission"],
       [fireedge, ":session_expiration", ":session_expiration"],
     ] as const) {
-      const said = told("7.4", file, path);
-      if (odd === undefined) expect(said, path).to.equal("");
-      else expect(said).to.contain(`has "${odd}", which ${file} of OpenNebula 7.4 doesn't`);
+      const warning = getWarning("7.4", file, path);
+      if (unknownLevel === undefined) expect(warning, path).to.equal("");
+      else {
+        expect(warning).to.contain(
+          `"${unknownLevel}", which is unknown in ${file} of OpenNebula 7.4`,
+        );
+      }
     }
   });
 });

@@ -12,19 +12,19 @@ import { packageRoot } from "../../../../components/util";
 const resolved = { monitorPort: defaultMonitorPort, services: {}, tls: {} };
 const all = { ...resolved, services: { oneform: { enabled: true }, oneks: { enabled: true } } };
 
-const namesOf = (version: string, settings: Omit<PortSettings, "version"> = all): string[] =>
+const listPortNames = (version: string, settings: Omit<PortSettings, "version"> = all): string[] =>
   listeningPorts({ version, ...settings }).map(({ name }) => name);
 
-/** "2633 TCP" and so on. */
-function exposedPorts(): string[] {
+/** Lists the ports that the Dockerfile exposes, such as "2633 TCP". */
+function listExposedPorts(): string[] {
   const dockerfile = readFileSync(join(packageRoot(), "docker", "Dockerfile"), "utf8");
   return [...dockerfile.matchAll(/^EXPOSE (.+)$/gm)]
     .flatMap(([, ports = ""]) => ports.split(" "))
     .map((port) => (port.includes("/") ? port : `${port}/tcp`).replace("/", " ").toUpperCase());
 }
 
-describe("table of ports", () => {
-  it("has OpenNebula's numbers, in the order that Services have them, as the Dockerfile", () => {
+describe("port table", () => {
+  it("lists OpenNebula's ports in Service order, and matches the Dockerfile", () => {
     expect(portTable.map(({ name, number, protocol }) => `${name} ${number} ${protocol}`)).to.eql([
       "oned 2633 TCP",
       "grpc 2634 TCP",
@@ -44,31 +44,31 @@ describe("table of ports", () => {
       "oneform-tls 23013 TCP",
       "oneks-tls 20780 TCP",
     ]);
-    // Of the roles that run unless users say otherwise.
-    const usual = portTable.filter(({ name }) => !/^one(form|ks)/.test(name));
-    expect(exposedPorts()).to.have.members(
-      usual.map(({ number, protocol }) => `${number} ${protocol}`),
+    // The Dockerfile exposes only the ports of daemons that are enabled by default.
+    const defaultPorts = portTable.filter(({ name }) => !/^one(form|ks)/.test(name));
+    expect(listExposedPorts()).to.have.members(
+      defaultPorts.map(({ number, protocol }) => `${number} ${protocol}`),
     );
   });
 });
 
-describe("ports of a front-end", () => {
-  it("are those of its version, without gRPC before 7.2", () => {
+describe("listening ports of a front-end", () => {
+  it("include gRPC only from OpenNebula 7.2", () => {
     const names = portTable.map((port) => port.name);
-    for (const version of ["7.2", "7.4.0", "8.0"]) expect(namesOf(version)).to.eql(names);
-    expect(namesOf("7.0.1")).to.eql(names.filter((name) => !name.startsWith("grpc")));
+    for (const version of ["7.2", "7.4.0", "8.0"]) expect(listPortNames(version)).to.eql(names);
+    expect(listPortNames("7.0.1")).to.eql(names.filter((name) => !name.startsWith("grpc")));
   });
 
-  it("lack those of roles that don't run, with and without TLS", () => {
+  it("omit disabled daemons, with and without TLS", () => {
     const plain = ["oned", "grpc", "oneflow", "onegate", "monitord-tcp", "monitord-udp", "ssh"];
     const services = { fireedge: { enabled: false } };
-    expect(namesOf("7.4", { ...resolved, services, tls: undefined })).to.deep.equal(plain);
+    expect(listPortNames("7.4", { ...resolved, services, tls: undefined })).to.deep.equal(plain);
     const secured = ["oned", "grpc", "oneflow", "onegate"].map((name) => `${name}-tls`);
-    expect(namesOf("7.4", { ...resolved, services })).to.deep.equal([...plain, ...secured]);
+    expect(listPortNames("7.4", { ...resolved, services })).to.deep.equal([...plain, ...secured]);
   });
 
-  it("have a monitoring port whose name changes with it, in the length that Kubernetes allows", () => {
-    const names = namesOf("7.4", { ...all, monitorPort: 65535 });
+  it("include a custom monitoring port number in the port name, within the Kubernetes length limit", () => {
+    const names = listPortNames("7.4", { ...all, monitorPort: 65535 });
     expect(names).to.include.members(["mon-tcp-65535", "mon-udp-65535"]);
     expect(names.join()).not.to.contain("monitord");
     for (const name of [...names, ...portTable.map((port) => port.name)]) {

@@ -1,7 +1,9 @@
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
-itJudges("resources of a role", (resources) => ({ services: { oned: { resources } } }), {
-  allowed: [
+const path = "services.oned.resources";
+
+describeValidation("container resources", (resources) => ({ services: { oned: { resources } } }), {
+  valid: [
     { requests: { cpu: "250m", memory: "512Mi" } },
     { requests: { cpu: 2, memory: 536870912 } },
     { requests: { cpu: "2" }, limits: { cpu: "2000m" } },
@@ -13,26 +15,31 @@ itJudges("resources of a role", (resources) => ({ services: { oned: { resources 
     { limits: { "example.net/gpu": "2", cpu: "0.1" } },
     { requests: { cpu: "0" } },
   ],
-  refused: [
-    [{ requests: { memory: "512m" } }, 'requests.memory: "512m" asks for thousandths of a byte'],
-    [{ requests: { memory: "lots" } }, 'requests.memory: "lots" is not a quantity'],
-    [{ requests: { cpu: "-1" } }, 'requests.cpu: "-1" is negative'],
-    [{ requests: { cpu: "2" }, limits: { cpu: "1" } }, '"2" is more than the limit of 1'],
-    [{ requests: { memory: "1Gi" }, limits: { memory: "1G" } }, '"1Gi" is more than the limit of'],
-    [{ limits: { cpus: "1" } }, 'limits: "cpus" is not a resource of a container'],
-    [{ limits: { gpu: "1" } }, 'limits: "gpu" is not a resource of a container'],
-    [{ limits: { "a/b/c": "1" } }, 'limits: "a/b/c" is not a resource'],
-    [{ limits: { "requests.example.net/gpu": "1" } }, "is not a resource of a container"],
-    [{ limits: { memory: "1Gi", "hugepages-x": "2Mi" } }, '"hugepages-x" is not a resource'],
-    [{ requests: { "example.net/gpu": "1" } }, 'gpu: "1" must be the limit as well'],
+  invalid: [
+    [{ requests: { memory: "512m" } }, "Invalid", `${path}.requests.memory`],
+    [{ requests: { memory: "lots" } }, "Invalid", `${path}.requests.memory`],
+    [{ requests: { cpu: "-1" } }, "Invalid", `${path}.requests.cpu`],
+    [{ requests: { cpu: "2" }, limits: { cpu: "1" } }, "Invalid", `${path}.requests.cpu`],
+    [
+      { requests: { memory: "1Gi" }, limits: { memory: "1G" } },
+      "Invalid",
+      `${path}.requests.memory`,
+    ],
+    [{ limits: { cpus: "1" } }, "Invalid", `${path}.limits`],
+    [{ limits: { gpu: "1" } }, "Invalid", `${path}.limits`],
+    [{ limits: { "a/b/c": "1" } }, "Invalid", `${path}.limits`],
+    [{ limits: { "requests.example.net/gpu": "1" } }, "Invalid", `${path}.limits`],
+    [{ limits: { memory: "1Gi", "hugepages-x": "2Mi" } }, "Invalid", `${path}.limits`],
+    [{ requests: { "example.net/gpu": "1" } }, "Invalid", `${path}.requests.example.net/gpu`],
     [
       { requests: { "example.net/gpu": "1" }, limits: { "example.net/gpu": "2" } },
-      'gpu: "1" must be the limit as well',
+      "Invalid",
+      `${path}.requests.example.net/gpu`,
     ],
-    [{ limits: { "example.net/gpu": "0.5" } }, '"0.5" is not a whole number of pieces of 1'],
-    [{ limits: { cpu: "1", "hugepages-2Mi": "3Mi" } }, "not a whole number of pieces of 2097152"],
-    [{ limits: { "hugepages-2Mi": "4Mi" } }, "resources: has huge pages without cpu or memory"],
-    [{ limits: { memory: "1 Gi" } }, 'limits.memory: "1 Gi" is not a quantity'],
-    [{ limits: { cpu: "one" } }, 'limits.cpu: "one" is not a quantity'],
+    [{ limits: { "example.net/gpu": "0.5" } }, "Invalid", `${path}.limits.example.net/gpu`],
+    [{ limits: { cpu: "1", "hugepages-2Mi": "3Mi" } }, "Invalid", `${path}.limits.hugepages-2Mi`],
+    [{ limits: { "hugepages-2Mi": "4Mi" } }, "Required", path],
+    [{ limits: { memory: "1 Gi" } }, "Invalid", `${path}.limits.memory`],
+    [{ limits: { cpu: "one" } }, "Invalid", `${path}.limits.cpu`],
   ],
 });

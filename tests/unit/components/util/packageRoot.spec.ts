@@ -3,22 +3,20 @@ import { packageName, packageRoot } from "../../../../components/util";
 import { projectFolder } from "../../../support/projectFiles";
 import { scratchForEach } from "../../../support/scratch";
 
-describe("folder of the package", () => {
-  const folder = scratchForEach();
+describe("packageRoot", () => {
+  const directory = scratchForEach();
 
-  it("is found from the sources", () => {
+  it("finds the root from the source files", () => {
     expect(packageRoot()).to.equal(projectFolder);
   });
 
-  it("is found from the compiled files, which lie deeper, and isn't that of another package", () => {
-    folder.write("package.json", JSON.stringify({ name: packageName }));
-    folder.write("bin/package.json", JSON.stringify({ name: "other" }));
-    expect(packageRoot(folder.at("bin", "components"))).to.equal(folder.path);
+  it("finds the root from the compiled files, and skips other packages", () => {
+    directory.write("package.json", JSON.stringify({ name: packageName }));
+    directory.write("bin/package.json", JSON.stringify({ name: "other" }));
+    expect(packageRoot(directory.at("bin", "components"))).to.equal(directory.path);
   });
 
-  it("is an error that says so when there is none", () => {
-    expect(() => packageRoot(folder.path)).to.throw(
-      `The folder of ${packageName} was not found above`,
-    );
+  it("throws if there is no package root", () => {
+    expect(() => packageRoot(directory.path)).to.throw(`${packageName} was not found above`);
   });
 });

@@ -3,15 +3,15 @@ import { expect } from "chai";
 import fc from "fast-check";
 import { shell } from "../../../../components/util";
 
-/** The words that a shell reads. A terminal's shell replaces "!" as well. */
-function wordsOf(lines: readonly string[]): string[] {
+/** Returns the words that bash parses from each line, with history expansion enabled as in an interactive shell. */
+function parseWithBash(lines: readonly string[]): string[] {
   const input = ["set -o history -o histexpand", ...lines.map((line) => `printf '%s\\0' ${line}`)];
   const options = { input: input.join("\n"), encoding: "utf8" } as const;
   return execFileSync("bash", ["--norc", "--noprofile"], options).split("\0").slice(0, -1);
 }
 
-describe("a command for people to paste", () => {
-  it("shows plain words as they are", () => {
+describe("shell template tag", () => {
+  it("quotes only the values that need it", () => {
     expect(shell`kubectl -n ${"one"} delete job/${"one-backup-1"} --timeout=${5}s`).to.equal(
       "kubectl -n one delete job/one-backup-1 --timeout=5s",
     );
@@ -19,7 +19,7 @@ describe("a command for people to paste", () => {
     expect(shell`onehost flush ${["kvm1", "kvm 2"]}`).to.equal("onehost flush kvm1 'kvm 2'");
   });
 
-  it("gives the shell each value as one word", () => {
+  it("passes each value to the shell as one word", () => {
     const known = [
       ...["", "`id`", "$(id)", "it's", "!!", "!x'!y", "a;b", "~root", "=ls", "*", "#", "\\", '"'],
       ...["a\nb", "\r", "\u001B[2J", "\u009B31m", "\u202Egnp", "\u2028", "名前", "e\u0301", "👩‍💻"],
@@ -27,10 +27,10 @@ describe("a command for people to paste", () => {
     const unit = fc.constantFrom(..."'\"`$!\\ \n\u0003\u009B\u202Eaé7=~".split(""));
     const random = fc.sample(fc.string({ unit, maxLength: 12 }), { numRuns: 300, seed: 1 });
     const all = [...known, ...random];
-    expect(wordsOf(all.map((text) => shell`${text}`))).to.deep.equal(all);
+    expect(parseWithBash(all.map((text) => shell`${text}`))).to.deep.equal(all);
   });
 
-  it("has nothing on which a terminal acts", () => {
+  it("escapes terminal control characters", () => {
     const lines = ["\u001B]0;x\u0007", "a\u009B2J", "\u202Eb", "a\nb"].map(
       (text) => shell`x ${text}`,
     );

@@ -5,61 +5,64 @@ import { checkInput } from "../../../../components/validation/inputs";
 import { Problems, type Rule } from "../../../../components/validation/problems";
 import { isKnown, unknownUntilUpdate, valueOf } from "../../../support/settle";
 
-const short: Rule<string> = (value) => (value.length > 3 ? "is too long; shorten it." : undefined);
-const open = 'p: "abcd" is too long; shorten it.';
-const hidden = "p: the value (not shown) is too long; shorten it.";
+const maxLengthRule: Rule<string> = (value) =>
+  value.length > 3 ? "is too long; shorten it." : undefined;
+const withValue = 'p: "abcd" is too long; shorten it.';
+const withoutValue = "p: the value (not shown) is too long; shorten it.";
 
-/** What becomes of an input: its value or the message of its failure, whether it is secret, and what is collected. */
-async function outcome(input: pulumi.Input<string>, isSecret?: boolean): Promise<unknown[]> {
+/** Returns the checked value or its error message, whether it is secret, and the collected problems. */
+async function runCheck(input: pulumi.Input<string>, isSecret?: boolean): Promise<unknown[]> {
   const problems = new Problems();
-  const checked = checkInput(problems, "p", input, { rule: short, isSecret });
+  const checked = checkInput(problems, "p", input, { rule: maxLengthRule, isSecret });
   const found = await valueOf(checked).catch((error: unknown) =>
     error instanceof Error ? error.message : "",
   );
-  const isFailed = found === open || found === hidden;
+  const isFailed = found === withValue || found === withoutValue;
   const isMarked = !isFailed && (await pulumi.isSecret(pulumi.output(checked)));
   return [found, isMarked, ...problems.all];
 }
 
-describe("input check", () => {
-  it("tells deferred values from plain ones", () => {
+describe("checkInput", () => {
+  it("distinguishes deferred values from plain values", () => {
     expect(
       [pulumi.output("a"), Promise.resolve("a"), "a", undefined].map(isDeferred),
     ).to.deep.equal([true, true, false, false]);
   });
 
-  // A plain value is judged at once; a deferred one when it is known, and what uses it waits for that.
-  for (const [what, input, expected, isSecret] of [
+  // A plain value is checked immediately, and a deferred value when it resolves.
+  for (const [description, input, expected, isSecret] of [
     ["a good value", "abc", ["abc", false]],
-    ["a bad value", "abcd", ["abcd", false, open]],
+    ["a bad value", "abcd", ["abcd", false, withValue]],
     ["a good Output", pulumi.output("abc"), ["abc", false]],
-    ["a bad Output", pulumi.output("abcd"), [open, false]],
+    ["a bad Output", pulumi.output("abcd"), [withValue, false]],
     ["a good Promise", Promise.resolve("abc"), ["abc", false]],
-    ["a bad Promise", Promise.resolve("abcd"), [open, false]],
+    ["a bad Promise", Promise.resolve("abcd"), [withValue, false]],
     ["a good secret", pulumi.secret("abc"), ["abc", true]],
-    ["a bad secret", pulumi.secret("canary"), [hidden, false]],
+    ["a bad secret", pulumi.secret("canary"), [withoutValue, false]],
     ["a plain value for a secret", "abc", ["abc", true], true],
     ["an Output for a secret", pulumi.output("abc"), ["abc", true], true],
-    ["a bad value for a secret", "canary", ["canary", true, hidden], true],
-    ["a bad Output for a secret", pulumi.output("canary"), [hidden, false], true],
+    ["a bad value for a secret", "canary", ["canary", true, withoutValue], true],
+    ["a bad Output for a secret", pulumi.output("canary"), [withoutValue, false], true],
   ] as const) {
-    it(`knows what to do with ${what}`, async () => {
-      expect(await outcome(input, isSecret)).to.deep.equal(expected);
+    it(`handles ${description}`, async () => {
+      expect(await runCheck(input, isSecret)).to.deep.equal(expected);
     });
   }
 
-  it("says nothing of a value that is unknown at preview", async () => {
+  it("reports nothing for a value that is unknown in a preview", async () => {
     const problems = new Problems();
-    const gated = checkInput(problems, "p", unknownUntilUpdate(), short);
+    const gated = checkInput(problems, "p", unknownUntilUpdate(), maxLengthRule);
     expect(await isKnown(pulumi.output(gated))).to.equal(false);
     expect(problems.all).to.deep.equal([]);
   });
 
-  it("refuses an Output that turns out to be no text", async () => {
+  it("rejects an Output that doesn't resolve to a string", async () => {
     for (const value of [5, undefined, null, { a: 1 }]) {
       const input = pulumi.output<unknown>(value) as pulumi.Output<string>;
-      const failure = await valueOf(checkInput(new Problems(), "p", input, short)).catch(String);
-      expect(failure).to.match(/p: .*is not a text; give one/);
+      const failure = await valueOf(checkInput(new Problems(), "p", input, maxLengthRule)).catch(
+        String,
+      );
+      expect(failure).to.match(/p: .*must be a string/);
     }
   });
 });

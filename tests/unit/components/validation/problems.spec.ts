@@ -2,14 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { Problems, errorMessage } from "../../../../components/validation/problems";
 
-describe("problems", () => {
+describe("validation problems", () => {
   const tooLong = (value: string): string | undefined =>
     value.length > 3 ? "is too long; shorten it." : undefined;
-  const thrownBy = (problems: Problems) => () => {
+  const throwIfAny = (problems: Problems) => () => {
     problems.throwIfAny("one");
   };
 
-  it("show values of every kind, and cut long ones, so that the advice stays in sight", () => {
+  it("show values of any type, and truncate long values so that the hint stays visible", () => {
     expect(errorMessage("p", undefined, "x")).to.equal("p: undefined x");
     expect(errorMessage("p", { a: 1 }, "x")).to.equal('p: {"a":1} x');
     const text = errorMessage("p", "x".repeat(5000), "is too long; shorten it.");
@@ -17,19 +17,19 @@ describe("problems", () => {
     expect(text).to.match(/x\.\.\. is too long; shorten it\.$/);
   });
 
-  it("are thrown all at once, in one error that Pulumi's hosts print", () => {
+  it("are thrown together in one InputPropertiesError", () => {
     const problems = new Problems();
     problems.check("a", "abc", tooLong);
     problems.check("a", "abc", tooLong, true);
-    expect(thrownBy(problems)).not.to.throw();
+    expect(throwIfAny(problems)).not.to.throw();
     problems.check("a", "abcd", tooLong);
     problems.check("b", "canary", tooLong, true);
     problems.add("c", 1, "is one; give two.");
     problems.addWithoutValue("d", "is missing; give one.");
-    expect(thrownBy(problems)).to.throw(
+    expect(throwIfAny(problems)).to.throw(
       pulumi.InputPropertiesError,
       [
-        'OpenNebula "one" has 4 problems in its arguments:',
+        'OpenNebula "one" has 4 invalid inputs:',
         '  - a: "abcd" is too long; shorten it.',
         "  - b: the value (not shown) is too long; shorten it.",
         "  - c: 1 is one; give two.",
@@ -38,11 +38,11 @@ describe("problems", () => {
     );
   });
 
-  it("name no property paths, behind which the engine prints whole values", () => {
+  it("leave the error's property list empty, because the engine would print the values", () => {
     const problems = new Problems();
     problems.add("a", 1, "is one; give two.");
-    expect(thrownBy(problems))
-      .to.throw(pulumi.InputPropertiesError, 'OpenNebula "one" has a problem in its arguments:')
+    expect(throwIfAny(problems))
+      .to.throw(pulumi.InputPropertiesError, 'OpenNebula "one" has 1 invalid input:')
       .with.deep.property("errors", []);
   });
 });

@@ -26,7 +26,7 @@ import { withOwnState } from "../../../support/settle";
 import type { JsonObject } from "../../../support/wire";
 
 /** Declares a hook with the SDK set up as in a plugin, and returns the callback that the engine would invoke. */
-async function registered(declare: () => unknown): Promise<Callback> {
+async function registerHook(declare: () => unknown): Promise<Callback> {
   pulumi.runtime.resetOptions("project", "dev", -1, "127.0.0.1:1", "", false, "");
   await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) });
   return new Promise((resolve) => {
@@ -42,7 +42,7 @@ async function registered(declare: () => unknown): Promise<Callback> {
 
 /** Runs a hook as the engine does before an update. */
 async function runHook(declare: () => unknown, inputs: JsonObject): Promise<void> {
-  const callback = await registered(declare);
+  const callback = await registerHook(declare);
   const request = new ResourceHookRequest().setOldInputs(toStruct(inputs)).serializeBinary();
   const message = new CallbackInvokeRequest().setToken(callback.getToken()).setRequest(request);
   const client = new CallbacksClient(callback.getTarget(), credentials.createInsecure());
@@ -50,22 +50,22 @@ async function runHook(declare: () => unknown, inputs: JsonObject): Promise<void
   client.close();
 }
 
-describe("hooks", () => {
-  it("are left out where there is no engine, so that users can test their programs on mocks", () => {
+describe("resource hooks", () => {
+  it("are omitted without an engine, so that users can test their programs with mocks", () => {
     expect(beforeUpdate("look", () => undefined)).to.deep.equal({});
     expect(onFailure("tell", () => undefined)).to.deep.equal({});
   });
 
-  it("show a check the text of a secret, which the SDK hides", async () => {
+  it("pass the plain value of a secret to the guard", async () => {
     const seen: Inputs[] = [];
-    const look = (inputs: Inputs): unknown => seen.push(inputs);
-    const given = { credentials: { oneadminPassword: marked("canary") }, version: "7.4.0" };
-    await withOwnState(() => runHook(() => beforeUpdate("look", look), given));
+    const guard = (inputs: Inputs): unknown => seen.push(inputs);
+    const inputs = { credentials: { oneadminPassword: marked("canary") }, version: "7.4.0" };
+    await withOwnState(() => runHook(() => beforeUpdate("look", guard), inputs));
     const oldInputs = { credentials: { oneadminPassword: "canary" }, version: "7.4.0" };
     expect(seen).to.deep.equal([{ name: "", oldInputs, newInputs: {}, oldOutputs: {} }]);
   });
 
-  it("show an Output where something is known later", async () => {
+  it("pass an Output for a property that isn't known yet", async () => {
     const endpoint = pulumi.output(new Promise<string>(() => undefined));
     const inputs = await plainValues({ restore: pulumi.secret({ endpoint, force: true }) });
     expect(pulumi.Output.isInstance(inputs["restore"])).to.equal(true);
@@ -73,24 +73,24 @@ describe("hooks", () => {
   });
 });
 
-describe("a value deep inside others", () => {
-  const later = pulumi.output(new Promise<string>(() => undefined));
+describe("access by property path", () => {
+  const unknown = pulumi.output(new Promise<string>(() => undefined));
 
-  it("is found by its path, or isn't there", () => {
+  it("returns the value at the path, or undefined", () => {
     expect(valueAt({ a: { b: 1 } }, ["a", "b"])).to.equal(1);
     expect(valueAt({ a: "text" }, ["a", "b"])).to.equal(undefined);
     expect(valueAt(undefined, ["a"])).to.equal(undefined);
   });
 
-  it("is the same in two places, or another one, whatever its form", () => {
+  it("compares the values at a path deeply", () => {
     expect(isSameAt(["a"], { a: { b: [1] } }, { a: { b: [1] } })).to.equal(true);
     expect(isSameAt(["a"], {}, {})).to.equal(true);
     expect(isSameAt(["a"], { a: 1 }, {})).to.equal(false);
     expect(isSameAt(["a", "b"], { a: { b: "x" } }, { a: { b: "y" } })).to.equal(false);
   });
 
-  it("is neither where it is known later", () => {
-    expect(isSameAt(["a", "b"], { a: { b: "x" } }, { a: later })).to.equal(undefined);
+  it("returns undefined for a comparison with an unknown value", () => {
+    expect(isSameAt(["a", "b"], { a: { b: "x" } }, { a: unknown })).to.equal(undefined);
     expect(isSameAt(["a"], { a: "x" }, { a: pulumi.unknown })).to.equal(undefined);
   });
 });

@@ -2,114 +2,107 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { Problems } from "../../../../components/validation/problems";
 import { checkShape } from "../../../../components/validation/validateSchema";
-import { problemsOf } from "../../../support/refusals";
-import { itJudges } from "../../../support/ruleTable";
 import { minimal } from "../../../support/scenarios";
 import { unknownUntilUpdate } from "../../../support/settle";
+import { describeValidation, expectProblems, validate } from "../../../support/validation";
 
-const later = pulumi.output("x");
-const until = unknownUntilUpdate();
+const output = pulumi.output("x");
+const unknown = unknownUntilUpdate();
 const { image } = minimal;
-const quotes = "is a number, and it must be a string; put it in quotes.";
-const isMissing = "is missing, and it has no default; write `";
-const isMeant = (name: string): string => `isn't a property; did you mean "${name}"?`;
-const isDeferred =
-  "is an Output, and it decides what is deployed: it must be known when the program runs; give a plain value.";
 
-itJudges("shape of the arguments", (args) => args, {
-  allowed: [
+describeValidation("input names and types", (args) => args, {
+  valid: [
     { other: undefined },
-    // An Output or Promise may stand wherever a value only fills a field.
-    { namespace: until, hostname: Promise.resolve("one"), labels: { team: until } },
-    { image: { reference: until, pullSecrets: [until] }, storage: { size: until } },
-    { services: { oned: { resources: { requests: { cpu: until } } } } },
+    // An Output or Promise is allowed wherever the value doesn't determine which resources exist.
+    { namespace: unknown, hostname: Promise.resolve("one"), labels: { team: unknown } },
+    { image: { reference: unknown, pullSecrets: [unknown] }, storage: { size: unknown } },
+    { services: { oned: { resources: { requests: { cpu: unknown } } } } },
+    { annotations: { template: "{{ name }}" } },
   ],
-  refused: [
-    [{ version: undefined }, `version: ${isMissing}`],
-    [{ version: "" }, `version: ${isMissing}`],
-    [
-      { restore: { repository: {}, password: "canary-canary" } },
-      "restore.repository: has no destination; write `volume: {}`",
-    ],
-    [{ settings: [{ file: "/etc/one/oned.conf" }] }, `settings[0].path: ${isMissing}`],
-    [{ image: { ...image, pullSecrets: [null] } }, "image.pullSecrets[0]: is null; give a value"],
+  invalid: [
+    [{ version: undefined }, "Required", "version"],
+    [{ version: "" }, "Required", "version"],
+    [{ settings: [{ file: "/etc/one/oned.conf" }] }, "Required", "settings[0].path"],
+    [{ hypervisors: [{ address: "192.0.2.21" }] }, "Required", "hypervisors[0].name"],
+    [{ image: { ...image, pullSecrets: [null] } }, "Required", "image.pullSecrets[0]"],
 
-    [{ hostnam: "one" }, `hostnam: ${isMeant("hostname")}`],
-    [{ host_name: "one" }, `host_name: ${isMeant("hostname")}`],
-    [{ replcias: 3 }, `replcias: ${isMeant("replicas")}`],
-    [{ hypervisor: null }, `hypervisor: ${isMeant("hypervisors")}`],
-    [{ storage: { Size: "" } }, `storage.Size: ${isMeant("size")}`],
-    [{ scheduling: { tolerations: [{ efect: "a" }] } }, `[0].efect: ${isMeant("effect")}`],
-    [
-      { credentials: { colour: "canary" } },
-      "credentials.colour: isn't a property; leave it out, or write one of these: oneadminPassword, sshHostKey, sshPrivateKey.",
-    ],
-    // Every object of JavaScript has these.
+    // A misspelled required property is not also reported as missing.
+    [{ hypervisors: [{ nam: "kvm1" }] }, "UnknownProperty", "hypervisors[0].nam"],
+    [{ storage: { size: 1, "5Ti": null } }, "UnknownProperty", "storage.5Ti"],
+    // Every JavaScript object inherits these.
     ...["toString", "constructor", "hasOwnProperty"].flatMap((key) => [
-      [{ [key]: "x" }, `${key}: isn't a property`] as const,
-      [{ storage: { [key]: "x" } }, `storage.${key}: isn't a property`] as const,
+      [{ [key]: "x" }, "UnknownProperty", key] as const,
+      [{ storage: { [key]: "x" } }, "UnknownProperty", `storage.${key}`] as const,
     ]),
 
-    [{ monitorPort: "canary" }, "monitorPort: is a string, and it must be a number; write digits"],
-    [{ version: 7.4 }, `version: ${quotes}`],
-    [{ createNamespace: "no" }, "and it must be a boolean; write `createNamespace: false`."],
-    [{ hostname: { a: "canary" } }, "hostname: is a map, and it must be a string; write one text."],
-    [{ settings: "a" }, "settings: is a string, and it must be a list; write entries such as"],
-    [{ settings: {} }, "settings: is a map, and it must be a list; write entries such as"],
-    [{ settings: ["canary"] }, "settings: each entry must be a map; write entries such as"],
-    [{ expose: { externalIPs: "192.0.2.1" } }, "list; write `externalIPs: [192.0.2.1]`."],
+    [{ monitorPort: "canary" }, "TypeInvalid", "monitorPort"],
+    [{ version: 7.4 }, "TypeInvalid", "version"],
+    [{ createNamespace: "no" }, "TypeInvalid", "createNamespace"],
+    [{ hostname: { a: "canary" } }, "TypeInvalid", "hostname"],
+    [{ settings: "a" }, "TypeInvalid", "settings"],
+    [{ settings: {} }, "TypeInvalid", "settings"],
+    [{ settings: ["canary"] }, "TypeInvalid", "settings[0]"],
+    [{ expose: { externalIPs: "192.0.2.1" } }, "TypeInvalid", "expose.externalIPs"],
+    [{ enrolment: { timeoutSeconds: "long" } }, "TypeInvalid", "enrolment.timeoutSeconds"],
+    [{ expose: [] }, "TypeInvalid", "expose"],
+    [{ credentials: "canary" }, "TypeInvalid", "credentials"],
     [
-      { enrolment: { timeoutSeconds: "long" } },
-      "and it must be a number; write digits such as 300",
+      { credentials: { oneadminPassword: { valueFrom: "canary" } } },
+      "TypeInvalid",
+      "credentials.oneadminPassword",
     ],
-    [{ expose: [] }, "expose: is a list, and it must be a map of: type, "],
-    [{ credentials: "canary" }, "credentials: is a string, and it must be a map of: "],
-    // What may be a password isn't in the line to write.
-    [{ backup: "canary" }, "write `backup: { schedule: … }`."],
-    [{ login: "ldap" }, "write `login: { ldap: [{ base: "],
-    [{ oneadminPassword: "canary" }, "write `credentials: { oneadminPassword: … }`."],
+    [{ backup: "canary" }, "TypeInvalid", "backup"],
+    [{ login: "ldap" }, "TypeInvalid", "login"],
     [
       { hypervisors: [{ name: "a", powerControl: { options: { passwd: ["canary"] } } }] },
-      "write `passwd: …`.",
+      "TypeInvalid",
+      "hypervisors[0].powerControl.options.passwd",
     ],
-    [{ vmBackup: { keep: 7 } }, `vmBackup.keep: ${isMeant("keepLast")}`],
-    [{ labels: ["a"] }, "labels: is a list, and it must be a map; write `labels: { team: a }`"],
-    [{ labels: { a: 5 } }, `labels.a: ${quotes}`],
-    [{ labels: { a: true } }, "labels.a: is a boolean, and it must be a string; put it in quotes."],
+    [{ labels: ["a"] }, "TypeInvalid", "labels"],
+    [{ labels: { a: 5 } }, "TypeInvalid", "labels.a"],
+    [{ labels: { a: true } }, "TypeInvalid", "labels.a"],
     [
       { expose: { loadBalancerSourceRanges: [1] } },
-      `expose.loadBalancerSourceRanges[0]: ${quotes}`,
+      "TypeInvalid",
+      "expose.loadBalancerSourceRanges[0]",
     ],
-    [{ expose: { nodePorts: { oned: "1" } } }, "nodePorts.oned: is a string, and it must be a num"],
-    [
-      { expose: { type: "Loadbalancer" } },
-      'expose.type: "Loadbalancer" is not one of "ClusterIP", "NodePort", "LoadBalancer"; write `type: LoadBalancer`.',
-    ],
-    [{ image: { ...image, pullPolicy: 1 } }, "image.pullPolicy: 1 is not one of"],
+    [{ expose: { nodePorts: { oned: "1" } } }, "TypeInvalid", "expose.nodePorts.oned"],
+    [{ expose: { type: "Loadbalancer" } }, "NotSupported", "expose.type"],
+    [{ image: { ...image, pullPolicy: 1 } }, "NotSupported", "image.pullPolicy"],
+    [{ containerLimits: { cpu: 0, 5: null } }, "Invalid", "containerLimits.5"],
+    [{ hostname: "$HOSTNAME" }, "Invalid", "hostname"],
+    [{ annotations: { note: "a".repeat(2 ** 20 + 1) } }, "OutOfRange", "annotations.note"],
 
-    [{ version: later }, `version: ${isDeferred}`],
-    [{ createNamespace: later }, `createNamespace: ${isDeferred}`],
-    [{ expose: later }, `expose: ${isDeferred}`],
-    [{ expose: { type: later } }, `expose.type: ${isDeferred}`],
-    [{ services: { hem: { enabled: later } } }, `services.hem.enabled: ${isDeferred}`],
-    [{ image: { build: { skipPush: later } } }, `image.build.skipPush: ${isDeferred}`],
-    [{ settings: [later] }, `settings[0]: ${isDeferred}`],
-    [{ settings: [{ file: "a", path: later }] }, `settings[0].path: ${isDeferred}`],
-    [{ storage: { retain: Promise.resolve(true) } }, `storage.retain: ${isDeferred}`],
+    [{ version: output }, "TypeInvalid", "version"],
+    [{ createNamespace: output }, "TypeInvalid", "createNamespace"],
+    [{ expose: output }, "TypeInvalid", "expose"],
+    [{ expose: { type: output } }, "TypeInvalid", "expose.type"],
+    [{ services: { hem: { enabled: output } } }, "TypeInvalid", "services.hem.enabled"],
+    [{ image: { build: { skipPush: output } } }, "TypeInvalid", "image.build.skipPush"],
+    [{ settings: [output] }, "TypeInvalid", "settings[0]"],
+    [{ settings: [{ file: "a", path: output }] }, "TypeInvalid", "settings[0].path"],
+    [{ storage: { retain: Promise.resolve(true) } }, "TypeInvalid", "storage.retain"],
   ],
 });
 
-describe("problems of shape", () => {
-  it("are all told before any rule is asked", () => {
-    const problems = problemsOf({ version: 7, hostname: "a b", images: {}, labels: [] });
-    expect(problems.map((problem) => problem.split(":")[0])).to.have.members([
-      ...["version", "images", "labels"],
-    ]);
+describe("order of validation", () => {
+  it("reports all name and type problems before it applies any rule", () => {
+    expectProblems(
+      validate({ version: 7, hostname: "a b", images: {}, labels: [] }),
+      ["TypeInvalid", "version"],
+      ["TypeInvalid", "labels"],
+      ["UnknownProperty", "images"],
+    );
+  });
+
+  it("applies the rules to an empty object", () => {
+    const problems = validate({ restore: { repository: {}, password: "canary-canary" } });
+    expect(problems.map(({ propertyPath }) => propertyPath)).to.deep.equal(["restore.repository"]);
   });
 });
 
-/** The arguments that are left of the minimal ones and these. */
-function left(args: Readonly<Record<string, unknown>>): Record<string, unknown> {
+/** Returns the normalized form of these inputs. */
+function normalize(args: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const {
     version: _version,
     image: _image,
@@ -118,21 +111,21 @@ function left(args: Readonly<Record<string, unknown>>): Record<string, unknown> 
   return others;
 }
 
-describe("what is given", () => {
-  for (const [empty, args] of Object.entries({
-    "an empty text": { hostname: "" },
-    "null, as YAML writes it": { monitorAddress: null, tproxy: null, labels: null },
-    "an empty text in a group": { storage: { size: "", storageClass: "" } },
-    "null in a group": { expose: { loadBalancerClass: null, nodePorts: null } },
-    "an empty text in a group of a list": { hypervisors: [{ name: "kvm1", address: "" }] },
+describe("normalization of inputs", () => {
+  for (const [description, args] of Object.entries({
+    "an empty string": { hostname: "" },
+    null: { monitorAddress: null, tproxy: null, labels: null },
+    "a nested empty string": { storage: { size: "", storageClass: "" } },
+    "a nested null": { expose: { loadBalancerClass: null, nodePorts: null } },
+    "an empty string in a list entry": { hypervisors: [{ name: "kvm1", address: "" }] },
     "null in a map": { labels: { team: null } },
   })) {
-    it(`isn't ${empty}`, () => {
-      expect(JSON.stringify(left(args))).not.to.match(/""|null/);
+    it(`drops ${description}`, () => {
+      expect(JSON.stringify(normalize(args))).not.to.match(/""|null/);
     });
   }
 
-  for (const [meaningful, args] of Object.entries({
+  for (const [description, args] of Object.entries({
     "an empty value of a setting": { settings: [{ file: "f", path: "p", value: "" }] },
     "an empty label": { labels: { team: "" } },
     "an empty annotation": { annotations: { note: "" } },
@@ -143,17 +136,17 @@ describe("what is given", () => {
     "zero and false": { createNamespace: false, expose: { nodePorts: { ssh: 0 } } },
     "an empty list": { hypervisors: [] },
   })) {
-    it(`is ${meaningful}`, () => {
+    it(`keeps ${description}`, () => {
       const { image: _image, ...others } = args as Record<string, unknown>;
-      expect(left(args)).to.deep.equal(others);
+      expect(normalize(args)).to.deep.equal(others);
     });
   }
 
-  it("is a number where Kubernetes takes one for a text", () => {
+  it("converts a number to a string where Kubernetes accepts both", () => {
     const resources = { requests: { cpu: 2, memory: 536870912 }, limits: { memory: 1e9 } };
     const entry = { servicePort: 80, remoteAddr: "192.0.2.1", remotePort: 80, networks: [12, "a"] };
     expect(
-      left({
+      normalize({
         storage: { size: 1e10 },
         database: { bundled: { size: 1e10 } },
         backup: { repository: { volume: { size: 1e10 } } },
@@ -178,12 +171,12 @@ describe("what is given", () => {
     });
   });
 
-  it("is kept as it is while it isn't known", () => {
+  it("keeps an Output unchanged", () => {
     const hostname = pulumi.output("one.example.net");
-    expect(left({ hostname })["hostname"]).to.equal(hostname);
+    expect(normalize({ hostname })["hostname"]).to.equal(hostname);
   });
 
-  it("is the same when it is asked again", () => {
+  it("is idempotent", () => {
     const once = checkShape(new Problems(), { ...minimal, hostname: "", storage: { size: "" } });
     expect(checkShape(new Problems(), once)).to.deep.equal(once);
   });

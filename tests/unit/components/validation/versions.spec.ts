@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { comparedVersions, isAtLeast } from "../../../../components/util";
 
-describe("versions", () => {
-  it("are compared number by number, and what is left out is 0", () => {
+describe("version comparison", () => {
+  it("compares each component numerically, and treats a missing one as 0", () => {
     const steps = ["7.2 7.10", "7.9.9 7.10", "7.4 7.4.1", "7.4.9 7.4.10", "9.9.9 10.0"];
     for (const [older = "", newer = ""] of steps.map((step) => step.split(" "))) {
       expect(comparedVersions(older, newer), `${older} ${newer}`).to.be.lessThan(0);

@@ -10,17 +10,17 @@ const localhosts = [
   ...["localhost", "LOCALHOST", "Localhost.", "localhost.localdomain", "one.localhost"],
   ...["ip6-localhost", "localhost6", "localhost4.localdomain4"],
 ];
-const nowhere = ["0.0.0.0", "0.1.2.3", "224.0.0.1", "239.255.255.250", "255.255.255.255"];
+const nonUnicast = ["0.0.0.0", "0.1.2.3", "224.0.0.1", "239.255.255.250", "255.255.255.255"];
 const linkLocal = ["169.254.0.1", "169.254.169.254"];
-const nobodyDials = [...loopback, ...localhosts, ...nowhere, ...linkLocal];
-const nobodyDialsByIPv6 = [
+const unreachable = [...loopback, ...localhosts, ...nonUnicast, ...linkLocal];
+const unreachableIPv6 = [
   ...["::1", "::", "0:0:0:0:0:0:0:1", "ff02::1", "fe80::1", "fe80::1%eth0"],
   ...["::ffff:127.0.0.1", "::ffff:7f00:1", "::ffff:0.0.0.0", "::ffff:169.254.1.1"],
 ];
-// Resolvers read these as 127.0.0.1, or as nothing.
-const oddAddresses = ["0x7f.1", "0x7f000001", "127.1", "2130706433", "0177.0.0.1", "1.2.3"];
+// Resolvers interpret these as 127.0.0.1 or reject them.
+const obfuscatedIPv4 = ["0x7f.1", "0x7f000001", "127.1", "2130706433", "0177.0.0.1", "1.2.3"];
 
-describe("rule of", () => {
+describe("address rules", () => {
   itDecides("hostname", rules.hostnameRule, {
     allowed: [
       ...["auto", "one", "n1", "one.example.net", "One.Example", "192.0.2.1", "1.example"],
@@ -31,7 +31,7 @@ describe("rule of", () => {
       ...["", " ", "one example", "one_two", "-one", "one-", ".", "..", ".one", "one..two"],
       ...["one:22", "ssh://one", "fd00::1", "[fd00::1]", "999.1.1.1", "192.0.2.1/24"],
       ...[`${"a".repeat(64)}.net`, `${longName}x`, "one\n", "ärger.example", "auto "],
-      ...["Auto", "AUTO", "auto.", ...nobodyDials, ...oddAddresses],
+      ...["Auto", "AUTO", "auto.", ...unreachable, ...obfuscatedIPv4],
     ],
   });
 
@@ -42,7 +42,7 @@ describe("rule of", () => {
     ],
     refused: [
       ...["", "one:4124", "192.0.2.1:4124", "[fd00::1]", "fd00::g", "256.0.0.1", "a b"],
-      ...["Auto", "AUTO", ...nobodyDials, ...nobodyDialsByIPv6, ...oddAddresses],
+      ...["Auto", "AUTO", ...unreachable, ...unreachableIPv6, ...obfuscatedIPv4],
     ],
   });
 
@@ -50,44 +50,46 @@ describe("rule of", () => {
     allowed: ["192.0.2.1", "10.0.0.1", "gate.example.net", "gate.example.net.", "gate"],
     refused: [
       ...["", "auto:1", "fd00::1", "192.0.2.1:5030", "http://192.0.2.1", "a b", "1.2.3.4.5"],
-      ...nobodyDials,
+      ...unreachable,
     ],
   });
 
   itDecides("address of another service behind the proxy", rules.proxiedAddressRule, {
     allowed: ["192.0.2.1", "ntp.example.net", ...loopback, "localhost", ...linkLocal],
-    refused: ["", "fd00::1", "::1", "a b", "a:1", ...nowhere],
+    refused: ["", "fd00::1", "::1", "a b", "a:1", ...nonUnicast],
   });
 
   itDecides("address of a hypervisor", rules.hypervisorAddressRule, {
     allowed: ["kvm1", "kvm1.example.net", "kvm1.example.net.", "192.0.2.1", "fd00::1"],
     refused: [
-      ...["", "ssh://kvm1", "kvm1:22", "a b", ...nobodyDials, ...nobodyDialsByIPv6],
-      ...oddAddresses,
+      ...["", "ssh://kvm1", "kvm1:22", "a b", ...unreachable, ...unreachableIPv6],
+      ...obfuscatedIPv4,
     ],
   });
 
   itDecides("host of the database", rules.databaseHostRule(false), {
     allowed: ["db", "db.example.net", "db.example.net.", "192.0.2.1", "fd00::1", "db.one.svc"],
     refused: [
-      ...["", "tcp://db", "db:3306", "/run/mysql.sock", ...nobodyDials, ...nobodyDialsByIPv6],
-      ...oddAddresses,
+      ...["", "tcp://db", "db:3306", "/run/mysql.sock", ...unreachable, ...unreachableIPv6],
+      ...obfuscatedIPv4,
     ],
   });
 
-  itDecides("host of the database, in the node's network", rules.databaseHostRule(true), {
+  itDecides("host of the database with hostNetwork", rules.databaseHostRule(true), {
     allowed: ["127.0.0.1", "::1", "db.example.net"],
-    refused: [...localhosts, ...nowhere, ...linkLocal],
+    refused: [...localhosts, ...nonUnicast, ...linkLocal],
   });
 
   itDecides("host of OneGate", rules.onegateHostRule, {
     allowed: ["192.0.2.1", "gate.example.net", "fd00::1", "169.254.16.9", "169.254.169.254"],
-    refused: [...["::1", "::", "ff02::1", "::ffff:7f00:1", ...loopback, ...localhosts, ...nowhere]],
+    refused: [
+      ...["::1", "::", "ff02::1", "::ffff:7f00:1", ...loopback, ...localhosts, ...nonUnicast],
+    ],
   });
 
   itDecides("external IP", rules.externalIPRule, kubernetesValues.externalIP);
 
-  itDecides("external IP that Kubernetes would take", rules.externalIPRule, {
+  itDecides("external IP that only Kubernetes accepts", rules.externalIPRule, {
     allowed: [],
     refused: ["192.0.2.010", "fd00::1%eth0", "239.1.1.1", "255.255.255.255", "0.1.2.3"],
   });
@@ -99,7 +101,7 @@ describe("rule of", () => {
     ],
   });
 
-  itDecides("range of addresses", rules.cidrRule, {
+  itDecides("CIDR range", rules.cidrRule, {
     allowed: [
       ...["0.0.0.0/0", "192.0.2.0/24", "192.0.2.1/32", "192.0.2.7/24", "fd00::/8", "::/0"],
       "fd00::1/128",
@@ -116,8 +118,8 @@ describe("rule of", () => {
   });
 });
 
-describe("final dot", () => {
-  it("is no part of a name", () => {
+describe("withoutFinalDot", () => {
+  it("removes the trailing dot of a DNS name", () => {
     expect(rules.withoutFinalDot("one.example.net.")).to.equal("one.example.net");
     expect(rules.withoutFinalDot("one.example.net")).to.equal("one.example.net");
   });

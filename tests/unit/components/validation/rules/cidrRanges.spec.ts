@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { networkOf, plainAddress } from "../../../../../components/validation/rules/cidrRanges";
 import { settingsOf } from "../../../../support/podParts";
 
-describe("a range of addresses", () => {
+describe("normalization of CIDR ranges", () => {
   const cases = {
     "192.0.2.7/24": "192.0.2.0/24",
     "203.0.113.9/0": "0.0.0.0/0",
@@ -14,12 +14,12 @@ describe("a range of addresses", () => {
     "::ffff:c000:207/128": "192.0.2.7/32",
   };
   for (const [given, range] of Object.entries(cases)) {
-    it(`is ${range} where ${given} names it`, () => {
+    it(`converts ${given} to ${range}`, () => {
       expect(networkOf(given)).to.equal(range);
     });
   }
 
-  it("stays as it is written where Kubernetes takes it", () => {
+  it("keeps the spelling of a range without host bits", () => {
     for (const range of [
       ...["192.0.2.0/24", "192.0.2.7/32", "0.0.0.0/0", "::/0", "fd00::1/128"],
       ...["2001:DB8::/32", "2001:0db8:0:0::/64"],
@@ -28,7 +28,7 @@ describe("a range of addresses", () => {
     }
   });
 
-  it("is written so wherever one is an argument", () => {
+  it("applies to every input that is a range", () => {
     const range = "192.0.2.7/24";
     const { access, expose } = settingsOf({
       access: {
@@ -44,15 +44,15 @@ describe("a range of addresses", () => {
         externalIPs: ["::ffff:192.0.2.10"],
       },
     });
-    const texts = JSON.stringify({ access, expose });
-    expect(texts).not.to.contain(range).and.not.to.contain("ffff");
-    expect(texts.match(/192\.0\.2\.0\/24/g)).to.have.length(6);
+    const json = JSON.stringify({ access, expose });
+    expect(json).not.to.contain(range).and.not.to.contain("ffff");
+    expect(json.match(/192\.0\.2\.0\/24/g)).to.have.length(6);
     expect(expose.externalIPs).to.deep.equal(["192.0.2.10"]);
   });
 });
 
-describe("an address", () => {
-  it("is IPv4 in either form", () => {
+describe("normalization of IP addresses", () => {
+  it("converts an IPv4-mapped address to IPv4 and keeps other addresses", () => {
     expect(["::ffff:192.0.2.7", "192.0.2.7", "fd00::1"].map(plainAddress)).to.deep.equal([
       ...["192.0.2.7", "192.0.2.7", "fd00::1"],
     ]);

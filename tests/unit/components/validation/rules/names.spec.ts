@@ -6,7 +6,7 @@ import { itDecides } from "../../../../support/ruleTable";
 
 const forbidden = Array.from("&|:\\\";/'#{}$<>\t\n").map((character) => `a${character}b`);
 
-describe("rule of", () => {
+describe("name rules", () => {
   itDecides("Kubernetes name", rules.dnsLabelRule, {
     allowed: ["a", "1", "one-2", "a".repeat(63)],
     refused: ["", "A", "a.b", "-a", "a-", "a_b", "a".repeat(64), "a\n"],
@@ -55,38 +55,38 @@ describe("rule of", () => {
   });
 });
 
-describe("the name of a front-end's object", () => {
-  const longest = 52;
-  const [letters, more] = ["abcxyz019", "abcxyz019-"].map((text) => text.split(""));
+describe("truncated object name", () => {
+  const maxLength = 52;
+  const [letters, lettersAndHyphen] = ["abcxyz019", "abcxyz019-"].map((text) => text.split(""));
   const frontEnd = fc
     .tuple(
       fc.constantFrom("a", "one"),
-      fc.string({ unit: fc.constantFrom(...(more ?? [])), maxLength: 38 }),
+      fc.string({ unit: fc.constantFrom(...(lettersAndHyphen ?? [])), maxLength: 38 }),
       fc.constantFrom(...(letters ?? [])),
     )
     .map((parts) => parts.join(""));
   const part = fc.constantFrom("backup", "backup-verify", "backup-datastores");
-  const named = (name: string, of: string) => rules.nameOfAtMost(longest, name, of);
-  const holds = (property: fc.IProperty<[string, string, string]>): void => {
+  const buildName = (name: string, suffix: string) => rules.nameOfAtMost(maxLength, name, suffix);
+  const assertProperty = (property: fc.IProperty<[string, string, string]>): void => {
     fc.assert(property, { numRuns: 2000, seed: 52 });
   };
 
-  it("is that of the front-end with an end, wherever Kubernetes takes it", () => {
-    const property = fc.property(frontEnd, frontEnd, part, (name, _, of) => {
-      const whole = `${name}-${of}`;
-      expect(named(name, of) === whole).to.equal(whole.length <= longest);
+  it("is the front-end name plus the suffix whenever that fits", () => {
+    const property = fc.property(frontEnd, frontEnd, part, (name, _, suffix) => {
+      const fullName = `${name}-${suffix}`;
+      expect(buildName(name, suffix) === fullName).to.equal(fullName.length <= maxLength);
     });
-    holds(property);
+    assertProperty(property);
   });
 
-  it("is always one that Kubernetes takes, and no other front-end's", () => {
-    const property = fc.property(frontEnd, frontEnd, part, (name, other, of) => {
+  it("is always a valid DNS label, and differs between front-ends", () => {
+    const property = fc.property(frontEnd, frontEnd, part, (name, other, suffix) => {
       expect(rules.componentNameRule(name)).to.equal(undefined);
-      expect(rules.dnsLabelRule(named(name, of))).to.equal(undefined);
-      expect(named(name, of).length).to.be.at.most(longest);
+      expect(rules.dnsLabelRule(buildName(name, suffix))).to.equal(undefined);
+      expect(buildName(name, suffix).length).to.be.at.most(maxLength);
       const sibling = `${name.slice(0, -1)}${other.slice(-1)}`;
-      expect(named(name, of) === named(sibling, of)).to.equal(name === sibling);
+      expect(buildName(name, suffix) === buildName(sibling, suffix)).to.equal(name === sibling);
     });
-    holds(property);
+    assertProperty(property);
   });
 });
