@@ -4,18 +4,18 @@ import type { JobArgs } from "../image";
 import { claimVolume, createSecret, type Scope, secretVolume } from "../kubernetes";
 import { repositoryFolder, type RepositorySettings, resticRepository } from "./repository";
 
-/** A repository, and what opens it. */
+/** A restic repository and the credentials that open it. */
 export interface OpenedRepository {
   readonly repository: RepositorySettings;
-  /** Name of the front-end's backups in it. */
+  /** The restic host name of this front-end's snapshots. */
   readonly host: pulumi.Output<string>;
-  /** Its password, and the former one while it changes. */
+  /** The current password, followed by the previous password during a rotation. */
   readonly passwords: readonly pulumi.Output<string>[];
-  /** Name of the claim whose volume has it, if it is on one. */
+  /** Name of the PVC that holds the repository, if the repository is on a volume. */
   readonly claim: pulumi.Input<string> | undefined;
 }
 
-/** Name of a front-end's backups in its repository. */
+/** Returns the restic host name of a front-end's snapshots. */
 export function snapshotHost(
   { name, namespace }: Pick<Scope, "name" | "namespace">,
   { host }: { readonly host?: string },
@@ -23,35 +23,35 @@ export function snapshotHost(
   return host === undefined ? pulumi.interpolate`${namespace}/${name}` : pulumi.output(host);
 }
 
-/** Puts passwords and keys of a repository into a Secret. Returns what a container needs to open it. */
+/** Stores a repository's credentials in a Secret. Returns the environment and volumes that a container needs. */
 export function createAccess(
   scope: Scope,
   resource: string,
   component: string,
-  { repository, host, passwords: [password, former], claim }: OpenedRepository,
+  { repository, host, passwords: [password, previous], claim }: OpenedRepository,
 ): Pick<JobArgs, "env" | "volumes" | "volumeMounts"> {
   const store = storeAt(repository);
-  const secrets = given({ password, "former-password": former, ...store?.secrets });
+  const secrets = listDefinedEntries({ password, "former-password": previous, ...store?.secrets });
   const secret = createSecret(scope, resource, Object.fromEntries(secrets), component);
-  const [folder, files] = ["repository", "repository-secrets"];
+  const [dataVolume, secretsVolume] = ["repository", "repository-secrets"];
   return {
     env: [
       { name: "OPENNEBULA_BACKUP_REPOSITORY", value: resticRepository(repository) },
       { name: "OPENNEBULA_BACKUP_HOST", value: host },
-      ...given(store?.variables ?? {}).map(([name, value]) => ({ name, value })),
+      ...listDefinedEntries(store?.variables ?? {}).map(([name, value]) => ({ name, value })),
     ],
     volumes: [
-      secretVolume(files, secret),
-      ...(claim === undefined ? [] : [claimVolume(folder, claim)]),
+      secretVolume(secretsVolume, secret),
+      ...(claim === undefined ? [] : [claimVolume(dataVolume, claim)]),
     ],
     volumeMounts: [
-      { name: files, mountPath: "/etc/opennebula/repository", readOnly: true },
-      ...(claim === undefined ? [] : [{ name: folder, mountPath: repositoryFolder }]),
+      { name: secretsVolume, mountPath: "/etc/opennebula/repository", readOnly: true },
+      ...(claim === undefined ? [] : [{ name: dataVolume, mountPath: repositoryFolder }]),
     ],
   };
 }
 
-function given(
+function listDefinedEntries(
   values: Readonly<Record<string, pulumi.Input<string> | undefined>>,
 ): [string, pulumi.Input<string>][] {
   return Object.entries(values).flatMap(([name, value]) =>

@@ -28,19 +28,19 @@ import { retentionOptions } from "./retention";
 import { type BackupSettings, datastores } from "./settings";
 import { createWatchdog } from "./watchdog";
 
-/** Component in the labels of the Jobs' objects, by which the Services leave them out. */
+/** Component label of the backup resources. The label keeps Job pods out of the Services. */
 const component = "backup";
 
-/** Password of the backups, and the result of the last one. */
+/** The backup passwords and the result of the last backup. */
 export interface Backups {
-  /** Password of the repository; empty without backups. */
+  /** Repository password. Empty if backups are disabled. */
   readonly password: pulumi.Output<string>;
-  /** Former password, while it changes. */
-  readonly formerPassword?: pulumi.Output<string>;
+  /** Previous repository password, during a rotation. */
+  readonly previousPassword?: pulumi.Output<string>;
   readonly last: pulumi.Output<LastBackup>;
 }
 
-/** Creates the ConfigMap for the result of the last backup; undefined without backups. */
+/** Creates the ConfigMap that records the last backup's result. Returns undefined if backups are disabled. */
 export function createBackupResult(
   scope: Scope,
   backup: BackupSettings | undefined,
@@ -50,30 +50,31 @@ export function createBackupResult(
   return new k8s.core.v1.ConfigMap(`${scope.name}-backup-result`, { metadata }, scope.opts);
 }
 
-/** Parts of the front-end that the Jobs log in to and back up, and the object for their result. */
-interface BackedUp extends Pick<FrontEnd, "statefulSet">, CopiedFrontEnd {
+/** Resources that the backup Jobs depend on. */
+interface BackupDependencies extends Pick<FrontEnd, "statefulSet">, CopiedFrontEnd {
   readonly network: Network;
-  /** Passwords of the repository, the one in use first. */
+  /** Repository passwords, the current one first. */
   readonly backupPasswords: readonly pulumi.Output<string>[];
   readonly backupResult: k8s.core.v1.ConfigMap | undefined;
 }
 
-/** Creates the CronJobs and what their Jobs need. */
+/** Creates the backup CronJobs and their supporting resources. */
 export function createBackups(
   scope: Scope,
   runtime: Runtime,
   backup: BackupSettings | undefined,
-  frontEnd: BackedUp,
+  frontEnd: BackupDependencies,
 ): Backups {
-  const { backupResult, statefulSet, backupPasswords: passwords } = frontEnd;
+  const { backupResult, statefulSet, configuration, network, backupPasswords } = frontEnd;
   if (backup === undefined || backupResult === undefined) {
     return { password: pulumi.output(""), last: pulumi.output({}) };
   }
   const { repository } = backup;
   const resource = `${scope.name}-backup`;
   const claim = repository.volume && createRepositoryClaim(scope, repository.volume);
-  const opened = { repository, passwords, claim, host: snapshotHost(scope, backup) };
-  const access = createAccess(scope, resource, component, opened);
+  const host = snapshotHost(scope, backup);
+  const repositoryAccess = { repository, passwords: backupPasswords, claim, host };
+  const access = createAccess(scope, resource, component, repositoryAccess);
   const result = backupResult.metadata.name;
   createCronJobs(scope, runtime, backup, {
     component,
@@ -86,41 +87,28 @@ export function createBackups(
       repository.s3?.existingServiceAccount,
     ),
     ...(claim === undefined ? {} : { affinity: frontEndAffinity(scope, runtime) }),
-    ...jobParts(scope, backup, frontEnd, result, access),
-  });
-  createWatchdog(scope, runtime, spread(backup.schedule, opened.host), result);
-  createBackupCopy(scope, runtime, backup, frontEnd, opened);
-  // The outputs of the resource in this program lack the data that the Jobs write later.
-  const last = `${scope.name}-last-backup`;
-  const { data } = k8s.core.v1.ConfigMap.get(last, backupResult.id, lookupOptions(scope));
-  return {
-    password: currentGeneration(passwords),
-    formerPassword: passwords[1],
-    last: data.apply(lastBackupOf),
-  };
-}
-
-/** What each Job has to know, and the files that it needs. */
-function jobParts(
-  scope: Scope,
-  { retention }: BackupSettings,
-  { configuration, network }: BackedUp,
-  result: pulumi.Input<string>,
-  access: ReturnType<typeof createAccess>,
-): Pick<JobArgs, "env" | "requests" | "volumes" | "volumeMounts"> {
-  return {
     env: [
       ...sshClientEnvironment(scope, network, result),
-      { name: "OPENNEBULA_BACKUP_RETENTION", value: retentionOptions(retention) },
+      { name: "OPENNEBULA_BACKUP_RETENTION", value: retentionOptions(backup.retention) },
       ...access.env,
     ],
     requests: { cpu: "50m", memory: "128Mi" },
     volumes: [...sshClientVolumes(configuration), ...access.volumes, keptPasswordsVolume(scope)],
     volumeMounts: [...sshClientMounts, ...access.volumeMounts, keptPasswordsMount],
+  });
+  createWatchdog(scope, runtime, spread(backup.schedule, host), result);
+  replicateBackups(scope, runtime, backup, frontEnd, repositoryAccess);
+  // Read the live ConfigMap, because the managed resource's outputs lack the data that Jobs write later.
+  const last = `${scope.name}-last-backup`;
+  const { data } = k8s.core.v1.ConfigMap.get(last, backupResult.id, lookupOptions(scope));
+  return {
+    password: currentGeneration(backupPasswords),
+    previousPassword: backupPasswords[1],
+    last: data.apply(lastBackupOf),
   };
 }
 
-/** Creates the CronJobs whose Jobs make backups, and prove that they can be restored. */
+/** Creates the CronJobs that take backups and run restore tests. */
 function createCronJobs(
   scope: Scope,
   runtime: Runtime,
@@ -128,54 +116,50 @@ function createCronJobs(
   common: Omit<JobArgs, "role" | "deadline">,
 ): void {
   const { schedule, verify, include, datastoresSchedule } = backup;
-  // `onedb fsck` gives up where it can't write its log.
+  // `onedb fsck` exits if it cannot write its log.
   const log = { name: "log", mountPath: "/var/log/one" };
   const verification = {
     volumes: [...common.volumes, { name: log.name, emptyDir: {} }],
     volumeMounts: [...common.volumeMounts, log],
   };
-  const images = { role: `backup-${datastores}`, when: datastoresSchedule, hours: 48, more: {} };
-  for (const { role, when, hours, more } of [
-    { role: "backup", when: schedule, hours: 6, more: {} },
-    { role: "backup-verify", when: verify.schedule, hours: 6, more: verification },
+  const images = { role: `backup-${datastores}`, cron: datastoresSchedule, hours: 48, extra: {} };
+  for (const { role, cron, hours, extra } of [
+    { role: "backup", cron: schedule, hours: 6, extra: {} },
+    { role: "backup-verify", cron: verify.schedule, hours: 6, extra: verification },
     ...(include.includes(datastores) ? [images] : []),
   ]) {
-    const job = jobSpec(scope, runtime, { ...common, ...more, role, deadline: hours * 3600 });
-    const spec = cronJobSpec(scope, spread(when, snapshotHost(scope, backup)), job, {
-      // After a pause of the cluster, only the backup that is due now is made, not the missed ones.
+    const job = jobSpec(scope, runtime, { ...common, ...extra, role, deadline: hours * 3600 });
+    const spec = cronJobSpec(scope, spread(cron, snapshotHost(scope, backup)), job, {
+      // After a cluster outage, run only the backup that is due now and skip the missed ones.
       startingDeadlineSeconds: 200,
     });
-    // By this name, `kubectl create job --from=cronjob/...` finds it.
+    // A fixed name lets users run `kubectl create job --from=cronjob/...`.
     const metadata = { ...autonamedMetadata(scope, component), name: cronJobName(scope, role) };
     new k8s.batch.v1.CronJob(`${scope.name}-${role}`, { metadata, spec }, scope.opts);
   }
 }
 
-/** Creates the Jobs that copy the backups to a second place, if there is one. */
-function createBackupCopy(
+/** Creates the Jobs that replicate backups to the secondary repository, if one is configured. */
+function replicateBackups(
   scope: Scope,
   runtime: Runtime,
   { copy }: BackupSettings,
   frontEnd: CopiedFrontEnd,
   { repository, passwords, claim, host }: OpenedRepository,
 ): void {
+  const mount = { name: "repository", mountPath: repositoryFolder, readOnly: true };
   createCopy(scope, runtime, copy, frontEnd, {
     role: "backup-copy",
     passwords,
-    first: claim === undefined ? repository : { folder: repositoryFolder },
+    primary: claim === undefined ? repository : { folder: repositoryFolder },
     host,
     account: repository.s3?.existingServiceAccount,
-    // The pod keeps the volume mounted.
+    // The front-end pod keeps the volume mounted, so the Job must run on the same node.
     ...(claim !== undefined && { affinity: frontEndAffinity(scope, runtime) }),
     volumes: [
       ...(claim === undefined ? [] : [claimVolume("repository", claim)]),
       keptPasswordsVolume(scope),
     ],
-    volumeMounts: [
-      ...(claim === undefined
-        ? []
-        : [{ name: "repository", mountPath: repositoryFolder, readOnly: true }]),
-      keptPasswordsMount,
-    ],
+    volumeMounts: [...(claim === undefined ? [] : [mount]), keptPasswordsMount],
   });
 }

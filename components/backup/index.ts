@@ -1,4 +1,4 @@
-// Backups of a front-end in a repository: schedule, place and retention.
+// Scheduled restic backups of the front-end, and restores from those backups.
 export { createRestore, restoreContainerName } from "./restore";
 export { type Restore, resolveRestore, type RestoreSettings } from "./restoreSettings";
 export {

@@ -1,71 +1,61 @@
-/** Result of the last backup. A failed backup leaves the result of the one before it. */
+/** Result of the last backup. A failed backup sets `error` and `failed`, and keeps the other fields. */
 export interface LastBackup {
-  /** Time of the newest backup's content, ISO 8601 in UTC; none before the first backup. */
+  /** Time at which the newest backup's data was captured (ISO 8601, UTC). Unset before the first backup. */
   time?: string;
-  /** ID of its snapshot in the repository. */
+  /** ID of the restic snapshot. */
   snapshot?: string;
-  /** Size of the content, in bytes. */
+  /** Size of the backed-up data, in bytes. */
   size?: number;
-  /** Bytes that it added to the repository. */
+  /** Number of bytes that the backup added to the repository. */
   added?: number;
-  /** OpenNebula version of the front-end in it. */
+  /** OpenNebula version of the backed-up front-end. */
   version?: string;
-  /** Reason why a later backup failed; none while the newest one is good. */
+  /** Error message of the latest backup attempt. Unset if that attempt succeeded. */
   error?: string;
-  /** Time of that failure, ISO 8601 in UTC. */
+  /** Time of the failure in `error` (ISO 8601, UTC). */
   failed?: string;
-  /** Time when a backup was last restored to prove that this works, ISO 8601 in UTC. */
+  /** Time of the last successful restore test (ISO 8601, UTC). */
   verified?: string;
-  /** Repairs that `onedb fsck` would make in the restored database; none while it finds nothing. */
+  /** Repairs that `onedb fsck` would make to the database in the last restore test. Unset if there are none. */
   verifyWarning?: string;
-  /** Reason why the newest backup couldn't be restored; none while it could. */
+  /** Error message of the last restore test. Unset if the test passed. */
   verifyError?: string;
-  /** The same for images, if they are backed up. */
+  /** Result of the last datastore backup, if `backup.include` lists "datastores". */
   datastores?: LastDatastores;
 }
 
-/** Result of the last backup of images. */
+/** Result of the last backup of datastore images and files. */
 export interface LastDatastores {
-  /** Start of the backup, ISO 8601 in UTC; none before the first one. */
+  /** Start time of the backup (ISO 8601, UTC). Unset before the first backup. */
   time?: string;
-  /** ID of its snapshot in the repository. */
+  /** ID of the restic snapshot. */
   snapshot?: string;
-  /** Size of the images, in bytes. */
+  /** Size of the backed-up images, in bytes. */
   size?: number;
-  /** Bytes that it added to the repository. */
+  /** Number of bytes that the backup added to the repository. */
   added?: number;
-  /** Reason why a later backup failed; none while the newest one is good. */
+  /** Error message of the latest backup attempt. Unset if that attempt succeeded. */
   error?: string;
-  /** Time of that failure, ISO 8601 in UTC. */
+  /** Time of the failure in `error` (ISO 8601, UTC). */
   failed?: string;
 }
 
-/** Result that the Jobs have written; empty before the first backup. */
+/** Parses the data of the result ConfigMap. Returns an empty object before the first backup. */
 export function lastBackupOf(data: Readonly<Record<string, string>> | undefined): LastBackup {
-  const written = writtenIn(data?.["backup"]);
-  const last: LastBackup = lastOf(written);
-  for (const key of ["version", "verified", "verifyWarning", "verifyError"] as const) {
-    const value = written.get(key);
-    if (typeof value === "string") last[key] = value;
-  }
   const images = data?.["datastores"];
-  return images === undefined ? last : { ...last, datastores: lastOf(writtenIn(images)) };
+  return {
+    ...parseFields(data?.["backup"], backupFields),
+    ...(images !== undefined && { datastores: parseFields(images, commonFields) }),
+  };
 }
 
-function lastOf(written: ReadonlyMap<string, unknown>): LastDatastores {
-  const last: LastDatastores = {};
-  for (const key of ["time", "snapshot", "error", "failed"] as const) {
-    const value = written.get(key);
-    if (typeof value === "string") last[key] = value;
-  }
-  for (const key of ["size", "added"] as const) {
-    const value = written.get(key);
-    if (typeof value === "number") last[key] = value;
-  }
-  return last;
-}
+const commonFields = ["time", "snapshot", "error", "failed", "size", "added"];
+const backupFields = [...commonFields, "version", "verified", "verifyWarning", "verifyError"];
 
-function writtenIn(text: string | undefined): ReadonlyMap<string, unknown> {
-  const written: unknown = text === undefined ? {} : JSON.parse(text);
-  return new Map<string, unknown>(Object.entries(Object(written) as object));
+/** Parses a JSON object, and keeps the listed fields if they have the expected type. */
+function parseFields(json = "{}", keys: readonly string[]): LastDatastores {
+  const getType = (key: string) => (key === "size" || key === "added" ? "number" : "string");
+  const fields = Object(JSON.parse(json)) as Record<string, unknown>;
+  const validKeys = keys.filter((key) => typeof fields[key] === getType(key));
+  return Object.fromEntries(validKeys.map((key) => [key, fields[key]]));
 }

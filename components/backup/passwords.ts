@@ -11,38 +11,36 @@ import type { JobArgs } from "../image";
 import { autonamedMetadata, type Scope } from "../kubernetes";
 import type { BackupSettings } from "./settings";
 
-// A password that somebody has changed or switched off may still be the only one that opens a repository: no backup was made since, or
-// backups go to another place. So the state keeps what it made, and a Secret that outlives `destroy` has all of them.
+// A rotated or disabled password may still be the only one that opens a repository, if no backup has run since or
+// backups now go elsewhere. Generated passwords therefore stay in the state, and in a Secret that survives `destroy`.
 
-/**
- * Passwords of the repository, the one in use first: the user's own, or generated ones. Generated ones are made even without backups, since
- * nobody knows here whether there were some.
- */
+/** Returns the user-supplied or generated repository passwords, the current one first. */
 export function createPasswords(
   scope: Scope,
   backup: BackupSettings | undefined,
-  { backupPasswordGenerations, formerBackupPassword: former }: KeyRotationSettings,
+  { backupPasswordGenerations, formerBackupPassword: previous }: KeyRotationSettings,
 ): pulumi.Output<string>[] {
-  const made = new Map(
+  // Generated even if backups are disabled, because they may have been enabled earlier.
+  const generated = new Map(
     keptGenerations(backupPasswordGenerations).map((generation) => {
       const resource = generationName(`${scope.name}-backup-password`, generation);
       return [generation, randomPassword(resource, 40, scope.opts)] as const;
     }),
   );
   if (backup === undefined) return [];
-  for (const [generation, password] of made) {
-    keep(scope, generationName(keptPasswordsName(scope), generation), password);
+  for (const [generation, password] of generated) {
+    retainPassword(scope, generationName(keptPasswordsName(scope), generation), password);
   }
   if (backup.password !== undefined) {
-    const own = [backup.password, ...(former === undefined ? [] : [former])];
-    return own.map((password) => pulumi.output(password));
+    const supplied = [backup.password, ...(previous === undefined ? [] : [previous])];
+    return supplied.map((password) => pulumi.output(password));
   }
-  return backupPasswordGenerations.flatMap((generation) => made.get(generation) ?? []);
+  return backupPasswordGenerations.flatMap((generation) => generated.get(generation) ?? []);
 }
 
 /**
- * Password of the backups of virtual machines while the front-end itself has none. Once it has some, theirs takes its place, and copies that
- * nobody can change still have this one.
+ * Generates the VM backup password that is used while front-end backups are disabled. Enabling front-end backups
+ * supersedes this password, but existing immutable copies still need it.
  */
 export function createMachinesPassword(
   scope: Scope,
@@ -51,40 +49,40 @@ export function createMachinesPassword(
   if (vmBackup === undefined) return undefined;
   const resource = `${scope.name}-vm-backup-password`;
   const password = randomPassword(resource, 40, scope.opts);
-  keep(scope, `${resource}s`, password);
+  retainPassword(scope, `${resource}s`, password);
   return password;
 }
 
-/** Mount of every password that was made, for a repository that doesn't open with the declared one. */
+/** Mounts all generated passwords, as fallbacks for a repository that the configured password does not open. */
 export const keptPasswordsMount = {
   name: "kept-passwords",
   mountPath: "/etc/opennebula/kept-passwords",
   readOnly: true,
 };
 
-/** That mount, and its volume. */
+/** Builds the volume and the mount for the retained passwords. */
 export function keptPasswords(
   scope: Pick<Scope, "name">,
 ): Required<Pick<JobArgs, "volumes" | "volumeMounts">> {
   return { volumes: [keptPasswordsVolume(scope)], volumeMounts: [keptPasswordsMount] };
 }
 
-/** The volume for that mount. */
+/** Builds the volume for `retainedPasswordsMount`. */
 export function keptPasswordsVolume(scope: Pick<Scope, "name">): k8s.types.input.core.v1.Volume {
   const secret = { secretName: keptPasswordsName(scope), defaultMode: 0o440, optional: true };
   return { name: keptPasswordsMount.name, secret };
 }
 
-/** Name of the Secret with every password that was made, which outlives the stack. */
+/** Returns the name of the Secret that holds all generated passwords and survives `destroy`. */
 export function keptPasswordsName({ name }: Pick<Scope, "name">): string {
   return `${name}-backup-passwords`;
 }
 
-/** Adds a password to the Secret. A patch leaves what earlier stacks have put there. */
-function keep(scope: Scope, resource: string, password: pulumi.Output<string>): void {
+/** Adds a password to the retained Secret. A patch preserves the entries of earlier stacks. */
+function retainPassword(scope: Scope, resource: string, password: pulumi.Output<string>): void {
   const name = keptPasswordsName(scope);
   const data = password.apply((text) => ({
-    // After `destroy`, another password has the same generation.
+    // Keyed by hash, because a stack that is recreated after `destroy` reuses the generation numbers.
     [createHash("sha256").update(text).digest("hex").slice(0, 16)]:
       Buffer.from(text).toString("base64"),
   }));

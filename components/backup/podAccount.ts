@@ -3,14 +3,14 @@ import type { Problems } from "../validation";
 import type { RepositorySettings } from "./repository";
 import { type BackupSettings, datastores } from "./settings";
 
-/** The settings by which the front-end's own pod reaches a repository. */
+/** Settings that make the front-end pod itself access a repository. */
 interface PodRepositories {
   readonly backup?: Pick<BackupSettings, "include" | "repository">;
   readonly restore?: { readonly repository: RepositorySettings };
 }
 
-/** The user's ServiceAccounts that the pod needs: it restores, and it backs images up. */
-function neededAccounts({ backup, restore }: PodRepositories): pulumi.Input<string>[] {
+/** Lists the user-supplied ServiceAccounts that the pod needs for restores and datastore backups. */
+function listRequiredServiceAccounts({ backup, restore }: PodRepositories): pulumi.Input<string>[] {
   const repositories = [
     restore?.repository,
     backup?.include.includes(datastores) ? backup.repository : undefined,
@@ -18,20 +18,17 @@ function neededAccounts({ backup, restore }: PodRepositories): pulumi.Input<stri
   return repositories.flatMap((repository) => repository?.s3?.existingServiceAccount ?? []);
 }
 
-/** Adds the user's ServiceAccount that the front-end's pod has; it is undefined if the pod opens no bucket by one. */
+/** Adds `account`, the pod's user-supplied ServiceAccount. It is undefined if no bucket requires one. */
 export function withPodAccount<T extends PodRepositories>(
   settings: T,
 ): T & { readonly account: pulumi.Input<string> | undefined } {
-  return { ...settings, account: neededAccounts(settings)[0] };
+  return { ...settings, account: listRequiredServiceAccounts(settings)[0] };
 }
 
-/** Refuses two accounts for one pod. */
+/** Checks that restores and datastore backups use the same ServiceAccount, because a pod has only one. */
 export function checkPodAccount(problems: Problems, settings: PodRepositories): void {
-  const [account, other = account] = neededAccounts(settings);
+  const [account, other = account] = listRequiredServiceAccounts(settings);
   if (typeof account !== "string" || typeof other !== "string" || account === other) return;
-  problems.add(
-    "restore.repository.s3.existingServiceAccount",
-    account,
-    `isn't the one of \`backup\`, and the front-end's pod, which backs images up, has only one; give "${other}", and let it read this bucket too.`,
-  );
+  const violation = `differs from the ServiceAccount of \`backup\`. The front-end pod runs both restores and datastore backups, and has only one ServiceAccount. Use "${other}", and grant it read access to this bucket.`;
+  problems.add("restore.repository.s3.existingServiceAccount", account, violation, "Conflict");
 }

@@ -5,13 +5,13 @@ import type { S3Bucket, Server, SftpFolder } from "../network";
 import { type AccessMode, createClaim, resolveVolume, type VolumeSettings } from "../storage";
 import type { Problems, Rule } from "../validation";
 
-/** Place of the backups: give one of these. Several front-ends may share a place. */
+/** Location of a restic repository. Set exactly one property. Several front-ends can share a repository. */
 export interface Repository {
-  /** A volume in the cluster: quick, but lost with the cluster. */
+  /** A persistent volume in the Kubernetes cluster. It is fast, but does not survive the loss of the cluster. */
   volume?: RepositoryVolume;
-  /** A bucket of S3 or of a compatible store. */
+  /** A bucket in Amazon S3 or an S3-compatible object store. */
   s3?: S3Bucket;
-  /** A folder of another machine, reached by SFTP. */
+  /** A directory on an SFTP server. */
   sftp?: SftpFolder;
 }
 
@@ -19,10 +19,10 @@ export interface RepositorySettings extends Repository {
   readonly volume?: VolumeSettings;
 }
 
-/** Folder where a volume with a repository is mounted. */
+/** Mount path of a repository volume. */
 export const repositoryFolder = "/repository";
 
-/** Checks where backups are and fills in what was left out. */
+/** Validates a repository and applies its defaults. */
 export function resolveRepository(
   problems: Problems,
   path: string,
@@ -34,45 +34,45 @@ export function resolveRepository(
   };
 }
 
-/** The repository as restic names it; without anything secret. */
+/** Returns the repository location in restic's syntax. The location contains no secrets. */
 export function resticRepository(repository: Repository): pulumi.Output<string> {
   return storeAt(repository)?.location ?? pulumi.output(repositoryFolder);
 }
 
-/** The servers that a repository needs; none for a volume. */
+/** Lists the external servers that a repository uses. A volume uses none. */
 export function repositoryServers(
   repository: Repository | undefined,
 ): readonly pulumi.Input<Server>[] {
   return (repository && storeAt(repository)?.servers) ?? [];
 }
 
-/** Password of a repository. */
+/** Validates a repository password. */
 export const passwordRule: Rule<string> = (value) =>
   /^[\x21-\x7e]{12,256}$/.test(value)
     ? undefined
-    : "can't be the password of a repository; use 12 to 256 printable ASCII characters without spaces.";
+    : "is not a valid repository password. Use 12 to 256 printable ASCII characters without spaces.";
 
-/** A volume that holds the repository. A new claim outlives `pulumi destroy`. */
+/** A volume that holds the repository. A PVC that the component creates survives `pulumi destroy`. */
 export interface RepositoryVolume {
-  /** Size of a new claim, a Kubernetes quantity of bytes. Default: "20Gi". */
+  /** Size of the new PVC, as a Kubernetes quantity. Default: "20Gi". */
   size?: pulumi.Input<string>;
-  /** StorageClass of a new claim. Default: the cluster's own. */
+  /** StorageClass of the new PVC. Default: the cluster's default StorageClass. */
   storageClass?: pulumi.Input<string>;
   /**
-   * Access mode of a new claim: "ReadWriteOnce", "ReadWriteOncePod" or "ReadWriteMany", which NFS has. With several
-   * `replicas`, a restore needs "ReadWriteMany", since every pod mounts the volume. Default: "ReadWriteOnce".
+   * Access mode of the new PVC: "ReadWriteOnce", "ReadWriteOncePod" or "ReadWriteMany" (for example, on NFS). A restore
+   * with several `replicas` requires "ReadWriteMany", because every pod mounts the volume. Default: "ReadWriteOnce".
    */
   accessMode?: AccessMode;
-  /** Name of an existing PersistentVolumeClaim to use instead. The other arguments have no effect then. */
+  /** Name of an existing PersistentVolumeClaim to use. If set, the other properties are ignored. */
   existingClaim?: pulumi.Input<string>;
 }
 
-/** Name of the claim that a front-end makes for its backups. */
+/** Returns the name of the backup PVC that the component creates. */
 export function repositoryClaimName(name: string): string {
   return `${name}-backup`;
 }
 
-/** Creates the claim unless the user has one, and returns its name. It always outlives `destroy`. */
+/** Creates the backup PVC unless the user supplies one, and returns its name. The PVC survives `destroy`. */
 export function createRepositoryClaim(scope: Scope, volume: VolumeSettings): pulumi.Output<string> {
   const resource = repositoryClaimName(scope.name);
   const property = "backup.repository.volume.size";

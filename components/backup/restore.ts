@@ -19,40 +19,40 @@ import { createAccess, snapshotHost } from "./access";
 import { keptPasswordsMount, keptPasswordsVolume } from "./passwords";
 import { restoreRequest, type RestoreSettings } from "./restoreSettings";
 
-// In two steps: a Job brings the credentials of the backup into a Secret, because Pulumi needs them for other resources. Then an
-// init container brings database and files to the volume, before anything else of the pod has it.
+// A restore has two steps. A Job copies the backup's credentials into a Secret, because other Pulumi resources need
+// them. An init container then restores the database and files before any other container uses the volume.
 
-/** Part of the pod that restores a backup, and the credentials in the backup. */
+/** The pod's restore container and volumes, and the credentials from the backup. */
 export interface RestorePart extends PodPart {
-  /** Credentials in the backup. They win over generated ones. */
+  /** Credentials from the backup, which take precedence over generated ones. */
   readonly credentials?: RestoredCredentials;
 }
 
-/** Parts of the pod that a restore works on. */
-interface Restored {
+/** Parts of the pod that a restore depends on. */
+interface RestoreDependencies {
   readonly volumes: PodVolumes;
   readonly database: DatabaseAccess;
   readonly replicas: PodPart;
-  /** Passwords of the front-end's own backups. */
+  /** Passwords of this front-end's backup repository. */
   readonly backupPasswords: readonly pulumi.Output<string>[];
 }
 
-/** Settings of the restore, and those that may contradict it. */
-interface RestoringSettings {
+/** The restore settings, and the user-supplied credentials that must match the backup. */
+interface RestoreInputs {
   readonly restore?: RestoreSettings;
   readonly credentials: Credentials;
 }
 
 const restoreComponent = "restore";
-/** The container that puts a backup back. */
+/** Name of the init container that restores a backup. */
 export const restoreContainerName = "restore";
 
-/** Looks for the backup by a Job, takes its credentials, and has the pod begin with its data. */
+/** Creates the Job that reads the backup's credentials. Returns them with the init container that restores the data. */
 export function createRestore(
   scope: Scope,
   runtime: Runtime,
-  { restore, credentials }: RestoringSettings,
-  restored: Restored,
+  { restore, credentials }: RestoreInputs,
+  dependencies: RestoreDependencies,
 ): RestorePart {
   if (restore === undefined) return {};
   const { name, opts } = scope;
@@ -61,7 +61,7 @@ export function createRestore(
   const host = snapshotHost(scope, restore);
   const request = restoreRequest(restore, host);
   const { asOf } = restore;
-  const access = createSource(scope, restore, host, restored.backupPasswords);
+  const access = createSourceAccess(scope, restore, host, dependencies.backupPasswords);
   const source = {
     ...access,
     secretName: secret.metadata.name,
@@ -72,29 +72,28 @@ export function createRestore(
     ],
   };
   const job = createRestoreJob(scope, runtime, restore, source);
-  // The Job's uid is part of the id, so that the Secret is read when the Job is done: a preview that doesn't know the uid
-  // reads nothing.
-  const id = pulumi.all([secret.id, job.metadata.uid]).apply(([found]) => found);
+  // Depending on the Job's UID defers the read until the Job has finished. A preview with an unknown UID reads nothing.
+  const id = pulumi.all([secret.id, job.metadata.uid]).apply(([secretId]) => secretId);
   const { data } = k8s.core.v1.Secret.get(`${name}-restored-credentials`, id, lookupOptions(scope));
   pulumi.all([data, request]).apply(reportRestore);
   return {
     credentials: restoredCredentials(credentials, data),
     volumes: source.volumes,
-    initContainers: [restoreContainer(runtime, restore, source, restored)],
+    initContainers: [buildRestoreContainer(runtime, restore, source, dependencies)],
   };
 }
 
-/** What opens the repository: the user's password, or those that the stack and the namespace have kept. */
-function createSource(
+/** Creates access to the source repository, with the user-supplied password or else all retained passwords. */
+function createSourceAccess(
   scope: Scope,
   { repository, password }: RestoreSettings,
   host: pulumi.Output<string>,
-  made: readonly pulumi.Output<string>[],
+  backupPasswords: readonly pulumi.Output<string>[],
 ): ReturnType<typeof createAccess> {
   const access = createAccess(scope, `${scope.name}-restore`, restoreComponent, {
     repository,
     host,
-    passwords: password === undefined ? made : [pulumi.output(password)],
+    passwords: password === undefined ? backupPasswords : [pulumi.output(password)],
     claim: repository.volume?.existingClaim,
   });
   if (password !== undefined) return access;
@@ -105,20 +104,17 @@ function createSource(
   };
 }
 
-/** Access to the backup, and the Secret for its credentials. */
-interface Source extends Pick<JobArgs, "env" | "volumes" | "volumeMounts"> {
+/** Access to the source repository, and the Secret that receives the backup's credentials. */
+interface RestoreSource extends Pick<JobArgs, "env" | "volumes" | "volumeMounts"> {
   readonly secretName: pulumi.Output<string>;
 }
 
-function reportRestore([data, asked]: [
-  data: Readonly<Record<string, string>> | undefined,
-  asked: string,
-]): void {
-  const text = (key: string): string => Buffer.from(data?.[key] ?? "", "base64").toString("utf8");
-  if (text("request") !== asked) return;
-  const snapshot = text("snapshot").slice(0, 8);
+function reportRestore([data, request]: [Record<string, string> | undefined, string]): void {
+  const decode = (key: string): string => Buffer.from(data?.[key] ?? "", "base64").toString("utf8");
+  if (decode("request") !== request) return;
+  const snapshot = decode("snapshot").slice(0, 8);
   void pulumi.log.info(
-    `restore: the front-end has the passwords and keys of snapshot ${snapshot}; its pod restores the data once.`,
+    `restore: The front-end uses the passwords and keys from snapshot ${snapshot}. Its pod restores the data once.`,
   );
 }
 
@@ -126,10 +122,10 @@ function createRestoreJob(
   scope: Scope,
   runtime: Runtime,
   { repository, snapshot }: RestoreSettings,
-  { secretName, env, volumes, volumeMounts }: Source,
+  { secretName, env, volumes, volumeMounts }: RestoreSource,
 ): k8s.batch.v1.Job {
   const resource = `${scope.name}-restore`;
-  // The Job may write one Secret, and read nothing else.
+  // The Job can access only this Secret.
   const rule = {
     apiGroups: [""],
     resources: ["secrets"],
@@ -137,18 +133,13 @@ function createRestoreJob(
     verbs: ["get", "patch"],
   };
   const metadata = autonamedMetadata(scope, restoreComponent);
+  const existingAccount = repository.s3?.existingServiceAccount;
   return createJob(scope, resource, runtime, {
     role: "restore-credentials",
     component: restoreComponent,
     deadline: 570,
-    account: createAccount(
-      scope,
-      resource,
-      metadata,
-      [rule],
-      repository.s3?.existingServiceAccount,
-    ),
-    // The pod keeps the volume mounted.
+    account: createAccount(scope, resource, metadata, [rule], existingAccount),
+    // The front-end pod keeps the volume mounted, so the Job must run on the same node.
     ...(repository.volume === undefined ? {} : { affinity: frontEndAffinity(scope, runtime) }),
     env: [
       ...env,
@@ -162,12 +153,12 @@ function createRestoreJob(
   });
 }
 
-/** Runs before everything else of the pod, on its data volume. */
-function restoreContainer(
+/** Builds the init container that restores the data volume. It runs before all other containers. */
+function buildRestoreContainer(
   runtime: Runtime,
   { force }: RestoreSettings,
-  { secretName, env, volumeMounts }: Source,
-  { volumes, database, replicas }: Restored,
+  { secretName, env, volumeMounts }: RestoreSource,
+  { volumes, database, replicas }: RestoreDependencies,
 ): k8s.types.input.core.v1.Container {
   const snapshot = { secretKeyRef: { name: secretName, key: "snapshot" } };
   const replicaEnv = replicas.prepare?.env ?? [];

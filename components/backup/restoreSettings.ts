@@ -11,56 +11,57 @@ import {
 import { type Backup, hostRule } from "./settings";
 
 /**
- * Start of the front-end from a backup: database, one_key, credentials, keys. Leave it in the program: after the
- * restore it does nothing, but without it the front-end would get new credentials.
+ * Restores the front-end's database, one_key, credentials and SSH keys from a backup. The restore runs once. Keep this
+ * setting afterward, because removing it makes the front-end generate new credentials.
  */
 export interface Restore {
-  /** Place of the backup. For a volume, name the existing claim. Default: that of `backup`. */
+  /** Repository to restore from. For a volume, set `existingClaim`. Default: the repository of `backup`. */
   repository?: Repository;
   /**
-   * Backup to restore: "latest", the ID of a snapshot, or a time in UTC such as "2026-01-31T12:00:00Z" for the newest
-   * backup until then. Default: "latest".
+   * Snapshot to restore: "latest", a snapshot ID, or a UTC time such as "2026-01-31T12:00:00Z", which selects the
+   * newest backup up to that time. Default: "latest".
    */
   snapshot?: string;
   /**
-   * Read a bucket as it was at this time, in UTC such as "2026-01-31T12:00:00Z": before files in it were deleted or
-   * changed. The bucket must keep versions, as buckets with Object Lock do. Default: as it is now.
+   * Reads the bucket as it was at this UTC time, such as "2026-01-31T12:00:00Z", to recover files that were later
+   * deleted or overwritten. Requires bucket versioning, which Object Lock implies. Default: the current contents.
    */
   asOf?: string;
   /**
-   * Password of the repository: the output `backupPassword` of the front-end that made the backup. Default: that of
-   * `backup`, if it is declared there. The front-end's own volume of backups needs none.
+   * Repository password: the `backupPassword` output of the front-end that took the backup. Not required to restore
+   * from this front-end's backup volume. Default: `backup.password`, if set.
    */
   password?: pulumi.Input<string>;
-  /** Name of the backup in the repository. Default: namespace and component's name, with "/" between them. */
+  /** The restic host name of the snapshots to restore. Default: "NAMESPACE/NAME" of the component. */
   host?: string;
   /**
-   * Replace a database that has users. It is kept, with credentials and keys, in /var/lib/one/backups. Default: false.
+   * Overwrites a database that already has users. The old database, credentials and keys are saved in
+   * /var/lib/one/backups. Default: false.
    */
   force?: boolean;
 }
 
 export interface RestoreSettings extends WithDefaults<Restore, "snapshot" | "force"> {
   readonly repository: RepositorySettings;
-  /** The place is that of `backup`, which may move later without another restore. */
+  /** True if the source is the repository of `backup`. Changing that repository does not trigger another restore. */
   readonly isFromOwnBackups: boolean;
 }
 
-function isTime(value: string): boolean {
+function isUtcTime(value: string): boolean {
   return /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(value) && !Number.isNaN(Date.parse(value));
 }
 
 export const snapshotRule: Rule<string> = (value) =>
-  value === "latest" || /^[0-9a-f]{8,64}$/.test(value) || isTime(value)
+  value === "latest" || /^[0-9a-f]{8,64}$/.test(value) || isUtcTime(value)
     ? undefined
-    : isTime(`${value}T23:59:59Z`)
-      ? `has no time; write "${value}T23:59:59Z" for the last backup of that day.`
-      : 'isn\'t a snapshot; give "latest", at least 8 digits of its identity as `lastBackup` has it, or a time in UTC such as "2026-01-31T12:00:00Z".';
+    : isUtcTime(`${value}T23:59:59Z`)
+      ? `has no time of day. Use "${value}T23:59:59Z" for the last backup of that day.`
+      : 'does not identify a snapshot. Use "latest", at least 8 hex digits of a snapshot ID (see `lastBackup`), or a UTC time such as "2026-01-31T12:00:00Z".';
 
 const asOfRule: Rule<string> = (value) =>
-  isTime(value) ? undefined : 'is not a time in UTC; write one such as "2026-01-31T12:00:00Z".';
+  isUtcTime(value) ? undefined : 'is not a UTC time. Use the format "2026-01-31T12:00:00Z".';
 
-/** Checks what is restored and fills in what was left out: by default, from the own backups of the front-end NAME. */
+/** Validates `restore` and applies its defaults. The default source is the backup repository of front-end `name`. */
 export function resolveRestore(
   problems: Problems,
   restore: Restore | undefined,
@@ -68,70 +69,65 @@ export function resolveRestore(
   name: string,
 ): RestoreSettings | undefined {
   if (restore === undefined) return undefined;
-  const repository = restore.repository ?? (backup && ownRepository(backup, name));
+  const repository = restore.repository ?? (backup && getBackupRepository(backup, name));
   const password = restore.password ?? backup?.password;
-  // The stack and the namespace keep the passwords of that volume.
+  // The passwords of the backup volume are retained in the stack and in the namespace.
   const hasPassword = restore.repository === undefined && repository?.volume !== undefined;
   if (repository === undefined) {
-    problems.addWithoutValue(
-      "restore.repository",
-      "is missing, and so is `backup`; write `repository: { volume: { existingClaim: one-backup } }`, or the bucket that has the backup.",
-    );
+    const violation =
+      "is required if `backup` is not set. Set `repository: { volume: { existingClaim: one-backup } }`, or the bucket that holds the backup.";
+    problems.addWithoutValue("restore.repository", violation, "Required");
   }
   if (password === undefined && !hasPassword) {
-    problems.addWithoutValue(
-      "restore.password",
-      "is missing; write `password: …`, the output backupPassword of the front-end that made the backup.",
-    );
+    const violation =
+      "is required. Set it to the `backupPassword` output of the front-end that took the backup.";
+    problems.addWithoutValue("restore.password", violation, "Required");
   }
   if (repository === undefined) return undefined;
-  checkPlace(problems, restore.asOf, repository);
+  checkSourceRepository(problems, restore.asOf, repository);
   const isFromOwnBackups = restore.repository === undefined;
   const host = restore.host ?? (isFromOwnBackups ? backup?.host : undefined);
   const settings = { snapshot: "latest", force: false, ...restore, password };
-  const own = host === undefined ? settings : { ...settings, host };
+  const withHost = host === undefined ? settings : { ...settings, host };
   const rules = { snapshot: snapshotRule, host: hostRule, password: passwordRule, asOf: asOfRule };
   return {
-    ...checkFields(problems, "restore", own, rules),
+    ...checkFields(problems, "restore", withHost, rules),
     isFromOwnBackups,
     repository: resolveRepository(problems, "restore.repository", repository),
   };
 }
 
-/** The place of a front-end's backups, with the claim that it makes for them. */
-function ownRepository({ repository = { volume: {} } }: Backup, name: string): Repository {
+/** Returns a front-end's backup repository, with the PVC that the component creates as `existingClaim`. */
+function getBackupRepository({ repository = { volume: {} } }: Backup, name: string): Repository {
   const { volume } = repository;
   return volume === undefined
     ? repository
     : { ...repository, volume: { existingClaim: repositoryClaimName(name), ...volume } };
 }
 
-function checkPlace(
+function checkSourceRepository(
   problems: Problems,
   asOf: string | undefined,
   { volume, s3 }: Repository,
 ): void {
   if (volume !== undefined && volume.existingClaim === undefined) {
-    problems.addWithoutValue(
-      "restore.repository.volume.existingClaim",
-      "is missing, and a new volume holds no backup; write `existingClaim: one-backup`, or the claim that has one.",
-    );
+    const violation =
+      "is required, because a new volume holds no backup. Set it to the PVC that holds the backup, such as `existingClaim: one-backup`.";
+    problems.addWithoutValue("restore.repository.volume.existingClaim", violation, "Required");
   }
   if (asOf !== undefined && s3 === undefined) {
-    problems.add(
-      "restore.asOf",
-      asOf,
-      "needs a bucket, since other places keep no versions; name it in restore.repository.s3, or leave this out.",
-    );
+    const violation =
+      "requires an S3 repository, because only buckets keep versions. Set `restore.repository.s3`, or remove this property.";
+    problems.add("restore.asOf", asOf, violation, "Conflict");
   }
 }
 
-/** The request in one line. After a restore, only another line starts the next one. */
+/** Formats the restore request as one line. The pod restores again only if this line changes. */
 export function restoreRequest(
   { repository, snapshot, asOf, isFromOwnBackups }: RestoreSettings,
   host: pulumi.Input<string>,
 ): pulumi.Output<string> {
-  const then = asOf === undefined ? "" : ` as of ${asOf}`;
-  const place = isFromOwnBackups ? "its own backups" : resticRepository(repository);
-  return pulumi.interpolate`${snapshot} of ${host} in ${place}${then}`;
+  const suffix = asOf === undefined ? "" : ` as of ${asOf}`;
+  const location = isFromOwnBackups ? "its own backups" : resticRepository(repository);
+  return pulumi.interpolate`${snapshot} of ${host} in ${location}${suffix}`;
 }

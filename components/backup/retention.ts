@@ -1,22 +1,22 @@
 import { type Problems, wholeNumberRule } from "../validation";
 
-/** Backups to keep: a backup stays if one of these rules keeps it. Your rules replace the default as a whole. */
+/** Retention policy. A backup is kept if any rule matches it. Setting any rule replaces the entire default policy. */
 export interface Retention {
-  /** Number of newest backups to keep. */
+  /** Number of most recent backups to keep. */
   keepLast?: number;
-  /** Number of hours of which the newest backup is kept. */
+  /** Number of hourly backups to keep (the newest backup of each hour). */
   keepHourly?: number;
-  /** Number of days of which the newest backup is kept. */
+  /** Number of daily backups to keep (the newest backup of each day). */
   keepDaily?: number;
-  /** Number of weeks of which the newest backup is kept. */
+  /** Number of weekly backups to keep (the newest backup of each week). */
   keepWeekly?: number;
-  /** Number of months of which the newest backup is kept. */
+  /** Number of monthly backups to keep (the newest backup of each month). */
   keepMonthly?: number;
-  /** Number of years of which the newest backup is kept. */
+  /** Number of yearly backups to keep (the newest backup of each year). */
   keepYearly?: number;
 }
 
-/** Two hours whole, two days by the hour, two weeks by the day, half a year by the month. */
+/** With the default schedule, `keepLast` covers 2 hours. */
 const defaultRetention: Retention = {
   keepLast: 30,
   keepHourly: 48,
@@ -25,7 +25,7 @@ const defaultRetention: Retention = {
   keepMonthly: 6,
 };
 
-const options = [
+const resticFlags = [
   ["keepLast", "--keep-last"],
   ["keepHourly", "--keep-hourly"],
   ["keepDaily", "--keep-daily"],
@@ -36,29 +36,26 @@ const options = [
 
 const countRule = wholeNumberRule("a number of backups", 0, 99_999);
 
-/** Checks how many backups stay. */
+/** Validates the retention policy, or returns the default policy. */
 export function resolveRetention(problems: Problems, retention?: Retention): Retention {
   if (retention === undefined) return defaultRetention;
-  for (const [key] of options) {
+  for (const [key] of resticFlags) {
     const count = retention[key];
     if (count !== undefined) problems.check(`backup.retention.${key}`, count, countRule);
   }
-  if (!options.some(([key]) => (retention[key] ?? 0) !== 0)) {
-    problems.add(
-      "backup.retention",
-      retention,
-      "would keep no backup at all; give one of its numbers, such as keepLast: 30.",
-    );
+  if (!resticFlags.some(([key]) => (retention[key] ?? 0) !== 0)) {
+    const violation = "would keep no backups. Set at least one rule, such as `keepLast: 30`.";
+    problems.add("backup.retention", retention, violation);
   }
   return retention;
 }
 
-/** The same in restic's words. */
+/** Formats the retention policy as `restic forget` flags. */
 export function retentionOptions(retention: Retention): string {
-  return options
-    .flatMap(([key, option]) => {
+  return resticFlags
+    .flatMap(([key, flag]) => {
       const count = retention[key] ?? 0;
-      return count > 0 ? [`${option} ${count}`] : [];
+      return count > 0 ? [`${flag} ${count}`] : [];
     })
     .join(" ");
 }

@@ -11,49 +11,46 @@ import {
 import { resolveRetention, type Retention } from "./retention";
 
 /**
- * Backups of everything that makes a front-end what it is, by restic: database, one_key, credentials, keys, and the
- * configuration in use. `include` adds images.
+ * Scheduled restic backups of the front-end's database, one_key, credentials, SSH keys and active configuration. Use
+ * `include` to back up datastore images as well.
  */
 export interface Backup {
   /**
-   * Schedule: the five fields of cron, in `timeZone`. Default: every four minutes, so that at most five are lost. The
-   * exact minutes, here and in the other defaults, depend on namespace and name, so that front-ends which share a
-   * repository don't begin at once.
+   * Backup schedule, as a five-field cron expression in `timeZone`. Default: every 4 minutes, for an RPO of 5 minutes.
+   * The exact minutes of all default schedules are derived from the namespace and name, so that front-ends that share a
+   * repository start at different times.
    */
   schedule?: string;
   /**
-   * Further content of backups: "datastores", which are images and files, on a schedule of their own since they are
-   * large. Disks of running machines (TYPE "SYSTEM_DS") stay out. Default: nothing.
+   * Additional data to back up. The only value is "datastores": images and files, which are large and therefore follow
+   * `datastoresSchedule`. Disks of running VMs (TYPE "SYSTEM_DS") are excluded. Default: none.
    */
   include?: string[];
-  /** Schedule of "datastores": as `schedule`. Default: each day between two and three o'clock. */
+  /** Schedule of datastore backups, in the format of `schedule`. Default: daily between 02:00 and 03:00. */
   datastoresSchedule?: string;
-  /** Place of the backups, which are encrypted. Default: a separate volume, which is lost with the cluster. */
+  /** Repository for the encrypted backups. Default: a dedicated volume, which is lost if the cluster is lost. */
   repository?: Repository;
   /**
-   * A second copy that nobody can delete. Each run copies the newest backup, and the newest backup of images. Each
-   * front-end needs a place of its own. Default: none.
+   * Replicates backups to an immutable secondary repository. Each run copies the newest front-end backup and the newest
+   * datastore backup. Front-ends cannot share a secondary repository. Default: none.
    */
   copy?: BackupCopy;
-  /** Backups to keep. Default: the last 30, and the newest of each of 48 hours, 14 days, 8 weeks and 6 months. */
+  /** Retention policy. Default: the last 30 backups, plus 48 hourly, 14 daily, 8 weekly and 6 monthly backups. */
   retention?: Retention;
   /**
-   * Password of the repository, 12 to 256 printable ASCII characters without spaces. Keep a copy of it: without it, no
-   * backup can be opened. Default: made once, and the output `backupPassword`.
+   * Repository password: 12 to 256 printable ASCII characters without spaces. Store a copy safely, because backups
+   * cannot be restored without it. Default: generated once, and exported as the `backupPassword` output.
    */
   password?: pulumi.Input<string>;
-  /** Proves on a schedule of its own that the newest backup can be restored. Default: once a day. */
+  /** Scheduled restore test of the newest backup. Default: once a day. */
   verify?: BackupVerification;
-  /**
-   * Name of the backups in the repository. Each front-end needs its own. Default: namespace and component's name, with
-   * "/" between them.
-   */
+  /** The restic host name of the snapshots, unique in the repository. Default: the component's "NAMESPACE/NAME". */
   host?: string;
 }
 
-/** The newest backup is restored into a scratch folder, compared with its checksums, and its database checked. */
+/** A restore test: restores the newest backup to a temporary directory, verifies checksums and checks the database. */
 export interface BackupVerification {
-  /** Schedule: as `schedule` of backups. Default: each day between three and four o'clock. */
+  /** Schedule of the restore test, in the format of `backup.schedule`. Default: daily between 03:00 and 04:00. */
   schedule?: string;
 }
 
@@ -69,19 +66,19 @@ export interface BackupSettings extends WithDefaults<
 export const hostRule: Rule<string> = (value) =>
   /^[A-Za-z0-9]([A-Za-z0-9._/-]{0,251}[A-Za-z0-9])?$/.test(value)
     ? undefined
-    : 'is not a name for backups; use letters, digits, "-", "_", "." and "/", with a letter or digit at both ends.';
+    : 'is not a valid restic host name. Use letters, digits, "-", "_", "." and "/", and start and end with a letter or digit.';
 
-/** Value of `include` for images and files. */
+/** The `include` value that selects datastore images and files. */
 export const datastores = "datastores";
 
 const includeRule: Rule<string> = (value) =>
-  value === datastores ? undefined : `can't be in a backup; give "${datastores}", or leave it out.`;
+  value === datastores ? undefined : `is not supported. Use "${datastores}", or remove the entry.`;
 
-/** Checks how backups are made and fills in what was left out. */
+/** Validates `backup` and applies its defaults. */
 export function resolveBackup(problems: Problems, backup?: Backup): BackupSettings | undefined {
   if (backup === undefined) return undefined;
   return {
-    // With the time that one takes, this is less than five minutes.
+    // Including the duration of a backup, this keeps the RPO under 5 minutes.
     schedule: "H/4 * * * *",
     datastoresSchedule: "H 2 * * *",
     include: [],

@@ -11,7 +11,7 @@ import {
 
 const role = "backup-watchdog";
 
-// Backups work without the watchdog, so an image that lacks it is no error.
+// Backups work without the watchdog, so an image that lacks it is not an error.
 const script = `[ ! -r /usr/local/lib/opennebula-kubernetes/roles/${role} ] || exec /usr/local/bin/entrypoint ${role}
 echo "This image is of an earlier release, which doesn't detect backups that can't be scheduled."`;
 
@@ -28,8 +28,11 @@ export function createWatchdog(
   const resource = `${scope.name}-${role}`;
   const metadata = autonamedMetadata(scope, role);
   const job = jobSpec(scope, runtime, {
-    ...{ role, component: role, command: ["sh", "-c", script], deadline: 600 },
-    // The names of pods and Jobs are generated.
+    role,
+    component: role,
+    command: ["sh", "-c", script],
+    deadline: 600,
+    // Pod and Job names are generated, so `resourceNames` cannot restrict these rules.
     account: createAccount(scope, resource, metadata, [
       { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
       { apiGroups: ["batch"], resources: ["jobs"], verbs: ["get", "patch", "delete"] },

@@ -1,58 +1,58 @@
 import type { S3Bucket } from "../network";
 
-const amazon = "amazonaws.com";
+const amazonDomain = "amazonaws.com";
 
-/** The store that an endpoint leads to, however that is written. Undefined if it is only known later. */
-function storeOf(endpoint: unknown = `https://s3.${amazon}`): string | undefined {
+/** Normalizes an endpoint so that it identifies the object store. Returns undefined for an unresolved Output. */
+function getObjectStoreId(endpoint: unknown = `https://s3.${amazonDomain}`): string | undefined {
   if (typeof endpoint !== "string" || !URL.canParse(endpoint)) return undefined;
   const { hostname, port } = new URL(endpoint);
   const name = hostname.replace(/\.$/, "");
-  // There, all regions together have only one bucket of a name.
-  return name.endsWith(`.${amazon}`) ? amazon : `${name}:${port}`;
+  // Amazon S3 bucket names are unique across all regions.
+  return name.endsWith(`.${amazonDomain}`) ? amazonDomain : `${name}:${port}`;
 }
 
-/** Store and name of a bucket. Undefined if they are only known later. */
+/** Returns "STORE/BUCKET", which identifies a bucket. Returns undefined if either part is an unresolved Output. */
 export function bucketOf({ endpoint, bucket }: S3Bucket): string | undefined {
-  const store = storeOf(endpoint);
+  const store = getObjectStoreId(endpoint);
   return store !== undefined && typeof bucket === "string" ? `${store}/${bucket}` : undefined;
 }
 
-/** True if two plain texts are equal. Outputs aren't known yet, and count as different. */
-export function isSame(one: unknown, other: unknown): boolean {
-  return typeof one === "string" && one === other;
+/** Returns true if both values are the same plain string. Unresolved Outputs count as different. */
+export function isSame(left: unknown, right: unknown): boolean {
+  return typeof left === "string" && left === right;
 }
 
-/** True if the key to one of these places also opens the other. */
-function haveOneKey(one: S3Bucket, other: S3Bucket): boolean {
-  if (isSame(storeOf(one.endpoint), storeOf(other.endpoint))) {
-    if (isSame(one.accessKeyId, other.accessKeyId)) return true;
+/** Returns true if the locations share an access key or overlap, so that one key gives access to both. */
+function sharesAccess(left: S3Bucket, right: S3Bucket): boolean {
+  if (isSame(getObjectStoreId(left.endpoint), getObjectStoreId(right.endpoint))) {
+    if (isSame(left.accessKeyId, right.accessKeyId)) return true;
   }
-  const [first, second] = [folderOf(one), folderOf(other)];
-  if (first === undefined || second === undefined) return false;
-  return first.startsWith(second) || second.startsWith(first);
+  const [leftPath, rightPath] = [getPrefixPath(left), getPrefixPath(right)];
+  if (leftPath === undefined || rightPath === undefined) return false;
+  return leftPath.startsWith(rightPath) || rightPath.startsWith(leftPath);
 }
 
-function folderOf(s3: S3Bucket): string | undefined {
+function getPrefixPath(s3: S3Bucket): string | undefined {
   const { prefix = "" } = s3;
   const bucket = bucketOf(s3);
   if (bucket === undefined || typeof prefix !== "string") return undefined;
   return prefix === "" ? `${bucket}/` : `${bucket}/${prefix}/`;
 }
 
-/** The arguments with backups and their copies. */
+/** The inputs that configure primary and secondary backup repositories. */
 export interface BackedUp {
-  readonly backup?: Kept;
-  readonly vmBackup?: Kept;
+  readonly backup?: BackupRepositories;
+  readonly vmBackup?: BackupRepositories;
 }
 
-interface Kept {
+interface BackupRepositories {
   readonly repository?: { readonly s3?: S3Bucket };
   readonly copy?: { readonly s3?: S3Bucket };
 }
 
-/** What is wrong if hypervisors can read the front-end's backups. */
+/** Returns a warning if hypervisors can read the front-end's backups. */
 export function exposedBackups({ backup, vmBackup }: BackedUp): string | undefined {
-  const [own, machines] = [backup, vmBackup].map((group) => group?.repository?.s3);
-  if (own === undefined || machines === undefined || !haveOneKey(own, machines)) return undefined;
-  return "backup.repository.s3: opens with the key of vmBackup, which each hypervisor has, and so do all passwords in these backups; give backup a bucket and a key of its own, and delete its old backups in the shared one.";
+  const [frontEndS3, vmS3] = [backup?.repository?.s3, vmBackup?.repository?.s3];
+  if (!frontEndS3 || !vmS3 || !sharesAccess(frontEndS3, vmS3)) return undefined;
+  return "backup.repository.s3: is accessible with the `vmBackup` access key, which every hypervisor has. This exposes all passwords in the front-end's backups. Use a dedicated bucket and access key for `backup`, and delete its old backups from the shared bucket.";
 }

@@ -1,4 +1,4 @@
-// A second copy of backups, which nobody can delete for some days.
+// Replication of backups to a secondary repository, where copies are immutable for a retention period.
 export { exposedBackups } from "./buckets";
 export { type BackupCopy, checkCopies, type CopySettings, resolveCopy } from "./settings";
 export { resolvePlace, storeAt } from "./target";

@@ -24,7 +24,7 @@ import type { BackedUp } from "./buckets";
 import type { CopySettings } from "./settings";
 import { folderAt } from "./target";
 
-/** Creates the ConfigMap for the result of the last copies; undefined without copies. */
+/** Creates the ConfigMap that records replication results. Returns undefined if replication is disabled. */
 export function createCopyResult(
   scope: Scope,
   { backup, vmBackup }: BackedUp,
@@ -34,35 +34,35 @@ export function createCopyResult(
   return new k8s.core.v1.ConfigMap(`${scope.name}-copy-result`, { metadata }, scope.opts);
 }
 
-/** Parts of the front-end that the Jobs need. */
+/** Resources that the replication Jobs depend on. */
 export interface CopiedFrontEnd {
   readonly configuration: Configuration;
   readonly network: Pick<Network, "pod">;
   readonly copyResult: k8s.core.v1.ConfigMap | undefined;
 }
 
-/** Backups to copy, and the access that a Job needs to them. */
+/** The primary repository, and what a replication Job needs to read it. */
 export interface CopySource extends Partial<Pick<JobArgs, "affinity">> {
-  /** Role of the image that copies. It is also the component in the labels, and the end of the CronJob's name. */
+  /** Entrypoint command of the image. Also used as the component label and as the suffix of the CronJob's name. */
   readonly role: "backup-copy" | "vm-backup-copy";
-  /** Password of both repositories, and the former one while it changes. */
+  /** The password of both repositories, followed by the previous password during a rotation. */
   readonly passwords: readonly pulumi.Output<string>[];
-  /** The first place, as the role reads it. */
-  readonly first: object;
-  /** Folder of the copy's place, so that copies of several kinds can share one. */
-  readonly folder?: string;
-  /** Name of the backups in the first repository, if other front-ends may share it. */
+  /** Location of the primary repository, in the format that the entrypoint command reads. */
+  readonly primary: object;
+  /** Subdirectory in the secondary location, so that front-end and VM backups can share that location. */
+  readonly subdirectory?: string;
+  /** The restic host name of the snapshots to copy, if other front-ends can share the primary repository. */
   readonly host?: pulumi.Input<string>;
-  /** The user's ServiceAccount that may read the first repository, if that is how it is opened. */
+  /** User-supplied ServiceAccount with read access to the primary repository, if access requires one. */
   readonly account?: pulumi.Input<string>;
   readonly volumes?: JobArgs["volumes"];
   readonly volumeMounts?: JobArgs["volumeMounts"];
 }
 
-/** Seconds after which a Job is given up. The first copy takes long, and the next Job goes on with it. */
+/** Job timeout in seconds. The initial copy is slow, and the next Job resumes it. */
 const deadline = 7 * 24 * 3600;
 
-/** Creates the Job that tests whether copies can be made, and the CronJob that makes them. */
+/** Creates a Job that tests access to the secondary repository, and the CronJob that replicates backups. */
 export function createCopy(
   scope: Scope,
   runtime: Runtime,
@@ -84,7 +84,7 @@ export function createCopy(
     requests: { cpu: "50m", memory: "256Mi" },
     volumes: [
       ...sshClientVolumes(configuration),
-      secretVolume("copy", createSettings(scope, resource, copy, source)),
+      secretVolume("copy", createSettingsSecret(scope, resource, copy, source)),
       ...volumes,
     ],
     volumeMounts: [
@@ -96,26 +96,26 @@ export function createCopy(
   };
   const check = { name: "OPENNEBULA_TASK", value: "check" };
   createJob(scope, resource, runtime, { ...job, deadline: 570, env: [...job.env, check] });
-  const when = spread(copy.schedule, pulumi.interpolate`${scope.namespace}/${resource}`);
-  const spec = cronJobSpec(scope, when, jobSpec(scope, runtime, job));
+  const schedule = spread(copy.schedule, pulumi.interpolate`${scope.namespace}/${resource}`);
+  const spec = cronJobSpec(scope, schedule, jobSpec(scope, runtime, job));
   createCronJob(scope, cronJobName(scope, role), role, spec);
 }
 
-/** The settings as the role reads them, and a restore from the copy. */
-function createSettings(
+/** Creates the settings Secret, which is read by replication Jobs and by restores from the secondary repository. */
+function createSettingsSecret(
   scope: Scope,
   resource: string,
   { days, locked, s3, sftp }: CopySettings,
-  { role, passwords: [password, former], first, folder, host }: CopySource,
+  { role, passwords: [password, previous], primary, subdirectory, host }: CopySource,
 ): pulumi.Output<string> {
   const settings = pulumi.jsonStringify({
     password,
-    former,
+    former: previous,
     days,
     locked,
     host,
-    first,
-    copy: folderAt({ s3, sftp }, folder),
+    first: primary,
+    copy: folderAt({ s3, sftp }, subdirectory),
   });
   return createSecret(scope, resource, { "settings.json": pulumi.secret(settings) }, role);
 }

@@ -4,29 +4,29 @@ import { checkFields, type Problems, wholeNumberRule, type WithDefaults } from "
 import { type BackedUp, bucketOf, isSame } from "./buckets";
 import { resolvePlace } from "./target";
 
-/** A second copy of backups, with a key that no hypervisor has. It has the password of the first one. */
+/** A secondary repository, with credentials that no hypervisor has. It uses the primary repository's password. */
 export interface BackupCopy {
   /**
-   * A bucket with Object Lock, where nobody can delete a copy before its time, not even the owner of the bucket. A
-   * missing bucket is made if the key may do that.
+   * An S3 bucket with Object Lock. Copies cannot be deleted before they expire, even by the bucket owner. A missing
+   * bucket is created if the access key permits it.
    */
   s3?: S3Bucket;
-  /** A folder of another machine, reached by SFTP, instead of a bucket. It has no lock, so it needs `locked: false`. */
+  /** A directory on an SFTP server, instead of `s3`. SFTP has no Object Lock, so this requires `locked: false`. */
   sftp?: SftpFolder;
   /**
-   * Days for which nobody can delete a copy, from 1 to 3650. A copy also stays for this many days after the first backup
-   * was deleted. Default: 30.
+   * Number of days for which a copy is immutable, from 1 to 3650. A copy is also kept for this many days after its
+   * original is deleted from the primary repository. Default: 30.
    */
   days?: number;
-  /** Refuse a place without Object Lock. With false, anybody who has the key can delete the copies. Default: true. */
+  /** Requires Object Lock. If false, anyone with the credentials can delete the copies. Default: true. */
   locked?: boolean;
-  /** Schedule of the copies: the five fields of cron, in `timeZone`. Default: each hour. */
+  /** Replication schedule, as a five-field cron expression in `timeZone`. Default: hourly. */
   schedule?: string;
 }
 
 export type CopySettings = WithDefaults<BackupCopy, "days" | "locked" | "schedule">;
 
-/** Checks where copies go and fills in what was left out. */
+/** Validates a secondary repository and applies its defaults. */
 export function resolveCopy(
   problems: Problems,
   path: string,
@@ -35,16 +35,14 @@ export function resolveCopy(
   if (copy === undefined) return undefined;
   const { s3, sftp, locked = true } = copy;
   if (s3?.existingServiceAccount !== undefined) {
-    problems.addWithoutValue(
-      `${path}.s3.existingServiceAccount`,
-      "is an account that pods of the front-end have too; give accessKeyId and secretAccessKey of a key that only the copies use.",
-    );
+    const violation =
+      "is not supported, because front-end pods would share the ServiceAccount. Set `accessKeyId` and `secretAccessKey` to a key that is used only for the copies.";
+    problems.addWithoutValue(`${path}.s3.existingServiceAccount`, violation, "NotSupported");
   }
   if (sftp !== undefined && locked) {
-    problems.addWithoutValue(
-      `${path}.sftp`,
-      "can't keep anybody with its key from deleting copies; name a bucket with Object Lock in s3, or set `locked: false` if that is what you want.",
-    );
+    const violation =
+      "cannot protect copies from deletion by anyone who has the SSH key. Set `s3` to a bucket with Object Lock, or set `locked: false` to accept this.";
+    problems.addWithoutValue(`${path}.sftp`, violation, "Conflict");
   }
   return {
     days: 30,
@@ -58,24 +56,21 @@ export function resolveCopy(
   };
 }
 
-/** Refuses a copy that could be deleted with the key of the first backups. */
+/** Checks that no secondary repository shares an access key or a bucket with a primary repository. */
 export function checkCopies(problems: Problems, { backup, vmBackup }: BackedUp): void {
-  const firsts = [backup, vmBackup].flatMap((group) => group?.repository?.s3 ?? []);
-  for (const [name, group] of Object.entries({ backup, vmBackup })) {
-    const s3 = group?.copy?.s3;
+  const primaries = [backup, vmBackup].flatMap((settings) => settings?.repository?.s3 ?? []);
+  for (const [name, settings] of Object.entries({ backup, vmBackup })) {
+    const s3 = settings?.copy?.s3;
     if (s3 === undefined) continue;
-    if (firsts.some(({ accessKeyId }) => isSame(accessKeyId, s3.accessKeyId))) {
-      problems.addWithoutValue(
-        `${name}.copy.s3.accessKeyId`,
-        "is the key of the first backups, which hypervisors may have; make a key that only the copies use.",
-      );
+    if (primaries.some(({ accessKeyId }) => isSame(accessKeyId, s3.accessKeyId))) {
+      const violation =
+        "is also the access key of a primary repository, which hypervisors may have. Create a key that is used only for the copies.";
+      problems.addWithoutValue(`${name}.copy.s3.accessKeyId`, violation, "Conflict");
     }
-    if (firsts.some((first) => isSame(bucketOf(first), bucketOf(s3)))) {
-      problems.add(
-        `${name}.copy.s3.bucket`,
-        s3.bucket,
-        "has the first backups, so both would be lost together; name another bucket.",
-      );
+    if (primaries.some((primary) => isSame(bucketOf(primary), bucketOf(s3)))) {
+      const violation =
+        "also holds a primary repository, so both would be lost together. Use a different bucket.";
+      problems.add(`${name}.copy.s3.bucket`, s3.bucket, violation, "Conflict");
     }
   }
 }

@@ -10,48 +10,47 @@ import {
 } from "../network";
 import type { Problems } from "../validation";
 
-/** Places outside the cluster. */
-interface Place {
+/** A backup location outside the Kubernetes cluster. */
+interface RemoteTarget {
   readonly s3?: S3Bucket;
   readonly sftp?: SftpFolder;
 }
 
-/** Checks where backups go: `place` has a property for each kind of place that may be given, and one of them has to be. */
+/** Validates a backup location. `target` has one key for each allowed type, and exactly one of them must be set. */
 export function resolvePlace(
   problems: Problems,
   path: string,
-  place: Place & { readonly volume?: object },
-): Place {
-  const names = Object.keys(place);
-  const given = names.filter((name) => Reflect.get(place, name) !== undefined);
+  target: RemoteTarget & { readonly volume?: object },
+): RemoteTarget {
+  const names = Object.keys(target);
+  const given = names.filter((name) => Reflect.get(target, name) !== undefined);
   if (given.length !== 1) {
-    problems.addWithoutValue(
-      path,
+    const violation =
       given.length === 0
-        ? `has no destination; write \`${names.includes("volume") ? "volume: {}" : "s3: { bucket: one-backups }"}\` below \`${path}\`, or another of ${names.join(", ")}.`
-        : `names ${given.join(" and ")}, but backups have one destination; leave out \`${path}.${given[1] ?? ""}\`, or the other.`,
-    );
+        ? `has no destination. Set one of ${names.join(", ")} under \`${path}\`, such as \`${names.includes("volume") ? "volume: {}" : "s3: { bucket: one-backups }"}\`.`
+        : `sets ${given.join(" and ")}, but only one destination is allowed. Remove \`${path}.${given[1] ?? ""}\` or the other destination.`;
+    problems.addWithoutValue(path, violation, given.length === 0 ? "Required" : "Conflict");
   }
-  const { s3, sftp } = place;
+  const { s3, sftp } = target;
   return {
     s3: s3 && resolveS3(problems, `${path}.s3`, s3),
     sftp: sftp && resolveSftp(problems, `${path}.sftp`, sftp),
   };
 }
 
-/** The store at a place; undefined for a volume. */
-export function storeAt({ s3, sftp }: Place): Store | undefined {
+/** Returns the connection details of a target, or undefined for a volume. */
+export function storeAt({ s3, sftp }: RemoteTarget): Store | undefined {
   return (s3 && s3Store(s3)) ?? (sftp && sftpStore(sftp));
 }
 
-/** A folder below that of a place. */
-export function folderAt({ s3, sftp }: Place, folder = ""): Place {
+/** Returns the target with `subdirectory` appended to its prefix or path. */
+export function folderAt({ s3, sftp }: RemoteTarget, subdirectory = ""): RemoteTarget {
   return {
-    s3: s3 && { ...s3, prefix: joined(s3.prefix, folder) },
-    sftp: sftp && { ...sftp, path: joined(sftp.path, folder) },
+    s3: s3 && { ...s3, prefix: joinPath(s3.prefix, subdirectory) },
+    sftp: sftp && { ...sftp, path: joinPath(sftp.path, subdirectory) },
   };
 }
 
-function joined(path: pulumi.Input<string> = "", folder: string): pulumi.Output<string> {
-  return pulumi.output(path).apply((text) => [text, folder].filter(Boolean).join("/"));
+function joinPath(path: pulumi.Input<string> = "", subdirectory: string): pulumi.Output<string> {
+  return pulumi.output(path).apply((parent) => [parent, subdirectory].filter(Boolean).join("/"));
 }

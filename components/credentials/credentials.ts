@@ -2,26 +2,26 @@ import type * as pulumi from "@pulumi/pulumi";
 import { checkFields, type Problems, type Rule } from "../validation";
 import { privateKeyInput } from "./sshKeys";
 
-/** Secrets of the front-end. Each one left out is made once, and kept encrypted in Pulumi's state. */
+/** Credentials of the front-end. Each omitted value is generated once and stored encrypted in the Pulumi state. */
 export interface Credentials {
   /**
-   * Password of oneadmin: at least 8 printable characters without white space, emoji and ":", at most 256 bytes of
-   * UTF-8, and no common password. Default: 32 letters and digits. Ends in /var/lib/one/.one/one_auth.
+   * Password of oneadmin: at least 8 printable characters and at most 256 bytes of UTF-8, without whitespace, emoji or
+   * ":". Common passwords are rejected. Written to /var/lib/one/.one/one_auth. Default: 32 random letters and digits.
    */
   oneadminPassword?: pulumi.Input<string>;
   /**
-   * Private key with which oneadmin logs in to hypervisors, PEM or OpenSSH form, without passphrase. Default: RSA of
-   * 4096 bits. Ends in /var/lib/one/.ssh/id_rsa.
+   * Private SSH key that oneadmin uses to log in to hypervisors, in PEM or OpenSSH format, without a passphrase.
+   * Written to /var/lib/one/.ssh/id_rsa. Default: a generated 4096-bit RSA key.
    */
   sshPrivateKey?: pulumi.Input<string>;
   /**
-   * Private host key of the front-end's SSH server, PEM or OpenSSH form, without passphrase. Hypervisors pin it, so it
-   * must stay the same. Default: ED25519.
+   * Private host key of the front-end's SSH server, in PEM or OpenSSH format, without a passphrase. Hypervisors pin
+   * this key, so it must not change. Default: a generated Ed25519 key.
    */
   sshHostKey?: pulumi.Input<string>;
 }
 
-/** Checks the credentials. */
+/** Validates `credentials`. */
 export function resolveCredentials(problems: Problems, credentials: Credentials = {}): Credentials {
   return checkFields(problems, "credentials", credentials, {
     oneadminPassword: passwordRule,
@@ -30,8 +30,8 @@ export function resolveCredentials(problems: Problems, credentials: Credentials 
   });
 }
 
-/** Passwords that are tried first, in lower case. */
-const guessed = [
+/** Common passwords that attackers try first, in lowercase. */
+const commonPasswords = [
   "opennebula",
   "oneadmin",
   "password",
@@ -48,27 +48,27 @@ const guessed = [
   "opennebula123",
 ];
 
-// OpenNebula's clients don't carry what is beyond the basic plane of Unicode.
-const carriedCharacters = /^(?!.*[\p{C}\p{Z}\u{10000}-\u{10ffff}]).+$/su;
+// OpenNebula's clients cannot transmit characters outside Unicode's Basic Multilingual Plane.
+const supportedCharacters = /^(?!.*[\p{C}\p{Z}\u{10000}-\u{10ffff}]).+$/su;
 
-/** oneadmin's password. The sentence never holds it. */
+/** Validates oneadmin's password. The violation never contains the password. */
 export const passwordRule: Rule<string> = (value) => {
-  if (!carriedCharacters.test(value)) {
-    return "can't be a password of OpenNebula; use printable characters without white space, and no emoji.";
+  if (!supportedCharacters.test(value)) {
+    return "is not a valid OpenNebula password. Use printable characters without whitespace or emoji.";
   }
   if (value.includes(":")) {
-    return 'has a colon, at which the command oneflow of OpenNebula cuts it; use none, or a "." in its place.';
+    return 'contains a colon, at which the `oneflow` command truncates passwords. Remove the colon, or use "." instead.';
   }
   if (value !== value.normalize("NFC")) {
-    return "has letters whose accents are characters of their own, which no keyboard types; give it in Unicode's form NFC.";
+    return "contains combining accents, which keyboards do not produce. Use Unicode normalization form NFC.";
   }
   if (Buffer.byteLength(value) > 256) {
-    return "is too long for OpenNebula; use at most 256 bytes of UTF-8, where letters beyond ASCII count as 2 or 3.";
+    return "is too long for OpenNebula. Use at most 256 bytes of UTF-8, in which non-ASCII letters take 2 or 3 bytes.";
   }
   if (value.length < 8) {
-    return "is too short for a password that opens the whole cloud; use at least 8 characters.";
+    return "is too short for an administrator password. Use at least 8 characters.";
   }
-  return guessed.includes(value.toLowerCase())
-    ? "is one of the passwords that are tried first; choose one that nobody guesses, or leave it out to have one made."
+  return commonPasswords.includes(value.toLowerCase())
+    ? "is a common password. Choose one that is hard to guess, or omit it to generate one."
     : undefined;
 };

@@ -1,4 +1,4 @@
-// Credentials of the front-end: password and SSH keys, and how they change.
+// The front-end's passwords and SSH keys, and their rotation.
 export { type Credentials, resolveCredentials } from "./credentials";
 export { privateKeyInput, publicKeyRule } from "./sshKeys";
 export * from "./keyRotation";

@@ -1,55 +1,57 @@
 import * as pulumi from "@pulumi/pulumi";
+import { CodedError, GuardError } from "../util";
 import { secretErrorMessage } from "../validation";
 import type { Credentials } from "./credentials";
 
-/** Credentials that a backup holds. */
+/** Credentials read from a backup. */
 export interface RestoredCredentials {
   readonly oneadminPassword: pulumi.Output<string>;
   readonly sshPrivateKey: pulumi.Output<string>;
   readonly sshHostKey: pulumi.Output<string>;
-  /** RSA key of encrypted monitoring; empty if there was none. */
+  /** RSA key for encrypted monitoring. Empty if the backup has none. */
   readonly monitorKey: pulumi.Output<string>;
 }
 
-const keys = {
+const secretKeys = {
   oneadminPassword: "oneadmin-password",
   sshPrivateKey: "ssh-private-key",
   sshHostKey: "ssh_host_key",
 } as const;
 
-type Data = Readonly<Record<string, string>> | undefined;
+type CredentialName = keyof typeof secretKeys;
+type SecretData = Readonly<Record<string, string>> | undefined;
 
-/** Takes the credentials out of the Secret's data. It is an error if the user gave different ones. */
+/** Reads the credentials from the restore Secret's data. Fails if user-supplied credentials differ from them. */
 export function restoredCredentials(
-  given: Credentials,
-  data: pulumi.Output<Data>,
+  credentials: Credentials,
+  data: pulumi.Output<SecretData>,
 ): RestoredCredentials {
-  const taken = (name: keyof typeof keys): pulumi.Output<string> =>
-    pulumi.secret(
-      pulumi.all([data, given[name]]).apply(([found, own]) => restored(name, found, own)),
-    );
+  const read = (name: CredentialName) =>
+    pulumi.secret(pulumi.all([data, credentials[name]]).apply((args) => readEntry(name, ...args)));
   return {
-    oneadminPassword: taken("oneadminPassword"),
-    sshPrivateKey: taken("sshPrivateKey"),
-    sshHostKey: taken("sshHostKey"),
-    monitorKey: pulumi.secret(data.apply((found) => text(found, "monitor-private-key") ?? "")),
+    oneadminPassword: read("oneadminPassword"),
+    sshPrivateKey: read("sshPrivateKey"),
+    sshHostKey: read("sshHostKey"),
+    monitorKey: pulumi.secret(data.apply((entries) => decode(entries?.["monitor-private-key"]))),
   };
 }
 
-function restored(name: keyof typeof keys, data: Data, own: string | undefined): string {
-  // A finished Job has left data. Before the first run there is none, and the image refuses this placeholder.
-  if (data === undefined) return `placeholder-for-restored-${keys[name]}`;
-  const value = text(data, keys[name]);
-  if (value === undefined) {
-    throw new Error(`restore: the Job has left no ${keys[name]}; see its log.`);
+function readEntry(name: CredentialName, data: SecretData, supplied?: string): string {
+  const key = secretKeys[name];
+  // The Secret has no data until the Job has run. The image rejects this placeholder.
+  if (data === undefined) return `placeholder-for-restored-${key}`;
+  if (data[key] === undefined) {
+    const message = `restore: The restore Job did not write ${key}. Check the Job's log.`;
+    throw new CodedError("RestoredCredentialMissing", message);
   }
-  if (own === undefined || own.trim() === value.trim()) return value;
+  const value = decode(data[key]);
+  if (supplied === undefined || supplied.trim() === value.trim()) return value;
   const violation =
-    "is not the one that the backup of `restore` holds, and the backup's wins; leave it out, or give that one.";
-  throw new Error(secretErrorMessage(`credentials.${name}`, violation));
+    "differs from the value in the backup that `restore` selects, which takes precedence. Remove it, or set it to the backup's value.";
+  const message = secretErrorMessage(`credentials.${name}`, violation);
+  throw new GuardError("RestoredCredentialMismatch", message);
 }
 
-function text(data: Data, key: string): string | undefined {
-  const value = data?.[key];
-  return value === undefined ? undefined : Buffer.from(value, "base64").toString("utf8");
+function decode(base64 = ""): string {
+  return Buffer.from(base64, "base64").toString("utf8");
 }

@@ -1,48 +1,48 @@
 import { type InputRule, pemText, type Rule } from "../validation";
 
-const privateKeyForm =
+const privateKeyPattern =
   /^-----BEGIN ((?:OPENSSH |RSA |EC )?PRIVATE KEY)-----\r?\n([\s\S]+)-----END \1-----$/;
 
-/** A private key without passphrase, since programs use it unattended. */
+/** Validates a private key. It must have no passphrase, because it is used unattended. */
 export const privateKeyRule: Rule<string> = (value) => {
-  const text = lined(withoutEdges(value));
-  const [, kind, content = ""] = privateKeyForm.exec(text) ?? [];
+  const text = restoreLineBreaks(trimKey(value));
+  const [, keyType, content = ""] = privateKeyPattern.exec(text) ?? [];
   if (/^PuTTY-User-Key-File/.test(text)) {
-    return "is a key of PuTTY, which OpenSSH can't read; give what PuTTYgen writes by Conversions, Export OpenSSH key.";
+    return "is a PuTTY key, which OpenSSH cannot read. Use the output of Conversions > Export OpenSSH key in PuTTYgen.";
   }
   if (/^(ssh-|ecdsa-)\S+ AAAA/.test(text)) {
-    return "is a public key; give the private one that belongs to it.";
+    return "is a public key. Use the matching private key.";
   }
   if (/^[~.]{0,2}[/][^\n]+$/.test(text)) {
-    return "is the path of a file; give the text in that file.";
+    return "is a file path. Use the contents of the file.";
   }
-  if (text.includes("ENCRYPTED") || (kind?.startsWith("OPENSSH") && hasPassphrase(content))) {
-    return "has a passphrase, which nobody can type there; give a key without one, such as a copy on which you ran `ssh-keygen -p`.";
+  if (text.includes("ENCRYPTED") || (keyType?.startsWith("OPENSSH") && hasPassphrase(content))) {
+    return "has a passphrase, but the key is used unattended. Use a key without one, such as a copy on which you ran `ssh-keygen -p`.";
   }
-  return kind === undefined
-    ? "is not a private key that works unattended; give one in PEM or OpenSSH form, without passphrase."
+  return keyType === undefined
+    ? "is not a usable private key. Use a key in PEM or OpenSSH format, without a passphrase."
     : undefined;
 };
 
-/** A private key as users give it. OpenSSH gets it with the line ends that it can read. */
+/** Validates a user-supplied private key and normalizes its line endings for OpenSSH. */
 export const privateKeyInput: InputRule = {
   rule: privateKeyRule,
-  written: (key) => `${lined(withoutEdges(key)).replaceAll("\r\n", "\n")}\n`,
+  written: (key) => `${restoreLineBreaks(trimKey(key)).replaceAll("\r\n", "\n")}\n`,
 };
 
-// An editor on Windows may put a mark of three bytes before the text.
-function withoutEdges(text: string): string {
+// Windows editors may prepend a byte order mark.
+function trimKey(text: string): string {
   return text.replace(/^\uFEFF/, "").trim();
 }
 
-// A key of several lines stays as it is.
-function lined(text: string): string {
-  return privateKeyForm.test(text) ? text : pemText(text).trim();
+// Restores the line breaks of a key that was pasted as one line.
+function restoreLineBreaks(text: string): string {
+  return privateKeyPattern.test(text) ? text : pemText(text).trim();
 }
 
 const magic = "openssh-key-v1\0";
 
-// The name of the cipher follows the magic word and its own length, and is "none" without a passphrase.
+// The length-prefixed cipher name follows the magic string. It is "none" if the key has no passphrase.
 function hasPassphrase(base64: string): boolean {
   const key = Buffer.from(base64, "base64");
   const start = magic.length + 4;
@@ -52,45 +52,47 @@ function hasPassphrase(base64: string): boolean {
   );
 }
 
-const publicKey =
+const publicKeyPattern =
   /^(ssh-(?:ed25519|rsa)|ecdsa-sha2-nistp(?:256|384|521)) ([A-Za-z0-9+/]+={0,2})( .*)?$/;
 
-/** A line of authorized_keys, or what follows the name in known_hosts. */
+/** Validates a public key: an authorized_keys line, or a known_hosts line without the host name. */
 export const publicKeyRule: Rule<string> = (value) => {
-  const [, kind = "", content = ""] = publicKey.exec(value) ?? [];
-  if (isWhole(kind, content)) return undefined;
-  // ssh-keyscan has the host's name before it, and lines break where somebody copies them from a terminal.
-  const [, , other = "", rest = ""] =
+  const [, keyType = "", content = ""] = publicKeyPattern.exec(value) ?? [];
+  if (isCompleteKey(keyType, content)) return undefined;
+  // ssh-keyscan prefixes the host name, and copying from a terminal can insert line breaks.
+  const [, , foundType = "", rest = ""] =
     /(^|\s)(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp\d+)\s+([A-Za-z0-9+/=\s]+)/.exec(value) ?? [];
-  const whole = [rest.replaceAll(/\s/g, ""), rest.split(/\s/)[0] ?? ""].find((one) =>
-    isWhole(other, one),
+  const cleanKey = [rest.replaceAll(/\s/g, ""), rest.split(/\s/)[0] ?? ""].find((candidate) =>
+    isCompleteKey(foundType, candidate),
   );
-  if (whole !== undefined) return `is more than a public key; write "${other} ${whole}".`;
-  const bare = value.trim();
-  const named = kinds.find((one) => isWhole(one, bare));
-  if (named !== undefined) return `has no kind before it; write "${named} ${bare}".`;
-  if (kind !== "" || other !== "") {
-    return "is cut off; give the whole line from a file that ends in .pub.";
+  if (cleanKey !== undefined) {
+    return `has extra text or line breaks. Use "${foundType} ${cleanKey}".`;
   }
-  return 'is not a public key; give one line such as "ssh-ed25519 AAAA…", from a file that ends in .pub.';
+  const bare = value.trim();
+  const detectedType = keyTypes.find((candidate) => isCompleteKey(candidate, bare));
+  if (detectedType !== undefined) return `has no key type. Use "${detectedType} ${bare}".`;
+  if (keyType !== "" || foundType !== "") {
+    return "is truncated. Use the entire line from the .pub file.";
+  }
+  return 'is not a public key. Use the line from a .pub file, such as "ssh-ed25519 AAAA…".';
 };
 
-const kinds = [
+const keyTypes = [
   "ssh-ed25519",
   "ssh-rsa",
   ...[256, 384, 521].map((bits) => `ecdsa-sha2-nistp${bits}`),
 ];
 
-/** True if a key's parts, each with its length before it, fill it to the end, and the first one is its kind. */
-function isWhole(kind: string, base64: string): boolean {
+/** Returns true if the key consists of complete length-prefixed fields and the first field is `keyType`. */
+function isCompleteKey(keyType: string, base64: string): boolean {
   const key = Buffer.from(base64, "base64");
   const parts: Buffer[] = [];
-  let at = 0;
-  while (at + 4 <= key.length) {
-    const end = at + 4 + key.readUInt32BE(at);
+  let offset = 0;
+  while (offset + 4 <= key.length) {
+    const end = offset + 4 + key.readUInt32BE(offset);
     if (end > key.length) return false;
-    parts.push(key.subarray(at + 4, end));
-    at = end;
+    parts.push(key.subarray(offset + 4, end));
+    offset = end;
   }
-  return at === key.length && parts.length > 1 && parts[0]?.toString() === kind;
+  return offset === key.length && parts.length > 1 && parts[0]?.toString() === keyType;
 }

@@ -1,4 +1,4 @@
-// Database of the front-end: an external server, a bundled server, or SQLite on the data volume.
+// The front-end's database: an external server, a bundled MariaDB server, or SQLite on the data volume.
 export {
   type BundledDatabase,
   bundledReference,

@@ -3,16 +3,16 @@ import { currentGeneration, type KeyRotationSettings, randomPasswords } from "..
 import { createSecret, type Scope } from "../kubernetes";
 import { databaseDefaults } from "./settings";
 
-/** The user of OpenNebula's database. */
+/** OpenNebula's database user. */
 export const databaseUser = "oneadmin";
 
-/** Names of the Secrets: the front-end's login, and the server's initial data. */
+/** Names of the Secrets with the front-end's database credentials and the server's initialization data. */
 export interface DatabaseLogin {
   readonly frontEnd: pulumi.Output<string>;
   readonly server: pulumi.Output<string>;
 }
 
-/** Makes a password of each generation once, and puts it into the Secrets of both sides. */
+/** Generates a password for each generation, and creates the Secrets for the front-end and the server. */
 export function createLogin(
   scope: Scope,
   component: string,
@@ -21,11 +21,11 @@ export function createLogin(
   const { name, opts } = scope;
   const passwords = randomPasswords(`${name}-database-password`, databasePasswordGenerations, opts);
   const password = currentGeneration(passwords);
-  const secret = (suffix: string, stringData: Record<string, pulumi.Input<string>>) =>
+  const storeSecret = (suffix: string, stringData: Record<string, pulumi.Input<string>>) =>
     createSecret(scope, `${name}-${suffix}`, stringData, component);
   return {
-    frontEnd: secret("database-login", { username: databaseUser, password }),
-    server: secret("database-server", {
+    frontEnd: storeSecret("database-login", { username: databaseUser, password }),
+    server: storeSecret("database-server", {
       password,
       "start.sql": pulumi.all(passwords).apply(startStatements),
     }),
@@ -33,17 +33,19 @@ export function createLogin(
 }
 
 /**
- * Statements that the server runs at each start, since a volume left by an earlier stack has another password. Further
- * replicas and upgrades make databases of their own, whose names begin with the database's name.
+ * Builds the SQL that the server runs at every start, because a volume from an earlier stack has a different password.
+ * The wildcard grant covers the databases of additional replicas and of upgrades.
  */
 export function startStatements(passwords: readonly string[]): string {
   const { name } = databaseDefaults;
   const user = `'${databaseUser}'@'%'`;
-  const ways = passwords.map((one) => `mysql_native_password USING PASSWORD('${one}')`);
+  const authMethods = passwords.map(
+    (password) => `mysql_native_password USING PASSWORD('${password}')`,
+  );
   return [
     `CREATE DATABASE IF NOT EXISTS \`${name}\`;`,
     `CREATE USER IF NOT EXISTS ${user};`,
-    `ALTER USER ${user} IDENTIFIED VIA ${ways.join(" OR ")};`,
+    `ALTER USER ${user} IDENTIFIED VIA ${authMethods.join(" OR ")};`,
     `GRANT ALL PRIVILEGES ON \`${name}\`.* TO ${user};`,
     `GRANT ALL PRIVILEGES ON \`${name}\\_%\`.* TO ${user};`,
     "",

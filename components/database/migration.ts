@@ -4,7 +4,7 @@ import type { Scope } from "../kubernetes";
 import { valueAt } from "../validation";
 import type { DatabaseSettings } from "./settings";
 
-/** Reports at preview that a migration is done. The pod isn't ready before it is. */
+/** Logs that the migration from SQLite has already finished, also during a preview. */
 export function reportMigration(
   { name, opts }: Scope,
   database: DatabaseSettings | undefined,
@@ -15,18 +15,18 @@ export function reportMigration(
   pulumi.all([live.spec, live.status]).apply(([spec, status]) => {
     if (!isMoved(spec, status)) return;
     void pulumi.log.info(
-      "database.migrateFrom: already moved from SQLite; nothing more is done.",
+      "database.migrateFrom: The migration from SQLite is complete, so this setting has no further effect.",
       statefulSet,
     );
   });
 }
 
-/** True if the StatefulSet asks for the migration and its pod has become ready since. */
+/** Returns true if the StatefulSet requests the migration and its pod is ready, which requires a finished migration. */
 export function isMoved(spec: unknown, status: unknown): boolean {
-  const asked = JSON.stringify(valueAt(spec, ["template"]) ?? null);
+  const template = JSON.stringify(valueAt(spec, ["template"]) ?? null);
   const ready = valueAt(status, ["readyReplicas"]);
   return (
-    asked.includes("OPENNEBULA_DB_MIGRATE_FROM") &&
+    template.includes("OPENNEBULA_DB_MIGRATE_FROM") &&
     typeof ready === "number" &&
     ready > 0 &&
     valueAt(status, ["currentRevision"]) === valueAt(status, ["updateRevision"])

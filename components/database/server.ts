@@ -22,10 +22,10 @@ import {
   type ExternalServer,
 } from "./settings";
 
-/** Component in the labels of the server's objects, by which the Services leave them out. */
+/** Component label of the server's resources. The label keeps its pod out of the front-end's Services. */
 const databaseComponent = "database";
 
-/** Settings of the database, and of a bundled server's pod and volume. */
+/** The database settings, and other settings that affect a bundled server. */
 interface ServerSettings {
   readonly database?: DatabaseSettings;
   readonly storage: { readonly retain: boolean };
@@ -33,7 +33,7 @@ interface ServerSettings {
   readonly keyRotation: KeyRotationSettings;
 }
 
-/** Creates the bundled server, if it is asked for, and says how containers connect to the database. */
+/** Creates the bundled server, if configured, and returns what containers need to connect to the database. */
 export function createDatabase(
   scope: Scope,
   runtime: Runtime,
@@ -42,11 +42,11 @@ export function createDatabase(
   const { database } = settings;
   if (database === undefined) return connectionTo(undefined);
   if ("bundled" in database) return connectionTo(createServer(scope, runtime, database, settings));
-  const external = "existingSecret" in database ? database : storeLogin(scope, database);
+  const external = "existingSecret" in database ? database : storeCredentials(scope, database);
   return { ...connectionTo(external), external };
 }
 
-function storeLogin(
+function storeCredentials(
   scope: Scope,
   { username, password, ...address }: Exclude<ExternalServer, DatabaseConnection>,
 ): DatabaseConnection {
@@ -64,7 +64,7 @@ function createServer(
   const { name, opts } = scope;
   const resource = `${name}-database`;
   const metadata = { ...autonamedMetadata(scope, databaseComponent), name: resource };
-  const login = createLogin(scope, databaseComponent, settings.keyRotation);
+  const secretNames = createLogin(scope, databaseComponent, settings.keyRotation);
   const claim = createClaim(
     scope,
     resource,
@@ -76,41 +76,41 @@ function createServer(
     },
   );
   new k8s.core.v1.Service(resource, { metadata, spec: serviceSpec(scope) }, opts);
-  // A pod on its node's network has the node's address, which no selector finds.
+  // A pod on the host network has its node's IP address, which no pod selector matches.
   if (!settings.expose.hostNetwork) {
     const policy = { metadata, spec: networkPolicySpec(scope) };
     new k8s.networking.v1.NetworkPolicy(resource, policy, opts);
   }
-  const spec = serverSpec(scope, runtime, bundled, { claim, secret: login.server });
-  // This field can't change, and an existing server stays.
+  const spec = buildServerSpec(scope, runtime, bundled, { claim, secret: secretNames.server });
+  // This field is immutable, and an existing server must not be replaced.
   const options = { ...opts, ignoreChanges: ["spec.podManagementPolicy"] };
   const server = new k8s.apps.v1.StatefulSet(resource, { metadata, spec }, options);
-  // The host comes from the server, so that the front-end waits until it is ready.
-  const { frontEnd: existingSecret } = login;
+  // Taking the host from the StatefulSet makes the front-end wait until the server is ready.
+  const { frontEnd: existingSecret } = secretNames;
   return { ...databaseDefaults, host: server.metadata.name, existingSecret, ...source };
 }
 
-function serverLabels(scope: Pick<Scope, "name">): Record<string, string> {
+function getServerLabels(scope: Pick<Scope, "name">): Record<string, string> {
   return { ...selectorLabels(scope), "app.kubernetes.io/component": databaseComponent };
 }
 
 const port = { name: "mariadb", port: databaseDefaults.port, protocol: "TCP" };
 
-/** Gives the server its DNS name. */
+/** Builds the headless Service that gives the server its DNS name. */
 export function serviceSpec(scope: Pick<Scope, "name">): k8s.types.input.core.v1.ServiceSpec {
   return {
     clusterIP: "None",
-    selector: serverLabels(scope),
+    selector: getServerLabels(scope),
     ports: [{ ...port, targetPort: port.name }],
   };
 }
 
-/** Lets the pod of this front-end in, and no other pod. Its Jobs connect through the front-end. */
+/** Builds a policy that admits only this front-end's pods. Jobs connect through the front-end. */
 export function networkPolicySpec(
   scope: Pick<Scope, "name">,
 ): k8s.types.input.networking.v1.NetworkPolicySpec {
   return {
-    podSelector: { matchLabels: serverLabels(scope) },
+    podSelector: { matchLabels: getServerLabels(scope) },
     policyTypes: ["Ingress"],
     ingress: [
       {
@@ -121,20 +121,20 @@ export function networkPolicySpec(
   };
 }
 
-function serverSpec(
+function buildServerSpec(
   scope: Scope,
   runtime: Runtime,
   bundled: BundledSettings,
   parts: ServerParts,
 ): k8s.types.input.apps.v1.StatefulSetSpec {
-  // The server goes on while OpenNebula gets another version.
+  // Omit the version label, so that an OpenNebula upgrade does not restart the server.
   const { "app.kubernetes.io/version": _, ...labels } = commonLabels(scope, databaseComponent);
   return {
     replicas: 1,
     serviceName: `${scope.name}-database`,
-    // Otherwise a pod that never gets ready keeps the next one from taking its place.
+    // With OrderedReady, a pod that never becomes ready would block its replacement.
     podManagementPolicy: "Parallel",
-    selector: { matchLabels: serverLabels(scope) },
+    selector: { matchLabels: getServerLabels(scope) },
     template: {
       metadata: { labels, ...annotationsOf(scope) },
       spec: serverPodSpec(runtime, bundled, parts),

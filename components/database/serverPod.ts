@@ -1,29 +1,29 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { basePodSpec, limited, type Runtime } from "../image";
+import { basePodSpec, containerSpec, limited, type Runtime } from "../image";
 import { claimVolume, secretVolume } from "../kubernetes";
 import { type BundledSettings, databaseDefaults } from "./settings";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 
-/** User and group of the official image. */
+/** UID and GID of the official MariaDB image. */
 const mysqlId = 999;
 
-/** Volume and Secret of the pod. */
+/** The PVC and the Secret that the pod mounts. */
 export interface ServerParts {
   readonly claim: pulumi.Input<string>;
-  /** Secret with the password and the statements of each start. */
+  /** Secret with the password and the SQL that runs at every start. */
   readonly secret: pulumi.Input<string>;
 }
 
-/** Options that OpenNebula demands, with enough connections for the replicas (40 each), an upgrade and backups. */
-const options = [
+/** Options that OpenNebula requires, with enough connections for all replicas (40 each), an upgrade and backups. */
+const serverArgs = [
   "--transaction-isolation=READ-COMMITTED",
   "--character-set-server=utf8mb4",
   "--collation-server=utf8mb4_general_ci",
   "--max-connections=300",
-  // This folder is in the root of a volume with a file system of its own.
+  // A volume with a dedicated file system has this directory in its root.
   "--ignore-db-dirs=lost+found",
   "--init-file=/etc/opennebula/database/start.sql",
 ];
@@ -31,30 +31,30 @@ const options = [
 const environment = [
   { name: "MARIADB_ROOT_PASSWORD_FILE", value: "/etc/opennebula/database/password" },
   { name: "MARIADB_ROOT_HOST", value: "localhost" },
-  // Upgrades the data after a change to a newer image.
+  // Upgrades the data files after an image update.
   { name: "MARIADB_AUTO_UPGRADE", value: "1" },
 ];
 
-// These probes run in the container, since the server's NetworkPolicy may keep the kubelet out.
-const answers = { exec: { command: ["healthcheck.sh", "--connect"] } };
-const healthy = { exec: { command: [...answers.exec.command, "--innodb_initialized"] } };
+// Exec probes, because the server's NetworkPolicy may block the kubelet.
+const connected = { exec: { command: ["healthcheck.sh", "--connect"] } };
+const initialized = { exec: { command: [...connected.exec.command, "--innodb_initialized"] } };
 
-/** The server's pod, under Pod Security "restricted". */
+/** Builds the server's pod, which complies with the "restricted" Pod Security Standard. */
 export function serverPodSpec(
   runtime: Runtime,
   bundled: BundledSettings,
   { claim, secret }: ServerParts,
 ): PodSpec {
-  // The server's image has all kinds of processors.
-  const base = basePodSpec({ ...runtime, processor: undefined });
+  // The MariaDB image is multi-architecture.
+  const base = basePodSpec({ ...runtime, architecture: undefined });
   const ids = { runAsUser: mysqlId, runAsGroup: mysqlId, fsGroup: mysqlId };
   return {
     ...base,
     securityContext: { ...base.securityContext, ...ids },
     automountServiceAccountToken: false,
-    // InnoDB writes out what it holds in memory.
+    // Gives InnoDB time to flush its buffers.
     terminationGracePeriodSeconds: 120,
-    containers: limited(runtime, [serverContainer(runtime, bundled)]),
+    containers: limited(runtime, [buildServerContainer(runtime, bundled)]),
     volumes: [
       claimVolume("data", claim),
       { name: "run", emptyDir: {} },
@@ -64,34 +64,21 @@ export function serverPodSpec(
   };
 }
 
-function serverContainer(
+function buildServerContainer(
   { pullPolicy }: Runtime,
   { reference, resources }: BundledSettings,
 ): Container {
   return {
-    // Don't rename it to "mariadb": older versions had that name with another probe, and the API server would
-    // merge both and refuse the result.
-    name: "server",
-    image: reference,
-    imagePullPolicy: pullPolicy,
-    args: options,
+    // Do not rename to "mariadb". Earlier releases used that name with a different probe type, and the API server would
+    // merge the two probes and reject the result.
+    ...containerSpec("server", { image: reference, pullPolicy }),
+    args: serverArgs,
     env: environment,
     ports: [{ name: "mariadb", containerPort: databaseDefaults.port, protocol: "TCP" }],
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      capabilities: { drop: ["ALL"] },
-      readOnlyRootFilesystem: true,
-    },
-    // Recovery after a crash may take long, and mustn't be interrupted.
-    startupProbe: { ...healthy, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800 },
-    readinessProbe: { ...healthy, periodSeconds: 10, timeoutSeconds: 5 },
-    livenessProbe: {
-      ...answers,
-      periodSeconds: 20,
-      failureThreshold: 6,
-      timeoutSeconds: 10,
-    },
-    terminationMessagePolicy: "FallbackToLogsOnError",
+    // Crash recovery can be slow and must not be interrupted.
+    startupProbe: { ...initialized, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1800 },
+    readinessProbe: { ...initialized, periodSeconds: 10, timeoutSeconds: 5 },
+    livenessProbe: { ...connected, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6 },
     resources,
     volumeMounts: [
       { name: "data", mountPath: "/var/lib/mysql" },

@@ -13,28 +13,27 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/**
- * A MySQL or MariaDB: an external one, or one of the front-end's own. The DB block of /etc/one/oned.conf.
- */
+/** An external or bundled MySQL or MariaDB server. Sets the DB section of /etc/one/oned.conf. */
 export interface Database {
-  /** A MariaDB of the front-end's own, in the same namespace. The other fields are those of an external server. */
+  /** Deploys a dedicated MariaDB server in the same namespace. Excludes all other properties except `migrateFrom`. */
   bundled?: BundledDatabase;
   /**
-   * DNS name or IP address of the server; a loopback address only with `expose.hostNetwork`. Ends in DB/SERVER.
+   * DNS name or IP address of the external server. A loopback address requires `expose.hostNetwork`. Sets DB/SERVER in
+   * /etc/one/oned.conf.
    */
   host?: pulumi.Input<string>;
-  /** TCP port of the server. Default: 3306. Ends in DB/PORT. */
+  /** TCP port of the external server. Sets DB/PORT in /etc/one/oned.conf. Default: 3306. */
   port?: pulumi.Input<number>;
   /**
-   * Name of the database; its user needs all privileges on it. With those on `<name>_upgrade` and `<name>_before` too, a
-   * new version upgrades a copy. With several `replicas`, the first has this one and the others `<name>_1`, `<name>_2` and
-   * so on, and the user needs all privileges on those. Default: "opennebula". Ends in DB/DB_NAME.
+   * Name of the database. The user needs all privileges on it. If the user also has them on `<name>_upgrade` and
+   * `<name>_before`, upgrades run on a copy. Additional `replicas` use `<name>_1`, `<name>_2` and so on, on which the
+   * user also needs all privileges. Sets DB/DB_NAME in /etc/one/oned.conf. Default: "opennebula".
    */
   name?: pulumi.Input<string>;
   /**
-   * Name of a Kubernetes Secret in the same namespace with the keys "username" and "password"; the password may only
-   * have letters, digits, "_" and "-", since OpenNebula writes it into shell commands. Ends in DB/USER and DB/PASSWD.
-   * Excludes `username` and `password`.
+   * Name of a Kubernetes Secret in the same namespace with the keys "username" and "password". The password may contain
+   * only letters, digits, "_" and "-", because OpenNebula inserts it into shell commands. Excludes `username` and
+   * `password`. Sets DB/USER and DB/PASSWD in /etc/one/oned.conf.
    */
   existingSecret?: pulumi.Input<string>;
   /** Database user: letters, digits, "_", "." and "-". Requires `password`, and excludes `existingSecret`. */
@@ -45,54 +44,54 @@ export interface Database {
    */
   password?: pulumi.Input<string>;
   /**
-   * "sqlite" moves the front-end's SQLite database from the data volume to this one, in the same `up`. All rows are
-   * compared before the file is moved aside to /var/lib/one/backups. Leave it in the program: after the migration it
-   * does nothing. Default: nothing is moved, and a front-end that has a SQLite database is refused.
+   * Set to "sqlite" to migrate the SQLite database on the data volume to this server during the same `up`. All rows are
+   * compared before the SQLite file is moved to /var/lib/one/backups. The setting has no effect after the migration and
+   * can stay. Without it, a front-end that has a SQLite database is rejected. Default: no migration.
    */
   migrateFrom?: string;
 }
 
-/** Address of the database, and the Secret with its login. */
+/** The database address, and the Secret that holds the credentials. */
 export type DatabaseConnection = DatabaseAddress & Required<Pick<Database, "existingSecret">>;
 
 type DatabaseAddress = Required<Pick<Database, "host" | "port" | "name">> &
   Pick<Database, "migrateFrom">;
 
-/** An external server, with its login in an existing Secret or in the arguments. */
+/** An external server, with credentials in an existing Secret or in the inputs. */
 export type ExternalServer =
   | DatabaseConnection
   | (DatabaseAddress & Required<Pick<Database, "username" | "password">>);
 
-/** A database that is made first. */
+/** A database server that the component deploys. */
 export interface BundledServer {
   readonly bundled: BundledSettings;
   readonly migrateFrom?: string;
 }
 
-/** An external database, or the settings of a bundled one. */
+/** Resolved settings of an external or bundled database server. */
 export type DatabaseSettings = ExternalServer | BundledServer;
 
-/** An external database; undefined with a bundled one, which doesn't exist yet, and with SQLite. */
+/** Returns the external server's settings, or undefined for a bundled server and for SQLite. */
 export function externalDatabase(
   database: DatabaseSettings | undefined,
 ): ExternalServer | undefined {
   return database === undefined || "bundled" in database ? undefined : database;
 }
 
-/** Port and name of a database unless they are given. */
+/** Default port and database name. */
 export const databaseDefaults = { port: 3306, name: "opennebula" } as const;
 
 const databaseNameRule: Rule<string> = (value) =>
   /^[A-Za-z0-9_]{1,64}$/.test(value)
     ? undefined
-    : "is not a database name OpenNebula can carry; use at most 64 letters, digits and underscores.";
+    : "is not a database name that OpenNebula supports. Use at most 64 letters, digits and underscores.";
 
 const sourceRule: Rule<string> = (value) =>
   value === "sqlite"
     ? undefined
-    : 'is nothing that a database can be moved from; write "sqlite", or leave it out.';
+    : 'is not a supported migration source. Use "sqlite", or omit the property.';
 
-/** Checks the database's arguments and fills in what was left out. */
+/** Validates `database` and applies its defaults. */
 export function resolveDatabase(
   problems: Problems,
   database: Database | undefined,
@@ -107,18 +106,16 @@ export function resolveDatabase(
   }
   const [key] = Object.keys(external);
   if (key !== undefined) {
-    problems.addWithoutValue(
-      `database.${key}`,
-      "is of an external server, and database.bundled makes one of the front-end's own; leave one of the two out.",
-    );
+    const violation =
+      "applies only to an external server and conflicts with `database.bundled`. Remove one of the two.";
+    problems.addWithoutValue(`database.${key}`, violation, "Conflict");
   }
   return { bundled: resolveBundled(problems, bundled), migrateFrom };
 }
 
-const ofServer: Readonly<Record<string, string>> = {
-  host: "`host: db.example.net`, with your server",
-  existingSecret:
-    "`existingSecret: one-database`, a Secret of Kubernetes with the keys username and password",
+const requiredHints: Readonly<Record<string, string>> = {
+  host: "`host` to your server, such as db.example.net",
+  existingSecret: "`existingSecret` to a Kubernetes Secret with the keys username and password",
   username: "both `username` and `password`",
   password: "both `username` and `password`",
 };
@@ -126,12 +123,12 @@ const ofServer: Readonly<Record<string, string>> = {
 const usernameRule: Rule<string> = (value) =>
   /^[A-Za-z0-9_.-]+$/.test(value)
     ? undefined
-    : 'is not a user name that OpenNebula supports; use only letters, digits, "_", "." and "-".';
+    : 'is not a username that OpenNebula supports. Use only letters, digits, "_", "." and "-".';
 
 const passwordRule: Rule<string> = (value) =>
   /^[A-Za-z0-9_-]+$/.test(value)
     ? undefined
-    : 'has characters that OpenNebula\'s scripts don\'t quote; use only letters, digits, "_" and "-", such as a RandomPassword with `special: false`.';
+    : 'contains characters that OpenNebula\'s scripts do not quote. Use only letters, digits, "_" and "-", such as a RandomPassword with `special: false`.';
 
 function resolveExternal(
   problems: Problems,
@@ -159,46 +156,44 @@ function resolveExternal(
 }
 
 function checkRequired(problems: Problems, database: Database): void {
-  const hasLogin = database.username !== undefined || database.password !== undefined;
-  if (hasLogin && database.existingSecret !== undefined) {
-    const violation = "can't be used with `username` and `password`; give one of the two logins.";
-    problems.addWithoutValue("database.existingSecret", violation);
+  const hasInlineCredentials = database.username !== undefined || database.password !== undefined;
+  if (hasInlineCredentials && database.existingSecret !== undefined) {
+    const violation =
+      "conflicts with `username` and `password`. Set either the Secret or both of those.";
+    problems.addWithoutValue("database.existingSecret", violation, "Conflict");
     return;
   }
-  const login = hasLogin ? (["username", "password"] as const) : (["existingSecret"] as const);
-  for (const key of ["host", ...login] as const) {
+  const credentialKeys = hasInlineCredentials
+    ? (["username", "password"] as const)
+    : (["existingSecret"] as const);
+  for (const key of ["host", ...credentialKeys] as const) {
     if (database[key] !== undefined) continue;
-    problems.addWithoutValue(
-      `database.${key}`,
-      `is missing, and an external server needs it; write ${ofServer[key] ?? ""}, or have a server made with \`bundled: {}\`.`,
-    );
+    const violation = `is required for an external server. Set ${requiredHints[key] ?? ""}, or deploy a server with \`bundled: {}\`.`;
+    problems.addWithoutValue(`database.${key}`, violation, "Required");
   }
 }
 
-/**
- * A MariaDB beside the front-end, which only the front-end reaches: one pod with a volume of its own. Its password is
- * made once.
- */
+/** A single-pod MariaDB server with a dedicated volume and a generated password. Only the front-end can reach it. */
 export interface BundledDatabase {
   /**
-   * Image of MariaDB, the official one or a mirror of it; best by digest, since a tag may move. Default:
+   * Container image of MariaDB: the official image or a mirror of it. Prefer a digest, because tags can move. Default:
    * "docker.io/library/mariadb:11.4".
    */
   reference?: pulumi.Input<string>;
-  /** Size of its volume, a Kubernetes quantity of bytes. It can grow where the storage class allows it. Default: "10Gi". */
+  /** Volume size, as a Kubernetes quantity. Can be increased if the StorageClass allows it. Default: "10Gi". */
   size?: pulumi.Input<string>;
-  /** StorageClass of its volume. Default: the cluster's own. */
+  /** StorageClass of the database volume. Default: the cluster's default StorageClass. */
   storageClass?: pulumi.Input<string>;
-  /** Resources of its container. Default: requests of 100m CPU and 256Mi memory. */
+  /** Resource requests and limits of the MariaDB container. Default: requests of 100m CPU and 256Mi memory. */
   resources?: k8s.types.input.core.v1.ResourceRequirements;
 }
 
 export type BundledSettings = WithDefaults<BundledDatabase, "reference" | "size" | "resources">;
 
-/** Image of the bundled server unless another one is given. */
+/** Default container image of the bundled server. */
 export const bundledReference = "docker.io/library/mariadb:11.4";
 
-/** Checks the settings of the bundled server and fills in what was left out. */
+/** Validates `database.bundled` and applies its defaults. */
 export function resolveBundled(problems: Problems, bundled: BundledDatabase): BundledSettings {
   const settings = {
     reference: bundledReference,

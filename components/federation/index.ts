@@ -1,88 +1,89 @@
-// A federation: several front-ends, each a zone, with the users of one of them.
+// OpenNebula federation: several front-ends (zones) that share the users of the master zone.
 
 import * as pulumi from "@pulumi/pulumi";
 import type { ResolvedSetting } from "../configuration";
 import type { Credentials, KeyRotationSettings } from "../credentials";
 import { type Network, type Server, serverAt } from "../network";
 import type { PodPart } from "../pod";
+import { GuardError } from "../util";
 import { checkFields, type Problems, type Rule, urlRule, type WithDefaults } from "../validation";
 
-/** Role of a zone in its federation, in OpenNebula's words. */
+/** Role of a zone in a federation, in OpenNebula's terminology. */
 export const FederationMode = {
-  /** Its users, groups, permissions and marketplaces are those of all zones. */
+  /** The zone that owns the users, groups, ACLs and marketplaces of all zones. */
   Master: "master",
-  /** Its users, groups, permissions and marketplaces are the master's. */
+  /** A zone that replicates the master's users, groups, ACLs and marketplaces. */
   Slave: "slave",
 } as const;
 export type FederationMode = (typeof FederationMode)[keyof typeof FederationMode];
 
-/** A federation: front-ends, each a zone with hypervisors of its own, that share users, groups, permissions and marketplaces. */
+/**
+ * Membership in an OpenNebula federation. Each front-end is a zone with its own hypervisors, and all zones share users,
+ * groups, ACLs and marketplaces.
+ */
 export interface Federation {
   /**
-   * "master", or "slave" for a zone that joins a master's federation. With "slave", `credentials.oneadminPassword` is
-   * the master's. A slave that becomes "master" leaves the federation and keeps its users. Ends in /etc/one/oned.conf,
-   * FEDERATION/MODE.
+   * Role of this zone: "master", or "slave" to join a master's federation. A slave's `credentials.oneadminPassword`
+   * must be the master's password. Changing a slave to "master" removes it from the federation and keeps its users.
+   * Sets FEDERATION/MODE in /etc/one/oned.conf.
    */
   mode: FederationMode;
   /**
-   * URL of the master's XML-RPC API, as its output `endpoints.xmlrpc` has it. Only with "slave", which needs it. Ends in
-   * /etc/one/oned.conf, FEDERATION/MASTER_ONED.
+   * URL of the master's XML-RPC API, from the master's `endpoints.xmlrpc` output. Required for mode "slave", and not
+   * allowed otherwise. Sets FEDERATION/MASTER_ONED in /etc/one/oned.conf.
    */
   master?: pulumi.Input<string>;
-  /** Name of this zone, which no other zone has. Only with "slave". Default: the component's name. */
+  /** Name of this zone, unique within the federation. Only for mode "slave". Default: the component's name. */
   zone?: string;
-  /**
-   * URL under which the master and other zones reach this zone's XML-RPC API. Only with "slave". Default: as in the output
-   * `endpoints.xmlrpc`.
-   */
+  /** XML-RPC URL at which other zones reach this zone. Only for mode "slave". Default: `endpoints.xmlrpc`. */
   endpoint?: pulumi.Input<string>;
   /**
-   * Join although this front-end has users or groups of its own, which the master's replace. The database as it was is kept
-   * in /var/lib/one/backups. Only with "slave". Default: false.
+   * Joins the federation even if this front-end has local users or groups, which the master's then replace. The old
+   * database is saved in /var/lib/one/backups. Only for mode "slave". Default: false.
    */
   force?: boolean;
 }
 
 const endpointRule: Rule<string> = (value) =>
   (/^[\w.-]+$/.test(value)
-    ? `isn't the URL of an XML-RPC API; write "http://${value}:2633/RPC2".`
+    ? `is not the URL of an XML-RPC API. Use "http://${value}:2633/RPC2".`
     : undefined) ??
   urlRule(value) ??
   (new URL(value).pathname === "/RPC2"
     ? undefined
-    : 'isn\'t the URL of an XML-RPC API; write one such as "http://192.0.2.10:2633/RPC2", as in the output `endpoints.xmlrpc`.');
+    : 'is not the URL of an XML-RPC API. Use the `endpoints.xmlrpc` output, such as "http://192.0.2.10:2633/RPC2".');
 
 const zoneRule: Rule<string> = (value) =>
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(value) && value !== "OpenNebula"
     ? undefined
-    : 'can\'t be the name of this zone; use up to 63 letters, digits, dots, hyphens and underscores, and not "OpenNebula", which the master has.';
+    : 'is not a valid zone name. Use up to 63 letters, digits, dots, hyphens and underscores. "OpenNebula" is reserved for the master.';
 
 export type FederationSettings = WithDefaults<Federation, "force">;
 
-/** Checks the front-end's role in its federation. */
+/** Validates `federation` and applies its defaults. */
 export function resolveFederation(
   problems: Problems,
   federation: Federation | undefined,
 ): FederationSettings | undefined {
   if (federation === undefined) return undefined;
-  const { mode, ...others } = federation;
-  if (mode === FederationMode.Slave && others.master === undefined) {
-    problems.addWithoutValue(
-      "federation.master",
-      "is missing; write `master: …`, the output `endpoints.xmlrpc` of the master.",
-    );
+  const { mode, ...slaveProperties } = federation;
+  if (mode === FederationMode.Slave && slaveProperties.master === undefined) {
+    const violation =
+      'is required for mode "slave". Set it to the master\'s `endpoints.xmlrpc` output.';
+    problems.addWithoutValue("federation.master", violation, "Required");
   }
-  for (const key of Object.keys(others)) {
+  for (const key of Object.keys(slaveProperties)) {
     if (mode === FederationMode.Slave) continue;
-    const what = 'is for a zone that joins; leave it out, or set federation.mode to "slave".';
-    problems.addWithoutValue(`federation.${key}`, what);
+    const violation =
+      'applies only to a slave zone. Remove it, or set `federation.mode` to "slave".';
+    problems.addWithoutValue(`federation.${key}`, violation, "Conflict");
   }
   const rules = { master: endpointRule, endpoint: endpointRule, zone: zoneRule };
   return checkFields(problems, "federation", { force: false, ...federation }, rules);
 }
 
-/** The settings that may contradict it. */
-interface CheckedSettings {
+/** Settings that can conflict with `federation`. */
+interface RelatedSettings {
   readonly federation?: FederationSettings;
   readonly credentials: Credentials;
   readonly keyRotation: KeyRotationSettings;
@@ -91,40 +92,37 @@ interface CheckedSettings {
   readonly tls?: { readonly selfSigned?: object };
 }
 
-/** Checks that nothing else contradicts the federation. */
+/** Checks that no other setting conflicts with `federation`. */
 export function checkFederation(
   problems: Problems,
-  { federation, credentials, keyRotation, restore, configurationChanges, tls }: CheckedSettings,
+  { federation, credentials, keyRotation, restore, configurationChanges, tls }: RelatedSettings,
 ): void {
   if (federation === undefined) return;
   if (tls?.selfSigned !== undefined) {
-    const why =
-      "has an authority that other zones don't trust; take a certificate that a public authority has signed, or leave `federation` out.";
-    problems.addWithoutValue("tls.selfSigned", why);
+    const violation =
+      "uses a CA that other zones do not trust. Use a certificate from a public CA, or remove `federation`.";
+    problems.addWithoutValue("tls.selfSigned", violation, "Conflict");
   }
   if (configurationChanges.some(({ path }) => /^FEDERATION(\/|$)/i.test(path))) {
-    const why = "has keys of FEDERATION, which `federation` sets; leave them out.";
-    problems.addWithoutValue("settings", why);
+    const violation = "contains FEDERATION keys, which `federation` manages. Remove them.";
+    problems.addWithoutValue("settings", violation, "Conflict");
   }
   if (federation.mode === FederationMode.Master) return;
   if (credentials.oneadminPassword === undefined && restore === undefined) {
-    const why =
-      "is missing, and all zones of a federation have one password of oneadmin; write `oneadminPassword: …` below `credentials`, the output `oneadminPassword` of the master.";
-    problems.addWithoutValue("credentials.oneadminPassword", why);
+    const violation =
+      "is required, because all zones of a federation share oneadmin's password. Set it to the master's `oneadminPassword` output.";
+    problems.addWithoutValue("credentials.oneadminPassword", violation, "Required");
   }
   if (keyRotation.serveradminGeneration !== 1) {
-    const why = "is for the master; a zone that joins has an account of its own.";
-    problems.addWithoutValue("keyRotation.serveradminGeneration", why);
+    const violation = "applies only to the master. A slave zone has a separate account.";
+    problems.addWithoutValue("keyRotation.serveradminGeneration", violation, "Conflict");
   }
 }
 
-/**
- * Databases of the masters in this program, by the URLs of their XML-RPC APIs. A zone only gets the URL of its master,
- * since a component can't read the arguments of another one.
- */
-const databasesOfMasters = new Map<string, string>();
+/** Backend of each master in this program, by XML-RPC URL. A slave cannot read its master's inputs directly. */
+const masterBackends = new Map<string, string>();
 
-/** Part of the pod that joins the zone to its federation before oned starts. */
+/** Returns the pod settings that join the zone to its federation before oned starts. */
 export function createFederation(
   {
     name,
@@ -139,12 +137,12 @@ export function createFederation(
 ): PodPart {
   if (federation === undefined) return {};
   const { mode, master, zone = name, endpoint, force } = federation;
-  const kind = database === undefined ? "SQLite" : "a database server";
+  const backend = database === undefined ? "SQLite" : "a database server";
   if (mode === FederationMode.Master) {
-    endpoints.apply(({ xmlrpc }) => databasesOfMasters.set(xmlrpc, kind));
+    endpoints.apply(({ xmlrpc }) => masterBackends.set(xmlrpc, backend));
   }
-  const joining = [
-    { name: "OPENNEBULA_MASTER_ONED", value: master && withSameDatabase(name, master, kind) },
+  const slaveEnv = [
+    { name: "OPENNEBULA_MASTER_ONED", value: master && requireSameBackend(name, master, backend) },
     { name: "OPENNEBULA_ZONE", value: zone },
     {
       name: "OPENNEBULA_ZONE_ENDPOINT",
@@ -154,28 +152,29 @@ export function createFederation(
   ];
   const env = [
     { name: "OPENNEBULA_FEDERATION", value: mode },
-    ...(master === undefined ? [] : joining),
+    ...(master === undefined ? [] : slaveEnv),
   ];
   return { prepare: { env }, oned: { env } };
 }
 
-// Zones get the master's SQL, in which SQLite and MariaDB write an apostrophe differently. The image asks masters of other
-// programs before the zone joins.
-function withSameDatabase(
+// Zones replay the master's SQL, and SQLite and MariaDB escape apostrophes differently. If the master is in another
+// program, the image checks its backend before the zone joins.
+function requireSameBackend(
   name: string,
   master: pulumi.Input<string>,
-  kind: string,
+  backend: string,
 ): pulumi.Output<string> {
   return pulumi.output(master).apply((url) => {
-    const other = databasesOfMasters.get(url) ?? kind;
-    if (other === kind) return url;
-    throw new Error(
-      `${name}: federation.master: has ${other}, and this zone ${kind}; declare \`database\` for both front-ends or for none.`,
+    const masterBackend = masterBackends.get(url) ?? backend;
+    if (masterBackend === backend) return url;
+    throw new GuardError(
+      "FederationDatabaseMismatch",
+      `${name}: federation.master: The master uses ${masterBackend}, but this zone uses ${backend}. Set \`database\` on both front-ends or on neither.`,
     );
   });
 }
 
-/** The master's server, to which a zone connects. */
+/** Lists the master's XML-RPC server, to which a slave zone connects. */
 export function masterServer(federation: Federation | undefined): pulumi.Output<Server>[] {
   return federation?.master === undefined ? [] : [serverAt(federation.master)];
 }

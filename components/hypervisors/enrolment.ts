@@ -24,8 +24,8 @@ import {
   statesOf,
 } from "./hypervisorStates";
 
-/** The settings that decide whether hypervisors have anything to receive. */
-interface ReceivedSettings extends EnrolledSettings {
+/** Settings that determine whether hypervisors need configuration from the front-end. */
+interface HostConfigSettings extends EnrolledSettings {
   readonly expose: ExposeSettings;
   readonly monitorAddress?: pulumi.Input<string>;
   readonly encryptMonitoring: boolean;
@@ -35,10 +35,10 @@ interface ReceivedSettings extends EnrolledSettings {
 }
 
 /**
- * True if hypervisors have to receive something after the front-end is up. Hypervisors outside the cluster do, whenever
- * they can reach it: its addresses and keys, and that a proxy is switched off.
+ * Returns true if hypervisors must be configured after the front-end starts. This is always so if the front-end is
+ * exposed outside the cluster: hosts need its addresses and keys, and must learn that a proxy was disabled.
  */
-function needsEnrolment(settings: ReceivedSettings): boolean {
+function needsEnrollment(settings: HostConfigSettings): boolean {
   const { hypervisors, expose, monitorAddress, tproxy } = settings;
   return (
     hypervisors !== undefined ||
@@ -51,15 +51,15 @@ function needsEnrolment(settings: ReceivedSettings): boolean {
   );
 }
 
-/** Enrols the hypervisors by a Job, and returns the state of each in OpenNebula. */
+/** Enrolls the hypervisors with a Job, and returns their host states in OpenNebula. */
 export function enrolHypervisors(
   scope: Scope,
   runtime: Runtime,
-  settings: ReceivedSettings,
+  settings: HostConfigSettings,
   frontEnd: EnrolledFrontEnd,
 ): pulumi.Output<HypervisorState[]> {
-  if (!needsEnrolment(settings)) return pulumi.output([]);
-  warnOfDeferredHosts(settings);
+  if (!needsEnrollment(settings)) return pulumi.output([]);
+  warnAboutDeferredHosts(settings);
   const { name, opts } = scope;
   const metadata = autonamedMetadata(scope, enrolmentComponent);
   const data = { "hypervisors.json": enrolmentPlan(settings, frontEnd) };
@@ -67,57 +67,58 @@ export function enrolHypervisors(
   const result = new k8s.core.v1.ConfigMap(`${name}-hypervisors-result`, { metadata }, opts);
   const { login } = settings.enrolment;
   const volume = login && createLoginVolume(scope, enrolmentComponent, login);
-  const former = frontEnd.credentials.formerSshKeys;
+  const previousKeys = frontEnd.credentials.previousSshKeys;
   const keys = [
     ...(volume ? [volume] : []),
-    ...(former.length > 0 ? [createFormerKeysVolume(scope, enrolmentComponent, former)] : []),
+    ...(previousKeys.length > 0
+      ? [createFormerKeysVolume(scope, enrolmentComponent, previousKeys)]
+      : []),
   ];
-  const objects = { plan, result, attempt: lastAttempt(scope, result), keys };
+  const objects = { plan, result, attempt: readLastAttempt(scope, result), keys };
   const job = createEnrolmentJob(scope, runtime, settings, frontEnd, objects);
   if (login && volume) {
     createPatchCronJob(scope, runtime, frontEnd, enrolmentComponent, { user: login.user, volume });
   }
-  const written = readResult(scope, result, job);
+  const resultData = readResult(scope, result, job);
   const command = enrolCommand(frontEnd.network, frontEnd.credentials);
-  reportAbsent(pulumi.all([written, command]));
-  return settings.hypervisors === undefined ? pulumi.output([]) : written.apply(statesOf);
+  warnAboutUnavailableHosts(pulumi.all([resultData, command]));
+  return settings.hypervisors === undefined ? pulumi.output([]) : resultData.apply(statesOf);
 }
 
-// The constructor can only warn about a plain list.
-function warnOfDeferredHosts({ recovery, hypervisors }: ReceivedSettings): void {
+// The component's constructor can warn only about a plain list, not about an Output.
+function warnAboutDeferredHosts({ recovery, hypervisors }: HostConfigSettings): void {
   if (hypervisors === undefined || !isDeferred(hypervisors)) return;
-  mapInput<readonly HypervisorSettings[], undefined>(hypervisors, (known) => {
-    const warnings = recoveryWarnings({ recovery, hypervisors: known });
+  mapInput<readonly HypervisorSettings[], undefined>(hypervisors, (hosts) => {
+    const warnings = recoveryWarnings({ recovery, hypervisors: hosts });
     for (const warning of warnings) void pulumi.log.warn(warning);
   });
 }
 
-// Number of attempts after the last `up`. While hosts wait or miss something, each `up` begins another Job.
-function lastAttempt(scope: Scope, result: k8s.core.v1.ConfigMap): pulumi.Output<number> {
+// Reads the attempt count of the last `up`. While hosts are waiting or out of date, each `up` starts a new Job.
+function readLastAttempt(scope: Scope, result: k8s.core.v1.ConfigMap): pulumi.Output<number> {
   const name = `${scope.name}-hypervisors-last`;
   return k8s.core.v1.ConfigMap.get(name, result.id, lookupOptions(scope)).data.apply(attemptOf);
 }
 
-function reportAbsent(known: pulumi.Output<[Result, string]>): void {
-  known.apply(([data, command]) => {
+function warnAboutUnavailableHosts(outcome: pulumi.Output<[Result, string]>): void {
+  outcome.apply(([data, command]) => {
     if (pulumi.runtime.isDryRun()) return;
     const waiting = hostsThat(data, "waiting").map(({ name }) => name);
     if (waiting.length > 0) {
       void pulumi.log.warn(
-        `${waiting.join(", ")}: waiting to be enrolled. Run the output \`prepareCommand\` there as root, which installs what is missing, and \`up\` once more. With opennebula-node-kvm installed, this line is enough:\n${command}`,
+        `${waiting.join(", ")}: Waiting to be enrolled. Run the \`prepareCommand\` output on each host as root to install the missing packages, then run \`up\` again. If opennebula-node-kvm is already installed, this command is enough:\n${command}`,
       );
     }
     const missed = hostsThat(data, "missed").map(({ name, error = "" }) => `${name}: ${error}`);
     if (missed.length > 0) {
       void pulumi.log.warn(
-        `${missed.join("\n")}\nThey get what they miss within minutes of being back, and a newer version by the next \`up\`.`,
+        `${missed.join("\n")}\nThese hosts receive the missed changes within minutes of becoming reachable, and a new version with the next \`up\`.`,
       );
     }
   });
 }
 
-// The Job's uid is part of the id, so that the result is read when the Job is done: a preview that doesn't know the uid
-// reads nothing.
+// Depending on the Job's UID defers the read until the Job has finished. A preview with an unknown UID reads nothing.
 function readResult(
   scope: Scope,
   result: k8s.core.v1.ConfigMap,

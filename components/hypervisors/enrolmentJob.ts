@@ -20,19 +20,19 @@ import { keysMount } from "./hostLogin";
 import { hostScript } from "./hostScript";
 import { type HypervisorSettings, usualSshPort } from "./hypervisors";
 
-/** Component in the labels of the Job's objects, by which the Services leave them out. */
+/** Component label of the enrollment resources. The label keeps the Job's pod out of the Services. */
 export const enrolmentComponent = "enrolment";
 
-/** Parts of the front-end that hypervisors have to know. */
+/** Front-end resources that enrollment depends on. */
 export interface EnrolledFrontEnd extends Pick<FrontEnd, "statefulSet"> {
   readonly network: Network;
   readonly configuration: Configuration;
-  /** Names of the objects with the files: changed content has a new name. */
+  /** Names of the objects that hold the custom remote scripts. A name changes with its object's content. */
   readonly remotes: { readonly names: readonly pulumi.Input<string>[] };
   readonly credentials: Secrets;
 }
 
-/** Settings that decide which hypervisors are enrolled, and what they receive. */
+/** Settings that determine which hypervisors are enrolled and how they are configured. */
 export interface EnrolledSettings {
   readonly version: string;
   readonly hypervisors?: pulumi.Input<readonly HypervisorSettings[]>;
@@ -42,7 +42,7 @@ export interface EnrolledSettings {
   readonly tproxy: TransparentProxySettings;
 }
 
-/** Plan of the Job, which docker/library/roles/enrol reads. */
+/** Builds the JSON plan that docker/library/roles/enrol reads. */
 export function enrolmentPlan(
   { version, hypervisors, enrolment, recovery, monitorPort }: Omit<EnrolledSettings, "tproxy">,
   { network, credentials }: Pick<EnrolledFrontEnd, "network" | "credentials">,
@@ -52,13 +52,13 @@ export function enrolmentPlan(
   const { lease = false } = recovery ?? {};
   return pulumi.jsonStringify({
     manage: hypervisors !== undefined,
-    hosts: mapInput(hypervisors ?? [], plannedHosts),
-    // Images of earlier releases need the key.
+    hosts: mapInput(hypervisors ?? [], toPlanHosts),
+    // Images of earlier releases require this property.
     onFailure: onFailure ?? null,
     timeoutSeconds,
     preflight,
     ...(lease && { lease }),
-    // The login's key is in a Secret.
+    // The private key is passed separately, in a Secret.
     ...(login && {
       login: {
         user: login.user,
@@ -69,14 +69,14 @@ export function enrolmentPlan(
       },
     }),
     hostname: emptyIfAuto(network.hostname),
-    // The front-end knows those in use by itself, also where other tools wrote its Secrets.
+    // The front-end reads the active keys itself, which also works if another tool wrote its Secrets.
     furtherKeys: { ssh: ssh.valid.slice(1), host: host.valid.slice(1) },
     monitor: { address: emptyIfAuto(network.monitorAddress), port: monitorPort },
     onegate: { address: network.onegateRemoteAddr, port: onegateServicePort },
   });
 }
 
-function plannedHosts(hypervisors: readonly HypervisorSettings[]) {
+function toPlanHosts(hypervisors: readonly HypervisorSettings[]) {
   return hypervisors.map(
     ({ name, imDriver, vmDriver, cluster, address = null, sshPort, sshHostKey = null }) => ({
       name,
@@ -95,16 +95,16 @@ const assumedHostCount = 500;
 
 const planMount = { name: "plan", mountPath: "/etc/opennebula/hypervisors" };
 
-/** Objects that the Job reads and writes, and the number of Jobs that ended while hosts were waiting. */
+/** Objects that the Job reads and writes, and the number of Jobs that finished while hosts were waiting. */
 interface JobObjects {
   readonly plan: k8s.core.v1.ConfigMap;
   readonly result: k8s.core.v1.ConfigMap;
   readonly attempt: pulumi.Output<number>;
-  /** With the key of the login, and with keys that hypervisors may know after a restore. */
+  /** Volumes with the host login key, and with previous keys that hypervisors may trust after a restore. */
   readonly keys: readonly k8s.types.input.core.v1.Volume[];
 }
 
-/** Creates the Job that adds hypervisors to OpenNebula, and gives them what they must know. */
+/** Creates the Job that adds hypervisors to OpenNebula and configures them. */
 export function createEnrolmentJob(
   scope: Scope,
   runtime: Runtime,
@@ -116,14 +116,14 @@ export function createEnrolmentJob(
   const { enrolment, hypervisors = [] } = settings;
   const resultName = result.metadata.name;
   const statefulSetName = frontEnd.statefulSet.metadata.name;
-  // A Job runs once. With another digest it is another Job, which runs again.
+  // A Job runs once. Changing the digest replaces the Job, so that it runs again.
   const digest = pulumi
-    .all([receivedDigest(settings, frontEnd), attempt])
-    .apply(([received, count]) => (count === 0 ? received : `${received}-${count}`));
+    .all([getHostConfigDigest(settings, frontEnd), attempt])
+    .apply(([hostConfig, count]) => (count === 0 ? hostConfig : `${hostConfig}-${count}`));
   return createJob(scope, resource, runtime, {
     role: "hypervisors",
     component: enrolmentComponent,
-    deadline: deadlineOf(enrolment, getIfKnown(hypervisors)?.length ?? assumedHostCount),
+    deadline: getDeadlineSeconds(enrolment, getIfKnown(hypervisors)?.length ?? assumedHostCount),
     waits: true,
     account: createResultAccount(
       scope,
@@ -146,22 +146,25 @@ export function createEnrolmentJob(
   });
 }
 
-/** Seconds for the Job. The start of the front-end and a few seconds for each host come on top of its time-out. */
-function deadlineOf({ timeoutSeconds, login, updatesAtOnce }: EnrolmentSettings, hosts: number) {
-  const base = timeoutSeconds + 300 + 10 * hosts;
-  // Packages take some minutes, and up to ten more where the machine updates itself: on new machines at the same time, and
-  // then on all that get a newer version.
-  return login ? base + (1 + Math.ceil(hosts / updatesAtOnce)) * (timeoutSeconds + 1200) : base;
+/** Returns the Job's deadline in seconds: the timeout, plus time for the front-end to start and for each host. */
+function getDeadlineSeconds(
+  { timeoutSeconds, login, updatesAtOnce }: EnrolmentSettings,
+  hostCount: number,
+) {
+  const base = timeoutSeconds + 300 + 10 * hostCount;
+  // Installing packages takes a few minutes, plus up to 10 if the host is running automatic updates. New hosts are
+  // installed in parallel, and then upgrades run in batches.
+  return login ? base + (1 + Math.ceil(hostCount / updatesAtOnce)) * (timeoutSeconds + 1200) : base;
 }
 
-/** Changes with everything that hypervisors receive. */
-function receivedDigest(
+/** Returns a digest of the configuration that hypervisors receive. */
+function getHostConfigDigest(
   settings: EnrolledSettings,
   { network, credentials, remotes }: EnrolledFrontEnd,
 ): pulumi.Output<string> {
   const proxy = proxyEnvironment(settings, network);
   return pulumi
     .all([proxy, credentials.monitor?.publicKey ?? "", ...remotes.names])
-    .apply((received) => createHash("sha256").update(JSON.stringify(received)).digest("hex"))
+    .apply((hostConfig) => createHash("sha256").update(JSON.stringify(hostConfig)).digest("hex"))
     .apply((digest) => digest.slice(0, 16));
 }

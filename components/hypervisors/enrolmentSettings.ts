@@ -10,39 +10,39 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** User who may install packages on the machines. */
+/** SSH credentials of a user who can install packages on the hosts. */
 export interface HostLogin {
-  /** "root", or a user who may use sudo without a password. Default: "root". */
+  /** Username: "root", or a user with passwordless sudo. Default: "root". */
   user?: string;
   /**
-   * Private key of the user, PEM or OpenSSH form, without passphrase. Only the enrollment Job and the patch CronJob mount
-   * its Secret; neither the front-end nor a host gets it.
+   * The user's private SSH key, in PEM or OpenSSH format, without a passphrase. Only the enrollment Job and the patch
+   * CronJob mount it. The front-end and the hosts never receive it.
    */
   privateKey: pulumi.Input<string>;
 }
 
-/** Enrolment of hypervisors, after the front-end is up. */
+/** Enrollment of hypervisors, which runs after the front-end has started. */
 export interface Enrolment {
   /**
-   * Result of `up` when a hypervisor isn't monitored in time: "fail" or "warn". Default: `up` fails, except for a host
-   * that has worked before and can't be reached now. `up` names that host, which gets what it misses when it is back.
-   * With "fail" such a host is a failure too.
+   * What `up` does if a hypervisor is not monitored within `timeoutSeconds`: "fail" or "warn". If unset, `up` fails
+   * unless the host has worked before and is now unreachable. Such a host is reported, and receives the missed changes
+   * when it is reachable again. With "fail", it also fails `up`. Default: unset.
    */
   onFailure?: FailurePolicy;
-  /** Seconds within which every hypervisor must be monitored, and each service there start again. Default: 300. */
+  /** Seconds, from 10 to 3600, for each hypervisor to be monitored and each service to restart. Default: 300. */
   timeoutSeconds?: number;
-  /** Check every path between front-end and hypervisors first, and name the broken one. Default: false. */
+  /** Tests the network paths between the front-end and hypervisors first, and reports failures. Default: false. */
   preflight?: boolean;
   /**
-   * Login by which `up` turns new machines in `hypervisors` into KVM hosts, and installs the packages of a newer
-   * `version` on all of them. Default: none; run the output `prepareCommand` there.
+   * SSH credentials that `up` uses to set up new `hypervisors` as KVM hosts, and to upgrade all hosts when `version`
+   * changes. Without them, run the `prepareCommand` output on each host. Default: none.
    */
   login?: HostLogin;
-  /** Number of hosts that get a newer version at the same time, from 1 to 100. Their virtual machines keep running. Default: 1. */
+  /** Number of hosts that are upgraded concurrently, from 1 to 100. Their VMs keep running. Default: 1. */
   updatesAtOnce?: number;
-  /** Base URL of the package repository for hosts. Default: that of `image.build`, or the official one. */
+  /** Base URL of the hosts' package repository. Default: that of `image.build`, or the official repository. */
   packageRepository?: string;
-  /** URL of the key that signs it. Default: that of `image.build`, or the official one. */
+  /** URL of the package repository's signing key. Default: the key of `image.build`, or the official key. */
   packageKey?: string;
 }
 
@@ -53,22 +53,22 @@ export interface EnrolmentSettings extends WithDefaults<
   readonly login?: Required<HostLogin>;
 }
 
-/** Checks how hypervisors are enrolled and fills in what was left out; `packages` are those of the image. */
+/** Validates `enrolment` and applies its defaults. `packages` is the package source of the image build. */
 export function resolveEnrolment(
   problems: Problems,
-  { login, ...enrolment }: Enrolment = {},
+  { login, ...enrollment }: Enrolment = {},
   packages: Pick<Enrolment, "packageRepository" | "packageKey"> = {},
 ): EnrolmentSettings {
   const { packageRepository, packageKey } = { ...officialPackages, ...packages };
   const defaults = { timeoutSeconds: 300, preflight: false, updatesAtOnce: 1 };
-  const settings = { ...defaults, packageRepository, packageKey, ...enrolment };
+  const settings = { ...defaults, packageRepository, packageKey, ...enrollment };
   for (const key of ["packageRepository", "packageKey"] as const) {
-    const given = enrolment[key];
-    if (given !== undefined) checkPackageUrl(problems, `enrolment.${key}`, given);
+    const url = enrollment[key];
+    if (url !== undefined) checkPackageUrl(problems, `enrolment.${key}`, url);
   }
   return {
     ...checkFields(problems, "enrolment", settings, {
-      timeoutSeconds: wholeNumberRule("a time-out", 10, 3600, "seconds"),
+      timeoutSeconds: wholeNumberRule("a timeout", 10, 3600, "seconds"),
       updatesAtOnce: wholeNumberRule("a number of hosts", 1, 100),
     }),
     ...(login && { login: resolveLogin(problems, login) }),

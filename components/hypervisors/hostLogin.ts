@@ -9,12 +9,12 @@ import type { HostLogin } from "./enrolmentSettings";
 
 type Volume = k8s.types.input.core.v1.Volume;
 
-/** Mount of a volume with keys in a Job. */
+/** Builds the Job's mount for a volume with SSH keys. */
 export function keysMount({ name }: Volume): k8s.types.input.core.v1.VolumeMount {
   return { name, mountPath: pulumi.interpolate`/etc/opennebula/${name}` };
 }
 
-/** Puts the key of the login into a Secret, and returns a volume with it. */
+/** Stores the host login key in a Secret, and returns a volume for that Secret. */
 export function createLoginVolume(
   scope: Scope,
   component: string,
@@ -25,7 +25,7 @@ export function createLoginVolume(
   return secretVolume("login", secret, "private-key");
 }
 
-/** Puts keys that hypervisors may know in the place of a restored one into a Secret, and returns a volume with them. */
+/** Stores the keys that hypervisors may trust instead of a restored key, and returns a volume for their Secret. */
 export function createFormerKeysVolume(
   scope: Scope,
   component: string,
@@ -37,12 +37,9 @@ export function createFormerKeysVolume(
   return secretVolume(name, createSecret(scope, resource, data, component));
 }
 
-const longestSeconds = 14 * 24 * 3600;
+const patchDeadlineSeconds = 14 * 24 * 3600;
 
-/**
- * Creates a CronJob that never runs by itself. `npm run hypervisors -- patch` and `kubectl create job --from` make Jobs of it
- * that patch hosts.
- */
+/** Creates a suspended CronJob, from which `hypervisors patch` or `kubectl create job --from` starts patch Jobs. */
 export function createPatchCronJob(
   scope: Scope,
   runtime: Runtime,
@@ -53,7 +50,7 @@ export function createPatchCronJob(
   const spec = jobSpec(scope, runtime, {
     role: "patch",
     component,
-    deadline: longestSeconds,
+    deadline: patchDeadlineSeconds,
     env: [
       { name: "OPENNEBULA_FRONT_END", value: network.pod },
       { name: "OPENNEBULA_LOGIN_USER", value: user },

@@ -6,23 +6,23 @@ import type { Addresses } from "../network";
 import { packageRoot } from "../util";
 import { auto } from "../validation";
 
-/** Source of a host's packages. */
+/** The OpenNebula version and package repository for a host. */
 export interface HostSource {
-  /** As in `version`. */
+  /** Same format as the `version` input. */
   readonly version: string;
   readonly packageRepository: string;
   readonly packageKey: string;
 }
 
 export interface HostPackages extends HostSource {
-  /** Seconds for a service there to start again. */
+  /** Time allowed for a service on the host to restart. */
   readonly timeoutSeconds: number;
-  /** The host is to hold a lease, as in `recovery`. */
+  /** True if the host must hold a sanlock lease. See `recovery.lease`. */
   readonly lease?: boolean;
 }
 
-/** What a host's oneadmin has to have in these files below ~/.ssh, with every key that is valid. */
-function trusted(
+/** Returns the lines that these files in ~oneadmin/.ssh need on a host, for all valid keys. */
+function getTrustedLines(
   { hostname }: Pick<Addresses, "hostname">,
   { ssh, host }: Secrets,
 ): pulumi.Output<{ authorized_keys: string[]; known_hosts: string[] }> {
@@ -34,67 +34,61 @@ function trusted(
     }));
 }
 
-/**
- * A shell script that makes a machine a KVM host of this front-end: packages, libvirt, and every valid key. It may run
- * again. cloud-init takes it as user data.
- */
+/** Builds an idempotent script, usable as cloud-init user data, that sets up packages, libvirt and keys on a host. */
 export function hostScript(
   packages: HostPackages,
   addresses: Pick<Addresses, "hostname">,
   secrets: Secrets,
 ): pulumi.Output<string> {
   const lease = packages.lease === true ? ["prepare-lease"] : [];
-  return trusted(addresses, secrets).apply(({ authorized_keys, known_hosts }) => {
+  return getTrustedLines(addresses, secrets).apply(({ authorized_keys, known_hosts }) => {
     const variables = {
       authorized_keys: authorized_keys.join("\n"),
       known_hosts: known_hosts.join("\n"),
       timeout: String(packages.timeoutSeconds),
     };
-    return scriptFrom(packages, variables, [...lease, "prepare-host"]);
+    return assembleScript(packages, variables, [...lease, "prepare-host"]);
   });
 }
 
-/** A shell script that only installs the packages of a host. The whole one may follow or run at the same time. */
+/** Builds a shell script that only installs a host's packages. The full script can run later or concurrently. */
 export function packagesScript(source: HostSource): string {
-  return `${scriptFrom(source, {}, [])}\nset -eu\ncarry_on install_hypervisor\n`;
+  return `${assembleScript(source, {}, [])}\nset -eu\ncarry_on install_hypervisor\n`;
 }
 
-function scriptFrom(
+function assembleScript(
   { version, packageRepository, packageKey }: HostSource,
-  more: Readonly<Record<string, string>>,
+  extraVariables: Readonly<Record<string, string>>,
   files: readonly string[],
 ): string {
-  const folder = join(packageRoot(), "docker/caretaker/enrolment");
+  const directory = join(packageRoot(), "docker/caretaker/enrolment");
   const repository = packageRepository.replace(/\/+$/, "");
-  const variables = { version, repository, repository_key: packageKey, ...more };
-  const lines = Object.entries(variables).map(([name, value]) => `${name}=${quoted(value)}`);
+  const variables = { version, repository, repository_key: packageKey, ...extraVariables };
+  const lines = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}`);
   const scripts = ["host-packages", "hypervisor-packages", ...files].map((file) =>
-    readFileSync(join(folder, file), "utf8").replaceAll("\r\n", "\n"),
+    readFileSync(join(directory, file), "utf8").replaceAll("\r\n", "\n"),
   );
   return ["#!/bin/sh", ...lines, ...scripts].join("\n");
 }
 
-/** The same in one line, to be pasted into a shell of root. */
+/** Wraps a script in a one-line command to paste into a root shell. */
 export function prepareCommand(script: pulumi.Input<string>): pulumi.Output<string> {
   return pulumi
     .output(script)
     .apply((text) => `echo ${Buffer.from(text).toString("base64")} | base64 -d | sh`);
 }
 
-function quoted(value: string): string {
+function shellQuote(value: string): string {
   return `'${value.replaceAll("'", `'\\''`)}'`;
 }
 
-/**
- * One line of shell for a prepared KVM host, as root: lets the front-end's oneadmin in and pins the front-end's host key.
- * Running it again changes nothing.
- */
+/** Builds an idempotent root command that authorizes oneadmin and pins the front-end's host key on a prepared host. */
 export function enrolCommand(
   addresses: Pick<Addresses, "hostname">,
   secrets: Secrets,
 ): pulumi.Output<string> {
-  return trusted(addresses, secrets).apply((added) => {
-    const files = Object.entries(added).filter(([, lines]) => lines.length > 0);
+  return getTrustedLines(addresses, secrets).apply((linesByFile) => {
+    const files = Object.entries(linesByFile).filter(([, lines]) => lines.length > 0);
     const names = files.map(([file]) => file).join(" ");
     return [
       "cd ~oneadmin && install -d -m 0700 -o oneadmin -g oneadmin .ssh && cd .ssh",
@@ -104,8 +98,8 @@ export function enrolCommand(
   });
 }
 
-// Keys and host names hold no quote: a key is base64, a name is checked. The line break before the line is for a file
-// that ends without one, where the last line would be spoilt.
+// Quoting is safe, because keys are base64 and host names are validated. The leading newline protects the last line of
+// a file that has no final newline.
 function appendOnce(file: string, line: string): string {
   return `line='${line}' && { grep -qsxF "$line" ${file} || printf '\\n%s\\n' "$line" >> ${file}; }`;
 }

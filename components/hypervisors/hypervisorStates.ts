@@ -1,63 +1,60 @@
-/** State of a hypervisor in OpenNebula when it was last enrolled. */
+/** State of a hypervisor in OpenNebula at its last enrollment. */
 export interface HypervisorState {
   /** Name of the host. */
   name: string;
-  /** Number of the host in OpenNebula. */
+  /** ID of the host in OpenNebula. */
   id?: number;
-  /** State as `onehost list` writes it, such as "on" or "err". */
+  /** Host state as shown by `onehost list`, such as "on" or "err". */
   state?: string;
-  /** Time of the last monitoring, ISO 8601 in UTC. */
+  /** Time at which the host was last monitored (ISO 8601, UTC). */
   lastMonitored?: string;
-  /** Version of OpenNebula's package on the host. */
+  /** Version of the OpenNebula package on the host. */
   version?: string;
-  /** Whether it has all valid SSH keys of oneadmin. The next one may be put in use when all have. */
+  /** Whether the host accepts all valid SSH keys of oneadmin. Activate a new key only when all hosts do. */
   hasSshKeys?: boolean;
-  /** Problem of the host, in OpenNebula's own words where it has any. */
+  /** The host's error, with OpenNebula's message if there is one. */
   error?: string;
 }
 
-/** Data of the ConfigMap that the Job writes. */
+/** Data of the ConfigMap in which the enrollment Job records its result. */
 export type Result = Readonly<Record<string, string>> | undefined;
 
-type Written = ReadonlyMap<string, unknown>;
+type HostRecord = ReadonlyMap<string, unknown>;
 
-/** The states that the Job has written; none before it has. */
+/** Parses the host states from the Job's result. Returns an empty list before the first run. */
 export function statesOf(data: Result): HypervisorState[] {
-  return writtenHosts(data).map(stateOf);
+  return parseHostRecords(data).map(toHypervisorState);
 }
 
-/** Hosts that have yet to let the front-end in, or that miss something until they are back. */
-export function hostsThat(data: Result, why: "waiting" | "missed"): HypervisorState[] {
-  return writtenHosts(data)
-    .filter((host) => host.get(why) === true)
-    .map(stateOf);
+/** Lists hosts that have not yet authorized the front-end ("waiting") or that missed changes ("missed"). */
+export function hostsThat(data: Result, status: "waiting" | "missed"): HypervisorState[] {
+  return parseHostRecords(data)
+    .filter((host) => host.get(status) === true)
+    .map(toHypervisorState);
 }
 
-/** Number of Jobs that ended while hosts were waiting or missed something. */
+/** Returns the number of Jobs that finished while hosts were waiting or had missed changes. */
 export function attemptOf(data: Result): number {
-  const attempt = writtenHosts(data)[0]?.get("attempt");
+  const attempt = parseHostRecords(data)[0]?.get("attempt");
   return typeof attempt === "number" ? attempt : 0;
 }
 
-function writtenHosts(data: Result): Written[] {
+function parseHostRecords(data: Result): HostRecord[] {
   const hosts: unknown = JSON.parse(data?.["hypervisors"] ?? "[]");
   if (!Array.isArray(hosts)) return [];
   return hosts.map((host: unknown) => new Map(Object.entries(Object(host) as object)));
 }
 
-function stateOf(given: Written): HypervisorState {
-  const state: HypervisorState = { name: textOf(given.get("name")) ?? "" };
-  const id = given.get("id");
+function toHypervisorState(record: HostRecord): HypervisorState {
+  const name = record.get("name");
+  const state: HypervisorState = { name: typeof name === "string" ? name : "" };
+  const id = record.get("id");
   if (typeof id === "number") state.id = id;
   for (const key of ["state", "lastMonitored", "version", "error"] as const) {
-    const text = textOf(given.get(key));
-    if (text !== undefined) state[key] = text;
+    const value = record.get(key);
+    if (typeof value === "string") state[key] = value;
   }
-  const hasSshKeys = given.get("hasSshKeys");
+  const hasSshKeys = record.get("hasSshKeys");
   if (typeof hasSshKeys === "boolean") state.hasSshKeys = hasSshKeys;
   return state;
-}
-
-function textOf(value: unknown): string | undefined {
-  return typeof value === "string" ? value : undefined;
 }

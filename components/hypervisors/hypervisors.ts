@@ -16,44 +16,38 @@ import {
 import { canonicalAddress, isSameServer } from "./fencing/deviceIdentity";
 import { type PowerControl, resolvePowerControl } from "./fencing/deviceSettings";
 
-/** A KVM host outside the cluster, managed by this OpenNebula. */
+/** A KVM host outside the Kubernetes cluster that this front-end manages. */
 export interface Hypervisor {
   /**
-   * Name of the host in OpenNebula, 2 to 63 letters, digits, dots, hyphens and underscores, with a letter or digit at
-   * both ends. The front-end connects to it by SSH, so it must resolve to the host unless `address` is given.
+   * Name of the host in OpenNebula: 2 to 63 letters, digits, dots, hyphens and underscores, starting and ending with a
+   * letter or digit. The front-end connects to this name over SSH, so it must resolve unless `address` is set.
    */
   name: pulumi.Input<string>;
   /**
-   * IP address or DNS name that the front-end's SSH, and guacd for consoles, connect to instead of `name`. A DNS name is
-   * resolved for guacd at each enrolment and start of the pod. Default: `name`.
+   * IP address or DNS name to use instead of `name` for SSH and for guacd console connections. For guacd, a DNS name is
+   * resolved at each enrollment and each pod start. Default: `name`.
    */
   address?: pulumi.Input<string>;
-  /** TCP port of the host's SSH server, for the front-end and the other hypervisors. Default: 22. */
+  /** TCP port of the host's SSH server, used by the front-end and the other hypervisors. Default: 22. */
   sshPort?: pulumi.Input<number>;
-  /**
-   * Monitoring driver (`onehost create -i`): "kvm", "qemu", "lxc", or a driver declared in `settings`. Default: "kvm".
-   */
+  /** Monitoring driver (`onehost create -i`): "kvm", "qemu", "lxc", or one from `settings`. Default: "kvm". */
   imDriver?: string;
-  /**
-   * Virtualization driver (`onehost create -v`): "kvm", "qemu", "lxc", or a driver declared in `settings`. Default:
-   * "kvm".
-   */
+  /** Virtualization driver (`onehost create -v`): "kvm", "qemu", "lxc", or one from `settings`. Default: "kvm". */
   vmDriver?: string;
-  /** Name of its OpenNebula cluster, which must exist: at most 128 bytes, blanks allowed. Default: "default". */
+  /** Name of an existing OpenNebula cluster for the host: at most 128 bytes, spaces allowed. Default: "default". */
   cluster?: pulumi.Input<string>;
   /**
-   * Public SSH host key, "ssh-ed25519 AAAA…", pinned in the front-end's known_hosts. Default: the first key that the
-   * host shows is accepted, and later changes are refused.
+   * The host's public SSH host key ("ssh-ed25519 AAAA…"), which is pinned in the front-end's known_hosts. Default: the
+   * first key that the host presents is trusted, and later changes are rejected.
    */
   sshHostKey?: pulumi.Input<string>;
-  /** Way to switch the host off when it doesn't answer any more, used by `recovery`. Default: none. */
+  /** Fencing device (BMC or PDU) that `recovery` uses to power off the host if it is unresponsive. Default: none. */
   powerControl?: PowerControl;
 }
 
-/** Default port of SSH servers. */
 export const usualSshPort = 22;
 
-/** A host whose identity has resolved. */
+/** A hypervisor whose name, SSH port and cluster are plain values instead of Outputs. */
 export interface KnownHypervisor extends Hypervisor {
   name: string;
   sshPort?: number;
@@ -65,17 +59,17 @@ export type HypervisorSettings = WithDefaults<
   "imDriver" | "vmDriver" | "cluster" | "sshPort"
 >;
 
-// A driver of the user's own is made known to oned in its configuration, and only then can a host have it.
-function driverRule(isDeclared: boolean, place: string): Rule<string> {
+// A host can use a custom driver only if oned's configuration declares that driver.
+function createDriverRule(isDeclared: boolean, configKey: string): Rule<string> {
   return (value) =>
     packagedDrivers.includes(value) || (isDeclared && /^[A-Za-z0-9_-]{1,32}$/.test(value))
       ? undefined
       : packagedDrivers.includes(value.toLowerCase())
-        ? `has capitals; write ${JSON.stringify(value.toLowerCase())}.`
-        : `is not one of OpenNebula's drivers; give "kvm", "qemu" or "lxc", or declare your own by \`settings\` (${place}).`;
+        ? `must be lowercase. Use ${JSON.stringify(value.toLowerCase())}.`
+        : `is not an OpenNebula driver. Use "kvm", "qemu" or "lxc", or declare a custom driver in \`settings\` (${configKey}).`;
 }
 
-/** Checks the hypervisors and fills in what was left out; without a list, OpenNebula's hosts aren't managed. */
+/** Validates `hypervisors` and applies their defaults. If the list is omitted, hosts are not managed. */
 export function resolveHypervisors(
   problems: Problems,
   hypervisors: pulumi.Input<readonly Hypervisor[]> | undefined,
@@ -86,7 +80,9 @@ export function resolveHypervisors(
   const hosts: pulumi.Input<readonly KnownHypervisor[]> = areKnown(hypervisors)
     ? hypervisors
     : pulumi.output(hypervisors);
-  return checkWhenKnown(problems, hosts, (found, known) => checkHosts(found, known, declared));
+  return checkWhenKnown(problems, hosts, (listProblems, knownHosts) =>
+    checkHosts(listProblems, knownHosts, declared),
+  );
 }
 
 function areKnown(hosts: pulumi.Input<readonly Hypervisor[]>): hosts is readonly KnownHypervisor[] {
@@ -103,10 +99,10 @@ function checkHosts(
   const defaults = { imDriver: "kvm", vmDriver: "kvm", cluster: "default", sshPort: usualSshPort };
   return hypervisors.map((hypervisor, index) => {
     const path = `hypervisors[${index}]`;
-    const others = hypervisors.slice(0, index);
-    checkTwins(problems, path, hypervisor, others);
+    const earlierHosts = hypervisors.slice(0, index);
+    checkDuplicateHost(problems, path, hypervisor, earlierHosts);
     const { powerControl } = hypervisor;
-    checkSharedControl(problems, `${path}.powerControl`, powerControl, others);
+    checkSharedFencingDevice(problems, `${path}.powerControl`, powerControl, earlierHosts);
     const control = powerControl && {
       powerControl: resolvePowerControl(problems, `${path}.powerControl`, powerControl),
     };
@@ -115,8 +111,8 @@ function checkHosts(
       path,
       { ...defaults, ...hypervisor, ...control },
       {
-        imDriver: driverRule(declared.im, "IM_MAD of /etc/one/monitord.conf"),
-        vmDriver: driverRule(declared.vm, "VM_MAD of /etc/one/oned.conf"),
+        imDriver: createDriverRule(declared.im, "IM_MAD of /etc/one/monitord.conf"),
+        vmDriver: createDriverRule(declared.vm, "VM_MAD of /etc/one/oned.conf"),
         name: hostNameRule,
         cluster: clusterNameRule,
         address: { rule: hypervisorAddressRule, isAddress: true },
@@ -127,51 +123,53 @@ function checkHosts(
   });
 }
 
-// DNS doesn't tell capitals from small letters, and OpenNebula does: one machine would be two hosts.
-function checkTwins(
+// DNS names are case-insensitive but OpenNebula's host names are not, so one server could become two hosts.
+function checkDuplicateHost(
   problems: Problems,
   path: string,
   hypervisor: KnownHypervisor,
-  others: readonly KnownHypervisor[],
+  earlierHosts: readonly KnownHypervisor[],
 ): void {
   const { name, address } = hypervisor;
-  const sameName = others.find((other) => canonicalAddress(other.name) === canonicalAddress(name));
+  const sameName = earlierHosts.find(
+    (other) => canonicalAddress(other.name) === canonicalAddress(name),
+  );
   if (sameName !== undefined) {
     const violation =
       sameName.name === name
-        ? "is listed twice; list each host once."
-        : `is the same host as ${JSON.stringify(sameName.name)}, since capitals don't count in host names; list each host once.`;
-    problems.add(`${path}.name`, name, violation);
+        ? "is listed twice. List each host once."
+        : `is the same host as ${JSON.stringify(sameName.name)}, because host names are case-insensitive. List each host once.`;
+    problems.add(`${path}.name`, name, violation, "Duplicate");
     return;
   }
-  const place = placeOf(hypervisor);
-  const samePlace = others.find((other) => place !== undefined && placeOf(other) === place);
-  if (samePlace === undefined) return;
-  const violation = `leads to the same machine as ${JSON.stringify(samePlace.name)}; give each host its own address.`;
-  if (address === undefined) problems.add(`${path}.name`, name, violation);
-  else problems.add(`${path}.address`, address, violation);
+  const endpoint = getSshEndpoint(hypervisor);
+  const sameEndpoint = earlierHosts.find(
+    (other) => endpoint !== undefined && getSshEndpoint(other) === endpoint,
+  );
+  if (sameEndpoint === undefined) return;
+  const violation = `points to the same server as ${JSON.stringify(sameEndpoint.name)}. Give each host a unique address.`;
+  if (address === undefined) problems.add(`${path}.name`, name, violation, "Duplicate");
+  else problems.add(`${path}.address`, address, violation, "Duplicate");
 }
 
-// When one of them falls silent, the other one would be switched off, and virtual machines would run twice.
-function checkSharedControl(
+// With a shared device, fencing one host would power off the other, and VMs would run twice (split-brain).
+function checkSharedFencingDevice(
   problems: Problems,
   path: string,
   control: PowerControl | undefined,
-  others: readonly KnownHypervisor[],
+  earlierHosts: readonly KnownHypervisor[],
 ): void {
   if (control === undefined) return;
-  const twin = others.find(
+  const duplicate = earlierHosts.find(
     ({ powerControl }) => powerControl !== undefined && isSameServer(powerControl, control),
   );
-  if (twin === undefined) return;
-  problems.addWithoutValue(
-    path,
-    `switches the same server as that of ${JSON.stringify(twin.name)}; give each host its own address, \`system\` or plug.`,
-  );
+  if (duplicate === undefined) return;
+  const violation = `controls the same server as the fencing device of ${JSON.stringify(duplicate.name)}. Give each host a unique address, \`system\` or plug.`;
+  problems.addWithoutValue(path, violation, "Duplicate");
 }
 
-/** Address and port that the front-end connects to; undefined while they aren't known. */
-function placeOf({
+/** Returns the SSH address and port of a host, or undefined if the address is an unresolved Output. */
+function getSshEndpoint({
   name,
   address = name,
   sshPort = usualSshPort,

@@ -1,4 +1,4 @@
-// The hosts outside the cluster, and the Job that enrols them.
+// Hypervisors outside the Kubernetes cluster: their enrollment, patching and fencing.
 export { enrolHypervisors } from "./enrolment";
 export * from "./enrolmentSettings";
 export { enrolCommand, hostScript, packagesScript, prepareCommand } from "./hostScript";

@@ -13,47 +13,47 @@ import {
 import { dirname, join, relative } from "node:path";
 import { packageRoot } from "../util";
 
-/** A file of the build context: path below docker/, with "/" between folders, and content. */
+/** A file in the build context. `path` is relative to docker/ and uses "/" as the separator. */
 interface ContextFile {
   readonly path: string;
   readonly content: Buffer;
 }
 
-/** The Docker build context: the files of docker/, and a digest of their names and contents. */
+/** The Docker build context: the files in docker/, and a digest of their paths and contents. */
 export interface BuildContext {
   readonly files: readonly ContextFile[];
   readonly digest: string;
 }
 
-const storeName = ".opennebula-kubernetes";
+const stagingDirName = ".opennebula-kubernetes";
 
-let own: BuildContext | undefined;
-const checkedFolders = new WeakMap<BuildContext, Set<string>>();
+let packagedContext: BuildContext | undefined;
+const verifiedDirectories = new WeakMap<BuildContext, Set<string>>();
 
-/** The folder docker/ of this package, read once: a program may have many front-ends. */
+/** Returns this package's docker/ directory as a build context. Cached, because a program can have many front-ends. */
 export function ownBuildContext(): BuildContext {
-  own ??= readBuildContext(join(packageRoot(), "docker"));
-  return own;
+  packagedContext ??= readBuildContext(join(packageRoot(), "docker"));
+  return packagedContext;
 }
 
 /**
- * Reads a build context. It ignores modes, times and the line ends of Windows, which differ between checkouts. It also
- * ignores files that the npm package lacks, and hidden files, which file managers and editors make.
+ * Reads a build context. Ignores file modes, timestamps and CRLF line endings, which differ between checkouts. Skips
+ * files that the npm package lacks, and the hidden files that editors and file managers create.
  */
-export function readBuildContext(folder: string): BuildContext {
-  const files = filesBelow(folder)
+export function readBuildContext(directory: string): BuildContext {
+  const files = readFilesRecursively(directory)
     .filter(({ path }) => !/(^|[/])([.][^/]*|README[.]md)$/.test(path))
-    .map(({ path, content }) => ({ path, content: withLineFeeds(content) }));
-  return { files, digest: digestOf(files) };
+    .map(({ path, content }) => ({ path, content: normalizeLineEndings(content) }));
+  return { files, digest: computeDigest(files) };
 }
 
-// In latin1 each byte is a character.
-function withLineFeeds(content: Buffer): Buffer {
+// latin1 maps each byte to one character, so other bytes are unchanged.
+function normalizeLineEndings(content: Buffer): Buffer {
   if (!content.includes("\r\n")) return content;
   return Buffer.from(content.toString("latin1").replaceAll("\r\n", "\n"), "latin1");
 }
 
-function digestOf(files: readonly ContextFile[]): string {
+function computeDigest(files: readonly ContextFile[]): string {
   const hash = createHash("sha256");
   for (const { path, content } of files) {
     hash.update(`${path}\0${content.length}\0`).update(content);
@@ -62,34 +62,34 @@ function digestOf(files: readonly ContextFile[]): string {
 }
 
 /**
- * Puts the context in a folder below the working directory that is named by its content, with fixed modes, and answers
- * with the relative path. So the same context has the same path and the same digest on every machine and however the
- * component was installed; else a preview on another machine would show an update.
+ * Copies the context, with fixed file modes, to a content-addressed directory under the working directory, and returns
+ * the relative path. Path and digest are then independent of the workstation and of how the package was installed.
+ * Otherwise a preview on another workstation would show an update.
  */
 export function stageBuildContext(context: BuildContext, workingDirectory: string): string {
   const name = `docker-${context.digest.slice(0, 16)}`;
-  const store = join(workingDirectory, storeName);
-  const folder = join(store, name);
-  if (!isStaged(context, folder)) {
-    mkdirSync(store, { recursive: true });
-    writeFileSync(join(store, ".gitignore"), "*\n");
-    const fresh = mkdtempSync(join(store, "docker-"));
-    for (const file of context.files) writeContextFile(join(fresh, file.path), file.content);
-    chmodSync(fresh, 0o755);
-    rmSync(folder, { recursive: true, force: true });
-    renameSync(fresh, folder);
+  const stagingRoot = join(workingDirectory, stagingDirName);
+  const directory = join(stagingRoot, name);
+  if (!isStaged(context, directory)) {
+    mkdirSync(stagingRoot, { recursive: true });
+    writeFileSync(join(stagingRoot, ".gitignore"), "*\n");
+    const tempDir = mkdtempSync(join(stagingRoot, "docker-"));
+    for (const file of context.files) writeContextFile(join(tempDir, file.path), file.content);
+    chmodSync(tempDir, 0o755);
+    rmSync(directory, { recursive: true, force: true });
+    renameSync(tempDir, directory);
   }
-  // The separator is the same on Windows, since the path is in the state.
-  return `${storeName}/${name}`;
+  // Use "/" on Windows too, because the path is stored in the state.
+  return `${stagingDirName}/${name}`;
 }
 
-/** True if the folder holds the context. A folder is read only once in a process. */
-function isStaged(context: BuildContext, folder: string): boolean {
-  if (!existsSync(folder)) return false;
-  const checked = checkedFolders.get(context) ?? new Set();
-  if (checked.has(folder)) return true;
-  if (digestOf(filesBelow(folder)) !== context.digest) return false;
-  checkedFolders.set(context, checked.add(folder));
+/** Returns true if the directory holds the context. Each directory is verified once per process. */
+function isStaged(context: BuildContext, directory: string): boolean {
+  if (!existsSync(directory)) return false;
+  const verified = verifiedDirectories.get(context) ?? new Set();
+  if (verified.has(directory)) return true;
+  if (computeDigest(readFilesRecursively(directory)) !== context.digest) return false;
+  verifiedDirectories.set(context, verified.add(directory));
   return true;
 }
 
@@ -100,10 +100,10 @@ function writeContextFile(path: string, content: Buffer): void {
   chmodSync(path, 0o644);
 }
 
-function filesBelow(folder: string): ContextFile[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
+function readFilesRecursively(directory: string): ContextFile[] {
+  return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split("\\").join("/"))
+    .map((entry) => relative(directory, join(entry.parentPath, entry.name)).split("\\").join("/"))
     .sort()
-    .map((path) => ({ path, content: readFileSync(join(folder, path)) }));
+    .map((path) => ({ path, content: readFileSync(join(directory, path)) }));
 }

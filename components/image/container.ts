@@ -10,20 +10,20 @@ import { processorLabel, processorOf, type Scheduling } from "./scheduling";
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 
-/** User and group of oneadmin, fixed in OpenNebula's packages. */
+/** UID and GID of oneadmin, as fixed by OpenNebula's packages. */
 export const oneadminId = 9869;
 
-/** Settings of containers that run the front-end's image. */
+/** Settings shared by all containers that run the front-end image. */
 export interface Runtime extends Pick<ImageSettings, "pullPolicy" | "pullSecrets"> {
-  /** Reference of the image, by digest where it has one. */
+  /** Image reference, by digest if the image has one. */
   readonly image: pulumi.Output<string>;
   readonly scheduling: Scheduling;
-  /** Kind of processor that the image runs on; undefined if the user chooses nodes by it. */
-  readonly processor: string | undefined;
+  /** CPU architecture of the image. Undefined if it is unknown or the user selects nodes by architecture. */
+  readonly architecture: string | undefined;
   readonly containerLimits: ContainerLimits;
 }
 
-/** The settings that decide what the containers run, and where. */
+/** Settings that determine the image and where its containers run. */
 export interface RuntimeSettings extends DaemonSettings {
   readonly image: ImageSettings;
   readonly scheduling: Scheduling;
@@ -31,7 +31,7 @@ export interface RuntimeSettings extends DaemonSettings {
   readonly containerLimits: ContainerLimits;
 }
 
-/** Builds the image, or takes the existing one. */
+/** Builds the image or uses an existing one, and returns the settings for its containers. */
 export function createRuntime(
   scope: Scope,
   { image, scheduling, containerLimits, internetProxy, ...daemons }: RuntimeSettings,
@@ -40,21 +40,21 @@ export function createRuntime(
   const { pullPolicy, pullSecrets } = image;
   const roles = [...addedDaemons(daemons).map(({ name }) => name), ...addedRoles];
   const reference = createImage(scope, image, roles, internetProxy);
-  const processor = processorOf(image, scheduling, scope.version);
-  return { image: reference, pullPolicy, pullSecrets, scheduling, processor, containerLimits };
+  const architecture = processorOf(image, scheduling, scope.version);
+  return { image: reference, pullPolicy, pullSecrets, scheduling, architecture, containerLimits };
 }
 
-/** A container of the front-end's image in one of its roles. */
+/** Builds a container that runs one entrypoint command (`role`) of the front-end image. */
 export function containerSpec(
   role: string,
-  { image, pullPolicy }: Pick<Runtime, "image" | "pullPolicy">,
+  { image, pullPolicy }: { readonly image: pulumi.Input<string> } & Pick<Runtime, "pullPolicy">,
 ): Container {
   return {
     name: role,
     image,
     imagePullPolicy: pullPolicy,
     args: [role],
-    // `kubectl describe` then shows why a container stopped.
+    // Lets `kubectl describe` show why a container exited.
     terminationMessagePolicy: "FallbackToLogsOnError",
     securityContext: {
       allowPrivilegeEscalation: false,
@@ -64,19 +64,18 @@ export function containerSpec(
   };
 }
 
-/** The part of a pod that every pod has. */
+/** The fields that all pod specs share. */
 export interface BasePodSpec extends Omit<PodSpec, "containers" | "securityContext"> {
   readonly securityContext: k8s.types.input.core.v1.PodSecurityContext;
 }
 
-/** Common part of all pods with the front-end's image: Pod Security "restricted", and scheduling. */
-export function basePodSpec({
-  pullSecrets,
-  scheduling,
-  processor,
-}: Pick<Runtime, "pullSecrets" | "scheduling" | "processor">): BasePodSpec {
+/** Builds the fields that all pods share: the "restricted" Pod Security Standard, pull secrets and scheduling. */
+export function basePodSpec(
+  runtime: Pick<Runtime, "pullSecrets" | "scheduling" | "architecture">,
+): BasePodSpec {
+  const { pullSecrets, scheduling, architecture } = runtime;
   return {
-    // Kubernetes' variables for a Service "one" would be ONE_…, which OpenNebula's tools read.
+    // Service links for a Service named "one" would be ONE_* variables, which OpenNebula's tools read.
     enableServiceLinks: false,
     securityContext: {
       runAsNonRoot: true,
@@ -91,15 +90,17 @@ export function basePodSpec({
         ? undefined
         : mapInput(pullSecrets, (names) => names.map((name) => ({ name }))),
     ...scheduling,
-    // A cluster may have nodes that can't run the image.
-    ...(processor && { nodeSelector: { [processorLabel]: processor, ...scheduling.nodeSelector } }),
+    // A cluster can have nodes of an architecture that cannot run the image.
+    ...(architecture && {
+      nodeSelector: { [processorLabel]: architecture, ...scheduling.nodeSelector },
+    }),
   };
 }
 
-/** Limits by resource, such as "cpu". */
+/** Resource limits by resource name, such as "cpu". */
 export type ContainerLimits = Readonly<Record<string, string>>;
 
-/** Checks the limits for containers that have none of their own. */
+/** Validates the default limits for containers that set none. */
 export function resolveContainerLimits(
   problems: Problems,
   limits: ContainerLimits = {},
@@ -108,7 +109,7 @@ export function resolveContainerLimits(
   return limits;
 }
 
-/** The containers of a pod, each with a limit for every resource that is to have one. */
+/** Applies `containerLimits` to each container, for the resources that the container does not already limit. */
 export function limited(
   { containerLimits }: { readonly containerLimits: ContainerLimits },
   containers: readonly Container[],
@@ -116,15 +117,15 @@ export function limited(
   if (Object.keys(containerLimits).length === 0) return [...containers];
   return containers.map((container) => ({
     ...container,
-    resources: pulumi.output(container.resources ?? {}).apply((own = {}) => ({
-      ...own,
-      limits: { ...atLeast(own.requests ?? {}, containerLimits), ...own.limits },
+    resources: pulumi.output(container.resources ?? {}).apply((resources = {}) => ({
+      ...resources,
+      limits: { ...raiseToRequests(containerLimits, resources.requests), ...resources.limits },
     })),
   }));
 }
 
-// The cluster refuses a limit that is lower than the request.
-function atLeast(requests: ContainerLimits, limits: ContainerLimits): ContainerLimits {
+// Kubernetes rejects a limit that is lower than the request.
+function raiseToRequests(limits: ContainerLimits, requests: ContainerLimits = {}): ContainerLimits {
   const higher = Object.entries(requests).filter(([name, request]) => {
     const limit = limits[name];
     return limit !== undefined && amountOf(request) > amountOf(limit);

@@ -16,7 +16,7 @@ import { type ProxySettings, proxyVariables } from "./proxy";
 import { publishedImage } from "./published";
 import { imageReferenceRule, platformRule, registryRule } from "./references";
 
-/** Policies for fetching the image, in Kubernetes' words. */
+/** Kubernetes image pull policy. */
 export const PullPolicy = {
   IfNotPresent: "IfNotPresent",
   Always: "Always",
@@ -24,43 +24,43 @@ export const PullPolicy = {
 } as const;
 export type PullPolicy = (typeof PullPolicy)[keyof typeof PullPolicy];
 
-/** Build of the image from this package's Dockerfile. */
+/** Settings for building the image from this package's Dockerfile. */
 export interface ImageBuild {
   /**
-   * Registry the image is pushed to and nodes pull from, with an optional path: "registry.example.net/cloud" gives
-   * "registry.example.net/cloud/opennebula". Needed unless `skipPush` is on.
+   * Registry that the image is pushed to and that nodes pull from, with an optional path. "registry.example.net/cloud"
+   * produces "registry.example.net/cloud/opennebula". Required unless `skipPush` is true.
    */
   registry?: pulumi.Input<string>;
-  /** User at the registry. Default: what Docker is logged in as. */
+  /** Registry username. Requires `password`. Default: the credentials from `docker login`. */
   username?: pulumi.Input<string>;
-  /** Password or token at the registry; kept secret. */
+  /** Registry password or token, stored as a secret. Requires `username`. */
   password?: pulumi.Input<string>;
   /** Base image: Debian 12 or 13, or Ubuntu 24.04. Default: "debian:12-slim". */
   baseImage?: string;
-  /** Base URL of OpenNebula's package repository, or of a mirror of it. Default: the official one. */
+  /** Base URL of OpenNebula's package repository or of a mirror. Default: the official repository. */
   packageRepository?: string;
-  /** URL of the key that signs the repository. Default: the official one. */
+  /** URL of the package repository's signing key. Default: the official key. */
   packageKey?: string;
-  /** Platform to build for. For "linux/arm64", OpenNebula has packages that it calls a beta. Default: "linux/amd64". */
+  /** Target platform. OpenNebula's packages for "linux/arm64" are in beta. Default: "linux/amd64". */
   platform?: string;
-  /** Network of the build's RUN steps, as `docker build --network` takes it, such as "host". Default: Docker's own. */
+  /** Network for the build's RUN steps (`docker build --network`), such as "host". Default: Docker's default. */
   network?: string;
   /**
-   * Leave the image on the Docker engine that built it, for a cluster that shares this engine. The command
-   * `opennebula-kubernetes up` hands it to kind, k3d and minikube. Default: false.
+   * Keeps the image on the Docker engine that built it, for a cluster that shares that engine. `opennebula-kubernetes
+   * up` loads the image into kind, k3d and minikube clusters. Default: false.
    */
   skipPush?: boolean;
 }
 
-/** The image of all containers: give `reference`, `build`, or neither for the image published with this release. */
+/** The front-end's container image. Set `reference` or `build`, or neither to use this release's published image. */
 export interface Image {
-  /** Existing image, best by digest: "registry/name@sha256:…". Docker isn't needed then. Excludes `build`. */
+  /** An existing image, preferably by digest: "registry/name@sha256:…". Does not require Docker. Excludes `build`. */
   reference?: pulumi.Input<string>;
-  /** Build the image and push it. Excludes `reference`. */
+  /** Builds the image and pushes it to a registry. Excludes `reference`. */
   build?: ImageBuild;
-  /** "IfNotPresent", "Always" or "Never". Default: "IfNotPresent". */
+  /** Image pull policy: "IfNotPresent", "Always" or "Never". Default: "IfNotPresent". */
   pullPolicy?: PullPolicy;
-  /** Names of Secrets with registry credentials, in the same namespace. Default: none. */
+  /** Names of image pull Secrets in the same namespace. Default: none. */
   pullSecrets?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
@@ -73,31 +73,34 @@ export interface ImageSettings extends WithDefaults<Image, "pullPolicy" | "pullS
   readonly build?: ImageBuildSettings;
 }
 
-/** Source of OpenNebula's own packages. */
+/** OpenNebula's official package repository and signing key. */
 export const officialPackages = {
   packageRepository: "https://downloads.opennebula.io/repo",
   packageKey: "https://downloads.opennebula.io/repo/repo2.key",
 };
 
-/** Checks the image's arguments and fills in what was left out. */
+/** Validates `image` and applies its defaults. */
 export function resolveImage(
   problems: Problems,
-  { reference: given, build, ...pulling }: Image = {},
+  { reference: userReference, build, ...pullSettings }: Image = {},
   version = "",
 ): ImageSettings {
-  const isLeftOut = given === undefined && build === undefined;
-  const reference = isLeftOut ? publishedImage(version) : given;
-  if (isLeftOut && reference === undefined) {
-    problems.addWithoutValue(
-      "image",
-      `has neither of \`reference\` and \`build\`, and this release has published none with OpenNebula ${version}; write \`build: { registry: localhost:5000 }\` below \`image\`, with a registry that you push to, or \`reference: …\`, an image that exists.`,
-    );
+  const isOmitted = userReference === undefined && build === undefined;
+  const reference = isOmitted ? publishedImage(version) : userReference;
+  if (isOmitted && reference === undefined) {
+    const violation = `requires \`reference\` or \`build\`, because this release has no published image for OpenNebula ${version}. Set \`build: { registry: localhost:5000 }\` to a registry that you can push to, or \`reference\` to an existing image.`;
+    problems.addWithoutValue("image", violation, "Required");
   }
-  if (given !== undefined && build !== undefined) {
-    const both = "has both of `reference` and `build`; leave one of the two out.";
-    problems.addWithoutValue("image", both);
+  if (userReference !== undefined && build !== undefined) {
+    const violation = "sets both `reference` and `build`. Remove one of the two.";
+    problems.addWithoutValue("image", violation, "Conflict");
   }
-  const settings = { pullPolicy: PullPolicy.IfNotPresent, pullSecrets: [], ...pulling, reference };
+  const settings = {
+    pullPolicy: PullPolicy.IfNotPresent,
+    pullSecrets: [],
+    ...pullSettings,
+    reference,
+  };
   const rules = { pullSecrets: objectNameRule, reference: imageReferenceRule };
   return {
     ...checkFields(problems, "image", settings, rules),
@@ -105,10 +108,7 @@ export function resolveImage(
   };
 }
 
-/**
- * Names the image after everything that it is built from, and lists the arguments of `docker build`. `roles` are the
- * optional roles whose packages it gets.
- */
+/** Returns the image name, tagged with a hash of all build inputs, and the build arguments for the optional `roles`. */
 export function planImage(
   version: string,
   build: ImageBuildSettings,
@@ -127,11 +127,12 @@ export function planImage(
     .update(JSON.stringify([buildArgs, build.platform]));
   const name = `opennebula:${version}-${hash.digest("hex").slice(0, 12)}`;
   const { registry } = build;
-  const imageName = registry === undefined ? name : mapInput(registry, (at) => `${at}/${name}`);
+  const imageName =
+    registry === undefined ? name : mapInput(registry, (registryPath) => `${registryPath}/${name}`);
   return { imageName, buildArgs };
 }
 
-/** The reference that the pod's containers use: by digest, unless the image stays where it was built. */
+/** Builds the image if requested, and returns its reference. A pushed image is referenced by digest. */
 export function createImage(
   { name, version, opts }: Pick<Scope, "name" | "version" | "opts">,
   { build, reference }: ImageSettings,
@@ -148,7 +149,7 @@ export function createImage(
       imageName,
       build: {
         context: stageBuildContext(context, process.cwd()),
-        // Docker keeps these out of the image, and they make no other image of it.
+        // Docker excludes the proxy arguments from the image history and the build cache.
         args: { ...buildArgs, ...(proxy && proxyVariables(proxy, "localhost,127.0.0.1")) },
         platform: build.platform,
         builderVersion: docker.BuilderVersion.BuilderBuildKit,
@@ -158,7 +159,11 @@ export function createImage(
       registry:
         registry === undefined
           ? undefined
-          : { server: mapInput(registry, (at) => at.replace(/\/.*/, "")), username, password },
+          : {
+              server: mapInput(registry, (registryPath) => registryPath.replace(/\/.*/, "")),
+              username,
+              password,
+            },
     },
     opts,
   );
@@ -177,16 +182,14 @@ function resolveBuild(problems: Problems, build: ImageBuild): ImageBuildSettings
   checkPackageUrl(problems, `${path}.packageRepository`, settings.packageRepository);
   checkPackageUrl(problems, `${path}.packageKey`, settings.packageKey);
   if (settings.registry === undefined && !settings.skipPush) {
-    problems.addWithoutValue(
-      `${path}.registry`,
-      "is missing: nodes pull the image from a registry; write `registry: localhost:5000`, with a registry that you push to, or `skipPush: true` for a cluster that shares your Docker engine.",
-    );
+    const violation =
+      "is required, because nodes pull the image from a registry. Set it to a registry that you can push to, such as `registry: localhost:5000`, or set `skipPush: true` if the cluster shares your Docker engine.";
+    problems.addWithoutValue(`${path}.registry`, violation, "Required");
   }
   if ((settings.username === undefined) !== (settings.password === undefined)) {
-    problems.addWithoutValue(
-      `${path}.password`,
-      "and `username` go together; give both, or neither to use Docker's own login.",
-    );
+    const violation =
+      "must be set together with `username`. Set both, or neither to use the credentials from `docker login`.";
+    problems.addWithoutValue(`${path}.password`, violation, "Required");
   }
   return checkFields(problems, path, settings, {
     baseImage: imageReferenceRule,
@@ -197,13 +200,15 @@ function resolveBuild(problems: Problems, build: ImageBuild): ImageBuildSettings
 }
 
 const registryPasswordRule: Rule<string> = (value) =>
-  value === "" ? "is empty; give the registry's password or token, or leave it out." : undefined;
+  value === ""
+    ? "is empty. Set the registry's password or token, or omit the property."
+    : undefined;
 
-/** Others can read where packages come from, in the image's history and on hosts. The message leaves the value out. */
+/** Validates a package URL. Rejects credentials without printing them: hosts and the image history expose the URL. */
 export function checkPackageUrl(problems: Problems, property: string, url: string): void {
   const { username, password } = URL.canParse(url) ? new URL(url) : { username: "", password: "" };
-  const hasLogin = username + password !== "";
-  const loginRule: Rule<string> = () =>
-    "holds a login, which others could read; use a mirror without one.";
-  problems.check(property, url, hasLogin ? loginRule : urlRule, hasLogin);
+  const hasCredentials = username + password !== "";
+  const credentialsRule: Rule<string> = () =>
+    "contains credentials, which other users could read. Use a mirror that requires none.";
+  problems.check(property, url, hasCredentials ? credentialsRule : urlRule, hasCredentials);
 }

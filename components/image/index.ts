@@ -1,4 +1,4 @@
-// The image, and how containers, pods and Jobs run it.
+// The front-end's container image, and the specs of the containers, pods and Jobs that run it.
 export { frontEndAffinity, resolveScheduling, type Scheduling } from "./scheduling";
 export * from "./container";
 export {

@@ -11,25 +11,25 @@ type JobSpec = k8s.types.input.batch.v1.JobSpec;
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
-/** Settings of a Job. */
+/** Settings of a Job that runs the front-end image. */
 export interface JobArgs {
-  /** Role of the image that its container runs. */
+  /** Entrypoint command that the container runs. */
   readonly role: string;
-  /** Command that replaces the entrypoint of the image and the role as its argument. */
+  /** Overrides the image's entrypoint. `role` is then not passed as an argument. */
   readonly command?: string[];
-  /** Component in the labels of its pod, by which the Services leave it out. */
+  /** Component label of the pod. The label keeps the pod out of the Services. */
   readonly component: string;
-  /** Seconds until the Job is stopped. */
+  /** The Job's `activeDeadlineSeconds`. */
   readonly deadline: number;
-  /** True if the Job waits for others, and starts again when its node is drained. */
+  /** True for a long-running Job. Pulumi waits until its deadline, and a node drain restarts its pod. */
   readonly waits?: boolean;
   readonly env: EnvVar[];
   readonly volumes: Volume[];
   readonly volumeMounts: VolumeMount[];
   readonly requests: { readonly cpu: string; readonly memory: string };
-  /** ServiceAccount of the pod. Without one the pod has no token of the cluster. */
+  /** ServiceAccount of the pod. If omitted, no ServiceAccount token is mounted. */
   readonly account?: pulumi.Input<string>;
-  /** Affinity instead of the front-end's. */
+  /** Replaces `scheduling.affinity` for this Job. */
   readonly affinity?: pulumi.Input<Affinity>;
 }
 
@@ -50,13 +50,13 @@ export function createJob(
   return new k8s.batch.v1.Job(resource, { metadata, spec }, scope.opts);
 }
 
-/** Istio's proxy would go on running beside the container, and the Job would never end. */
+/** Disables Istio's sidecar, which would keep running and prevent the Job from completing. */
 export const outsideMeshes = { "sidecar.istio.io/inject": "false" };
 
-/** The spec of a Job, also of those that a CronJob makes. */
+/** Builds the spec of a Job or of a CronJob's Job template. */
 export function jobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
   return {
-    // A second try would fail like the first. Pulumi's provider notices a failure only by this limit or the deadline.
+    // A retry would fail the same way. The Pulumi provider detects a failure only through this limit or the deadline.
     backoffLimit: 0,
     ...(job.waits === true ? { podFailurePolicy: drainPolicy } : {}),
     activeDeadlineSeconds: job.deadline,
@@ -65,37 +65,37 @@ export function jobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
         labels: { ...outsideMeshes, ...commonLabels(scope, job.component) },
         ...annotationsOf(scope),
       },
-      spec: jobPodSpec(runtime, job),
+      spec: buildJobPodSpec(runtime, job),
     },
   };
 }
 
-/** The spec of a CronJob whose Jobs run one after the other. */
+/** Builds the spec of a CronJob whose Jobs never overlap. */
 export function cronJobSpec(
   { timeZone }: Pick<Scope, "timeZone">,
   schedule: pulumi.Input<string>,
   spec: JobSpec,
-  more: Partial<CronJobSpec> = {},
+  overrides: Partial<CronJobSpec> = {},
 ): CronJobSpec {
   return {
     schedule,
     timeZone,
     concurrencyPolicy: "Forbid",
-    // A Job that the cluster missed is made up for within an hour.
+    // A missed run still starts if it is at most 1 hour late.
     startingDeadlineSeconds: 3600,
     successfulJobsHistoryLimit: 1,
     failedJobsHistoryLimit: 3,
-    ...more,
+    ...overrides,
     jobTemplate: { spec },
   };
 }
 
-/** Name of a CronJob. Kubernetes adds 11 characters for the name of each Job. */
-export function cronJobName({ name }: Pick<Scope, "name">, part: string): string {
-  return nameOfAtMost(52, name, part);
+/** Returns a CronJob's name, which is limited to 52 characters because Kubernetes appends 11 for each Job. */
+export function cronJobName({ name }: Pick<Scope, "name">, suffix: string): string {
+  return nameOfAtMost(52, name, suffix);
 }
 
-/** Creates a CronJob by whose name `kubectl create job --from=cronjob/...` finds it. */
+/** Creates a CronJob with a fixed name, so that users can run `kubectl create job --from=cronjob/...`. */
 export function createCronJob(
   scope: Scope,
   name: string,
@@ -110,7 +110,7 @@ const drainPolicy = {
   rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
 };
 
-function jobPodSpec(
+function buildJobPodSpec(
   runtime: Runtime,
   { role, command, env, volumes, volumeMounts, requests, account, affinity }: JobArgs,
 ): k8s.types.input.core.v1.PodSpec {

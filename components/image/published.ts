@@ -4,33 +4,33 @@ import { packageRoot } from "../util";
 
 /** The images that were published with a release of this package. */
 export interface PublishedImages {
-  /** Their name, without tag and digest. */
+  /** Repository name, without a tag or digest. */
   readonly name: string;
-  /** Digest of each, by the exact version of the OpenNebula in it. */
+  /** Image digests by exact OpenNebula version. */
   readonly digests: Readonly<Record<string, string>>;
 }
 
-/** Written by the release, which builds the images before the package. */
+/** Written by the release process, which builds the images before the package. */
 export const publishedFile = join("release", "images.json");
 
-let own: PublishedImages | undefined;
+let cached: PublishedImages | undefined;
 
-/** The images of this release; none before the first one. */
+/** Returns the images published with this release, or an empty list if there is no release file. */
 export function publishedImages(): PublishedImages {
   const file = join(packageRoot(), publishedFile);
-  own ??= existsSync(file)
+  cached ??= existsSync(file)
     ? (JSON.parse(readFileSync(file, "utf8")) as PublishedImages)
     : { name: "", digests: {} };
-  return own;
+  return cached;
 }
 
-/** Reference of the image with this OpenNebula, by digest; of "7.4", the newest that there is. */
+/** Returns the digest reference of the published image for a version. "7.4" selects the newest 7.4.x. */
 export function publishedImage(
   version: string,
   { name, digests }: PublishedImages = publishedImages(),
 ): string | undefined {
   const [newest] = Object.keys(digests)
-    .filter((one) => one === version || one.startsWith(`${version}.`))
+    .filter((candidate) => candidate === version || candidate.startsWith(`${version}.`))
     .sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
   const digest = newest === undefined ? undefined : digests[newest];
   return digest === undefined ? undefined : `${name}@${digest}`;

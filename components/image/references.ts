@@ -1,64 +1,65 @@
 import { isIP } from "node:net";
 import { isDnsName, type Rule } from "../validation";
 
-// The grammar of the distribution project: host with an optional port, lower-case path, tag, digest.
-const component = /^[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*$/;
-const tag = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
+// The reference grammar of the distribution project: host with an optional port, lowercase path, tag and digest.
+const isPathComponent = (text: string) => /^[a-z0-9]+((\.|_|__|-+)[a-z0-9]+)*$/.test(text);
+const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
-const digests: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
+const digestLengths: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
 
-/** An image that exists. */
+/** Validates an image reference. */
 export const imageReferenceRule: Rule<string> = (value) => {
   if (/^[a-z]+:\/\//i.test(value)) {
-    return `begins with a scheme, and an image has none; write ${JSON.stringify(value.replace(/^.*?:\/\//, ""))}.`;
+    return `must not have a URL scheme. Use ${JSON.stringify(value.replace(/^.*?:\/\//, ""))}.`;
   }
-  const [named = "", digest, ...more] = value.split("@");
-  const { name, tag: version } = nameAndTag(named);
-  const isRight =
-    more.length === 0 &&
+  const [reference = "", digest, ...extra] = value.split("@");
+  const { name, tag: version } = nameAndTag(reference);
+  const isValid =
+    extra.length === 0 &&
     isRepository(name) &&
-    (version === undefined || tag.test(version)) &&
+    (version === undefined || tagPattern.test(version)) &&
     (digest === undefined || isDigest(digest));
-  if (isRight) return undefined;
+  if (isValid) return undefined;
   return isRepository(name.toLowerCase()) && name !== name.toLowerCase()
-    ? `has capitals in its path, which registries refuse; write ${JSON.stringify(value.replace(name, name.toLowerCase()))}.`
-    : 'is not an image reference; write "registry/name@sha256:<64 hex digits>" or "registry/name:tag".';
+    ? `has uppercase letters in its path, which registries reject. Use ${JSON.stringify(value.replace(name, name.toLowerCase()))}.`
+    : 'is not an image reference. Use "registry/name@sha256:<64 hex digits>" or "registry/name:tag".';
 };
 
-/** Registry that the image is pushed to: host, port and path. */
-export const registryRule: Rule<string> = (value) =>
-  value.length <= 200 && isRegistry(value)
-    ? undefined
-    : isRegistry(value.replace(/^https?:\/\//, "").replace(/\/$/, ""))
-      ? `is more than a registry; write "${value.replace(/^https?:\/\//, "").replace(/\/$/, "")}".`
-      : 'is not a registry; write host, port and path in lower case, without scheme and tag, such as "registry.example.net:5000/cloud".';
+/** Validates a registry: a host with an optional port and path. */
+export const registryRule: Rule<string> = (value) => {
+  if (value.length <= 200 && isRegistry(value)) return undefined;
+  const bare = value.replace(/^https?:\/\//, "").replace(/\/$/, "");
+  return isRegistry(bare)
+    ? `must not have a URL scheme or a trailing slash. Use "${bare}".`
+    : 'is not a registry. Use a lowercase host, port and path without a scheme or tag, such as "registry.example.net:5000/cloud".';
+};
 
-/** Architectures and variants that Docker knows for Linux. */
-const platform =
+/** Linux architectures and variants that Docker supports. */
+const platformPattern =
   /^linux\/(amd64(\/v[1-4])?|arm64(\/v8)?|arm(\/v[5-8])?|386|ppc64le|s390x|riscv64|mips64le|loong64)$/;
 
 export const platformRule: Rule<string> = (value) =>
-  platform.test(value)
+  platformPattern.test(value)
     ? undefined
-    : 'is not a platform of Docker for Linux; write "linux/amd64" or "linux/arm64".';
+    : 'is not a Docker platform for Linux. Use "linux/amd64" or "linux/arm64".';
 
-/** Name and tag of a reference without digest; a colon before the last "/" belongs to a port. */
-export function nameAndTag(named: string): { name: string; tag?: string } {
-  const colon = named.indexOf(":", named.lastIndexOf("/") + 1);
-  return colon < 0 ? { name: named } : { name: named.slice(0, colon), tag: named.slice(colon + 1) };
+/** Splits a reference that has no digest into name and tag. A colon before the last "/" introduces a port. */
+export function nameAndTag(reference: string): { name: string; tag?: string } {
+  const colon = reference.indexOf(":", reference.lastIndexOf("/") + 1);
+  if (colon < 0) return { name: reference };
+  return { name: reference.slice(0, colon), tag: reference.slice(colon + 1) };
 }
 
 function isRepository(name: string): boolean {
   const [first = "", ...path] = name.split("/");
-  if (name.length > 255) return false;
-  return path.length === 0
-    ? component.test(first)
-    : (isHost(first) || component.test(first)) && path.every((part) => component.test(part));
+  const startsWithHost = path.length > 0 && isHost(first);
+  if (!startsWithHost) path.push(first);
+  return name.length <= 255 && path.every(isPathComponent);
 }
 
 function isRegistry(value: string): boolean {
   const [host = "", ...path] = value.split("/");
-  return host === host.toLowerCase() && isHost(host) && path.every((part) => component.test(part));
+  return host === host.toLowerCase() && isHost(host) && path.every(isPathComponent);
 }
 
 function isHost(text: string): boolean {
@@ -70,27 +71,27 @@ function isHost(text: string): boolean {
 
 function isDigest(text: string): boolean {
   const [algorithm = "", hex = ""] = text.split(":", 2);
-  return /^[0-9a-f]+$/.test(hex) && digests[algorithm] === hex.length && !/:.*:/.test(text);
+  return /^[0-9a-f]+$/.test(hex) && digestLengths[algorithm] === hex.length && !/:.*:/.test(text);
 }
 
-/** A version that this package can run. */
+/** Validates an OpenNebula version. */
 export const versionRule: Rule<string> = (value) => {
   const match = /^([0-9]+)\.([0-9]+)(\.[0-9]+)?$/.exec(value);
   if (/^(?:[7-9]|[1-9][0-9])$/.test(value)) {
-    return `is not an OpenNebula version; write "${value}.0" in quotes, since YAML reads ${value}.0 as the number ${value}.`;
+    return `is not an OpenNebula version. Use "${value}.0" in quotes, because YAML reads ${value}.0 as the number ${value}.`;
   }
   if (match === null) {
-    const [meant] =
+    const [suggestion] =
       /\b7\.\d+(\.\d+)?\b/.exec(value.replace(/^v/i, "").replaceAll(/[,_-]/g, ".")) ?? [];
-    return meant === undefined
-      ? 'is not an OpenNebula version; write "7.4" (moving) or "7.4.0" (exact).'
-      : `is not an OpenNebula version; write "${meant}".`;
+    return suggestion === undefined
+      ? 'is not an OpenNebula version. Use "7.4" (latest patch release) or "7.4.0" (exact).'
+      : `is not an OpenNebula version. Use "${suggestion}".`;
   }
   if (Number(match[1]) < 7) {
-    return 'is older than 7.0, the first version this package can run; write "7.4.0", or another version from 7.0 on.';
+    return 'is older than 7.0, the oldest supported version. Use 7.0 or later, such as "7.4.0".';
   }
-  // Previews of a release, such as 7.9.80 of 7.10, have a third number.
+  // Prereleases have an odd minor version and a patch number, such as 7.9.80 for 7.10.
   return Number(match[2]) % 2 === 1 && match[3] === undefined
-    ? `is not a release of OpenNebula, whose second number is even; put it in quotes if it ends in 0, since YAML reads ${value}0 as ${value}.`
+    ? `is not an OpenNebula release, because releases have an even minor version. If the version ends in 0, put it in quotes: YAML reads ${value}0 as ${value}.`
     : undefined;
 };

@@ -16,22 +16,22 @@ type Toleration = k8s.types.input.core.v1.Toleration;
 type Affinity = k8s.types.input.core.v1.Affinity;
 type Term = k8s.types.input.core.v1.PodAffinityTerm;
 
-/** Placement of the pod, in Kubernetes' own terms. */
+/** Kubernetes scheduling constraints for the pods. */
 export interface Scheduling {
   /**
-   * Labels that a node must have. Unless you name `kubernetes.io/arch`, an image that was built or published for this front-end also
-   * selects nodes with its kind of processor. Default: none.
+   * Labels that a node must have. Unless you select on `kubernetes.io/arch`, a built or published image also restricts
+   * pods to nodes of its CPU architecture. Default: none.
    */
   nodeSelector?: Record<string, pulumi.Input<string>>;
-  /** Taints that the pod tolerates. Default: none. */
+  /** Tolerations of the pods. Default: none. */
   tolerations?: k8s.types.input.core.v1.Toleration[];
-  /** Affinity to nodes and other pods. Default: none. */
+  /** Node affinity, pod affinity and pod anti-affinity rules. Default: none. */
   affinity?: k8s.types.input.core.v1.Affinity;
-  /** Name of an existing PriorityClass. Default: the cluster's own. */
+  /** Name of an existing PriorityClass. Default: the cluster's default priority. */
   priorityClassName?: pulumi.Input<string>;
 }
 
-/** Checks `scheduling`. Kubernetes checks the affinity. */
+/** Validates `scheduling`, except for the affinity, which the API server validates. */
 export function resolveScheduling(problems: Problems, scheduling: Scheduling = {}): Scheduling {
   checkLabels(problems, "scheduling.nodeSelector", scheduling.nodeSelector, labelKeyRule);
   for (const [index, toleration] of (scheduling.tolerations ?? []).entries()) {
@@ -50,43 +50,42 @@ export function resolveScheduling(problems: Problems, scheduling: Scheduling = {
 
 const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
-const operatorRule: Rule<string> = (word) =>
-  ["", "Equal", "Exists"].includes(word)
+const operatorRule: Rule<string> = (value) =>
+  ["", "Equal", "Exists"].includes(value)
     ? undefined
-    : `is not an operator of tolerations; write ${/^exist/i.test(word) ? '"Exists"' : '"Equal" or "Exists"'}.`;
+    : `is not a toleration operator. Use ${/^exist/i.test(value) ? '"Exists"' : '"Equal" or "Exists"'}.`;
 
-const effectRule: Rule<string> = (word) =>
-  word === "" || effects.includes(word)
-    ? undefined
-    : effects.some((one) => one.toLowerCase() === word.toLowerCase())
-      ? `is not written as Kubernetes has it; write "${effects.find((one) => one.toLowerCase() === word.toLowerCase()) ?? ""}".`
-      : `is not an effect of taints; write one of ${effects.join(", ")}, or leave it out for all.`;
+const effectRule: Rule<string> = (value) => {
+  if (value === "" || effects.includes(value)) return undefined;
+  const suggestion = effects.find((effect) => effect.toLowerCase() === value.toLowerCase());
+  return suggestion === undefined
+    ? `is not a taint effect. Use one of ${effects.join(", ")}, or omit it to match all effects.`
+    : `has the wrong capitalization. Use "${suggestion}".`;
+};
 
-/** Checks what goes together, as far as it is known. */
+/** Checks that a toleration's fields are consistent with each other. Skips unresolved Outputs. */
 function checkToleration(problems: Problems, property: string, toleration: Toleration): void {
   const { key = "", operator = "Equal", value = "", effect = "", tolerationSeconds } = toleration;
   if (key === "" && typeof operator === "string" && operator !== "Exists") {
-    const violation = 'is missing; name the taint, or tolerate every taint with operator "Exists".';
-    problems.addWithoutValue(`${property}.key`, violation);
+    const violation =
+      'is required. Set the taint key, or use operator "Exists" to match all taints.';
+    problems.addWithoutValue(`${property}.key`, violation, "Required");
   }
   if (operator === "Exists" && value !== "") {
-    problems.add(`${property}.value`, value, 'works only with "Equal"; leave it out.');
+    problems.add(`${property}.value`, value, 'requires operator "Equal". Remove it.', "Conflict");
   }
   if (tolerationSeconds === undefined) return;
   problems.check(`${property}.tolerationSeconds`, tolerationSeconds, (seconds) => {
     if (typeof effect === "string" && effect !== "NoExecute") {
-      return 'works only with effect "NoExecute"; leave it out.';
+      return 'requires effect "NoExecute". Remove it.';
     }
     return typeof seconds === "number" && !Number.isInteger(seconds)
-      ? "is not a number of seconds that Kubernetes takes; give a whole one."
+      ? "is not an integer. Use a whole number of seconds."
       : undefined;
   });
 }
 
-/**
- * Affinity to the node of the front-end's pod, which has its volumes and its next image. It is preferred and not required,
- * because there may be no pod yet.
- */
+/** Builds an affinity to the front-end pod's node, for its volumes and image. Only preferred: the pod may not exist. */
 export function frontEndAffinity(
   scope: Pick<Scope, "name">,
   { scheduling: { affinity } }: { readonly scheduling: Scheduling },
@@ -95,38 +94,35 @@ export function frontEndAffinity(
     labelSelector: { matchLabels: selectorLabels(scope) },
     topologyKey: "kubernetes.io/hostname",
   };
-  return pulumi.all([affinity ?? {}, podAffinityTerm]).apply(([own, term]) => ({
-    ...own,
+  return pulumi.all([affinity ?? {}, podAffinityTerm]).apply(([userAffinity, term]) => ({
+    ...userAffinity,
     podAffinity: {
-      ...own.podAffinity,
+      ...userAffinity.podAffinity,
       preferredDuringSchedulingIgnoredDuringExecution: [
-        ...(own.podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
+        ...(userAffinity.podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
         { weight: 100, podAffinityTerm: term },
       ],
     },
   }));
 }
 
-/** Label by which each node says what kind of processor it has. */
+/** The well-known node label for the CPU architecture. */
 export const processorLabel = "kubernetes.io/arch";
 
-/**
- * The kind of processor that the image runs on, as nodes call it; undefined if the user chooses nodes by it, or brings an image whose kind
- * only the registry knows.
- */
+/** Returns the image's CPU architecture, or undefined if it is unknown or the user selects nodes by architecture. */
 export function processorOf(
   { build, reference }: Pick<ImageSettings, "build" | "reference">,
   { nodeSelector = {}, affinity }: Scheduling,
   version: string,
 ): string | undefined {
-  if (processorLabel in nodeSelector || mentions(affinity, processorLabel)) return undefined;
+  if (processorLabel in nodeSelector || containsString(affinity, processorLabel)) return undefined;
   if (build !== undefined) return build.platform.split("/")[1];
   return reference === publishedImage(version) ? "amd64" : undefined;
 }
 
-function mentions(value: unknown, text: string): boolean {
+function containsString(value: unknown, text: string): boolean {
   if (typeof value !== "object" || value === null) return value === text;
   return Object.getPrototypeOf(value) === Object.prototype || Array.isArray(value)
-    ? Object.values(value).some((member) => mentions(member, text))
+    ? Object.values(value).some((member) => containsString(member, text))
     : false;
 }

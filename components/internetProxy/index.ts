@@ -1,4 +1,4 @@
-// HTTP proxy by which the front-end reaches the internet.
+// The HTTP proxy for the front-end's internet access.
 
 import * as pulumi from "@pulumi/pulumi";
 import { proxyVariables } from "../image";
@@ -6,58 +6,57 @@ import { headlessName } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { checkFields, isRange, type Problems, type Rule, urlRule } from "../validation";
 
-/** The HTTP proxy by which a front-end reaches the internet, such as a company's. */
+/** An HTTP proxy, such as a corporate proxy, for the front-end's internet access. */
 export interface InternetProxy {
-  /** URL of the proxy, such as "http://proxy.example.net:3128", without a login. */
+  /** URL of the proxy, without credentials, such as "http://proxy.example.net:3128". */
   url: pulumi.Input<string>;
   /**
-   * Destinations that are reached without the proxy: names, domains such as ".example.net", IP addresses, and ranges of
-   * IPv4. The cluster and the front-end itself always are. Default: none.
+   * Destinations that bypass the proxy (`no_proxy`): host names, domains such as ".example.net", IP addresses and IPv4
+   * CIDR ranges. Cluster-internal names and the front-end itself always bypass it. Default: none.
    */
   except?: pulumi.Input<string[]>;
 }
 
 const proxyRule: Rule<string> = (value) => {
-  if (/^[\w.-]+:\d+\/?$/.test(value)) return 'has no scheme; write "http://" before it.';
-  const problem = urlRule(value);
-  if (problem !== undefined) return problem;
+  if (/^[\w.-]+:\d+\/?$/.test(value)) return 'has no URL scheme. Put "http://" before it.';
+  const violation = urlRule(value);
+  if (violation !== undefined) return violation;
   const { protocol, username, password } = new URL(value);
   if (username + password !== "") {
-    return "holds a login, which everybody who may read pods could see; write it without the login, and let the proxy know the nodes by their addresses.";
+    return "contains credentials, which anyone who can read pods could see. Remove them, and configure the proxy to allow the nodes by IP address.";
   }
   return protocol === "http:"
     ? undefined
-    : 'is not the URL of an HTTP proxy; begin it with "http://", which most proxies take for https too.';
+    : 'is not an HTTP proxy URL. Use "http://", which most proxies also accept for HTTPS traffic.';
 };
 
-const exceptionRule: Rule<string> = (value) => {
+const noProxyEntryRule: Rule<string> = (value) => {
   if (/[,\s]/.test(value.trim())) {
-    return "has several destinations; write each as an entry of the list.";
+    return "contains several destinations. Use one list entry for each.";
   }
   if (/^\*\.[A-Za-z0-9._-]+$/.test(value)) {
-    return `has a star, which programs don't know; write ${JSON.stringify(value.slice(1))} for all names of the domain.`;
+    return `contains a wildcard, which no_proxy does not support. Use ${JSON.stringify(value.slice(1))} to match the entire domain.`;
   }
-  // Programs part names from ports at a colon, and so no range of IPv6.
+  // Programs split no_proxy entries into host and port at a colon, which breaks IPv6 ranges.
   if (value.includes(":") && isRange(value)) {
-    return "is a range of IPv6, which programs don't know here; write the names or addresses themselves.";
+    return "is an IPv6 range, which no_proxy does not support. Use individual names or addresses.";
   }
   const looksLikeName = /^[A-Za-z0-9._:-]+$/.test(value) && !/^[\d.]+-[\d.]+$/.test(value);
   return looksLikeName || isRange(value)
     ? undefined
-    : 'is not a name, a domain, an address or a range; write one such as "mirror.example.net", ".example.net" or "192.0.2.0/24".';
+    : 'is not a host name, domain, IP address or CIDR range. Use a value such as "mirror.example.net", ".example.net" or "192.0.2.0/24".';
 };
 
-/** Checks the proxy. */
+/** Validates `internetProxy`. */
 export function resolveInternetProxy(
   problems: Problems,
   proxy: InternetProxy | undefined,
 ): InternetProxy | undefined {
-  // A wrong URL may hold a password.
+  // An invalid URL may contain a password.
   const url = { rule: proxyRule, isSecret: true };
-  return proxy && checkFields(problems, "internetProxy", proxy, { url, except: exceptionRule });
+  return proxy && checkFields(problems, "internetProxy", proxy, { url, except: noProxyEntryRule });
 }
 
-/** The settings that it reads. */
 interface InternetProxySettings {
   readonly internetProxy: InternetProxy | undefined;
   readonly clusterDomain: string;
@@ -65,16 +64,15 @@ interface InternetProxySettings {
   readonly replicas: number;
 }
 
-/** Variables of oned, which asks marketplaces and downloads images. */
+/** Returns the proxy variables for oned, which queries marketplaces and downloads images. */
 export function createInternetProxy(
   { internetProxy, clusterDomain, name, replicas }: InternetProxySettings,
   { hostname }: { readonly hostname: pulumi.Output<string> },
 ): PodPart {
   if (internetProxy === undefined) return {};
-  // Kubernetes puts in the address of its API.
-  // Replicas know each other by names without the cluster's domain.
-  const members = replicas > 1 ? `,.${headlessName(name)}` : "";
-  const inside = pulumi.interpolate`localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain},${hostname}${members}`;
-  const variables = proxyVariables(internetProxy, inside);
+  // Kubernetes expands $(KUBERNETES_SERVICE_HOST). Replicas address each other without the cluster domain.
+  const replicaDomain = replicas > 1 ? `,.${headlessName(name)}` : "";
+  const internalHosts = pulumi.interpolate`localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain},${hostname}${replicaDomain}`;
+  const variables = proxyVariables(internetProxy, internalHosts);
   return { oned: { env: Object.entries(variables).map(([name, value]) => ({ name, value })) } };
 }

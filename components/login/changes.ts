@@ -7,70 +7,70 @@ import { type LdapSettings, serverEntry, serverNames } from "./ldap";
 import type { LoginSettings } from "./login";
 import { providerEntries, type SamlSettings } from "./saml";
 
-/** Part of the pod that logins need. */
+/** The pod's volumes and configuration for authentication. */
 export interface LoginPart extends PodPart {
-  /** Changes of OpenNebula's files. */
+  /** Changes to OpenNebula's configuration files. */
   readonly changes: readonly ResolvedSetting[];
 }
 
 const mountPath = "/etc/ssl/ldap";
 
-/** Sets who may log in, and gives oned's container the certificates of the directories' authorities. */
+/** Configures the authentication drivers, and mounts the LDAP CA certificates in the oned container. */
 export function createLogin(scope: Scope, login: LoginSettings = {}): LoginPart {
   const { ldap = [], saml, defaultAuth, enforceSecondFactor } = login;
   return {
     changes: [
-      ...(defaultAuth ? [change(files.oned, "DEFAULT_AUTH", defaultAuth)] : []),
-      ...(ldap.length > 0 ? ldapChanges(ldap) : []),
-      ...(saml ? samlChanges(saml) : []),
-      ...(enforceSecondFactor === true ? [change(files.sunstone, "enforce_2fa", "true")] : []),
+      ...(defaultAuth ? [buildChange(files.oned, "DEFAULT_AUTH", defaultAuth)] : []),
+      ...(ldap.length > 0 ? buildLdapChanges(ldap) : []),
+      ...(saml ? buildSamlChanges(saml) : []),
+      ...(enforceSecondFactor === true ? [buildChange(files.sunstone, "enforce_2fa", "true")] : []),
     ],
-    ...authorities(scope, ldap),
+    ...createCaVolume(scope, ldap),
   };
 }
 
-// All changes are in the Secret: some have a password, and `settings` for the same keys come after them only there.
-function change(file: string, path: string, value: pulumi.Input<string>): ResolvedSetting {
+// All changes are secret: some contain a password, and only then are `settings` for the same keys applied after them.
+function buildChange(file: string, path: string, value: pulumi.Input<string>): ResolvedSetting {
   return { file, path, value, action: SettingAction.Set, secret: true };
 }
 
-// oned waits for 90 seconds in all. The rest is for the driver's start, and for groups.
-const secondsForServers = 80;
+// oned's authentication timeout is 90 seconds. The remainder covers driver startup and group lookups.
+const totalTimeoutSeconds = 80;
 
-function ldapChanges(directories: readonly LdapSettings[]): ResolvedSetting[] {
+function buildLdapChanges(directories: readonly LdapSettings[]): ResolvedSetting[] {
   const names = serverNames(directories);
-  const turn = Math.max(1, Math.floor(secondsForServers / names.flat().length));
-  const servers = directories.flatMap((directory, place) =>
+  const maxTimeoutSeconds = Math.max(1, Math.floor(totalTimeoutSeconds / names.flat().length));
+  const servers = directories.flatMap((directory, directoryIndex) =>
     directory.hosts.map((host, index) => {
-      const caFile = directory.caCertificate && `${mountPath}/${fileName(place)}`;
-      const timeoutSeconds = Math.min(directory.timeoutSeconds, turn);
+      const caFile = directory.caCertificate && `${mountPath}/${getCaFileName(directoryIndex)}`;
+      const timeoutSeconds = Math.min(directory.timeoutSeconds, maxTimeoutSeconds);
       const entry = serverEntry({ ...directory, timeoutSeconds }, host, caFile);
-      return change(files.ldap, names[place]?.[index] ?? "", entry);
+      return buildChange(files.ldap, names[directoryIndex]?.[index] ?? "", entry);
     }),
   );
-  return [...servers, change(files.ldap, ":order", JSON.stringify(names))];
+  return [...servers, buildChange(files.ldap, ":order", JSON.stringify(names))];
 }
 
-function samlChanges({ entityId, acsUrl, signInUrl, ...saml }: SamlSettings): ResolvedSetting[] {
-  const text = (value: pulumi.Input<string>) => pulumi.jsonStringify(value);
+function buildSamlChanges(saml: SamlSettings): ResolvedSetting[] {
+  const signInUrl = saml.signInUrl === undefined ? [] : [pulumi.jsonStringify(saml.signInUrl)];
   return [
-    change(files.saml, ":sp_entity_id", text(entityId)),
-    change(files.saml, ":acs_url", text(acsUrl)),
-    change(files.saml, ":identity_providers", providerEntries(saml.identityProviders)),
-    ...(signInUrl === undefined ? [] : [change(files.fireedge, "auth_redirect", text(signInUrl))]),
+    buildChange(files.saml, ":sp_entity_id", pulumi.jsonStringify(saml.entityId)),
+    buildChange(files.saml, ":acs_url", pulumi.jsonStringify(saml.acsUrl)),
+    buildChange(files.saml, ":identity_providers", providerEntries(saml.identityProviders)),
+    ...signInUrl.map((url) => buildChange(files.fireedge, "auth_redirect", url)),
   ];
 }
 
-function fileName(place: number): string {
-  return `directory-${place + 1}.pem`;
+function getCaFileName(directoryIndex: number): string {
+  return `directory-${directoryIndex + 1}.pem`;
 }
 
-function authorities(scope: Scope, directories: readonly LdapSettings[]): PodPart {
-  const given = directories.flatMap(({ caCertificate }, place) =>
-    caCertificate === undefined ? [] : [[fileName(place), caCertificate] as const],
+function createCaVolume(scope: Scope, directories: readonly LdapSettings[]): PodPart {
+  const certificates = directories.flatMap(({ caCertificate }, directoryIndex) =>
+    caCertificate === undefined ? [] : [[getCaFileName(directoryIndex), caCertificate] as const],
   );
-  if (given.length === 0) return {};
-  const secret = createSecret(scope, `${scope.name}-ldap`, Object.fromEntries(given));
+  if (certificates.length === 0) return {};
+  const secret = createSecret(scope, `${scope.name}-ldap`, Object.fromEntries(certificates));
   return {
     volumes: [secretVolume("ldap", secret)],
     oned: { volumeMounts: [{ name: "ldap", mountPath, readOnly: true }] },

@@ -1,6 +1,6 @@
 import { type Rule, wholeNumberRule } from "../validation";
 
-/** OpenNebula's files that say who may log in. */
+/** OpenNebula's configuration files for authentication. */
 export const files = {
   oned: "/etc/one/oned.conf",
   ldap: "/etc/one/auth/ldap_auth.conf",
@@ -9,14 +9,14 @@ export const files = {
   sunstone: "/etc/one/fireedge/sunstone/sunstone-server.conf",
 } as const;
 
-/** A text in one of OpenNebula's YAML files. `onecfg` writes a text that begins with a colon as a symbol of Ruby. */
+/** Validates a string for OpenNebula's YAML files. `onecfg` writes a string with a leading colon as a Ruby symbol. */
 export const textRule: Rule<string> = (value) => {
   if (value.startsWith(":")) {
-    return "begins with a colon, which OpenNebula's onecfg doesn't take for text; use another one.";
+    return "begins with a colon, so OpenNebula's onecfg would not write it as a string. Use a different value.";
   }
   return /\p{Cc}/u.test(value)
-    ? "has a new line or another character that can't be seen; leave that out."
+    ? "contains a newline or another control character. Remove that character."
     : undefined;
 };
 
-export const groupIdRule = wholeNumberRule("the ID of a group", 0, 2_147_483_647);
+export const groupIdRule = wholeNumberRule("a group ID", 0, 2_147_483_647);

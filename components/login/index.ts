@@ -1,4 +1,4 @@
-// Logins beside the accounts that OpenNebula keeps itself: LDAP, SAML, and the second factor.
+// Authentication in addition to OpenNebula's local accounts: LDAP, SAML and two-factor authentication.
 export { createLogin } from "./changes";
 export { type LdapDirectory, LdapEncryption, ldapServers } from "./ldap";
 export { checkLogin, type Login, LoginDriver, type LoginSettings, resolveLogin } from "./login";

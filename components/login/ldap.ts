@@ -12,71 +12,75 @@ import {
 } from "../validation";
 import { groupIdRule, textRule } from "./files";
 
-/** Encryption of connections to a directory. */
+/** Encryption method for LDAP connections. */
 export const LdapEncryption = {
-  /** TLS from the first byte (LDAPS). */
+  /** Implicit TLS (LDAPS). */
   SimpleTls: "simple_tls",
-  /** TLS on the port of plain LDAP. */
+  /** StartTLS on the plain LDAP port. */
   StartTls: "start_tls",
-  /** Passwords go in clear. */
+  /** No encryption. Passwords are sent in plaintext. */
   None: "none",
 } as const;
 export type LdapEncryption = (typeof LdapEncryption)[keyof typeof LdapEncryption];
 
-/** An LDAP directory, such as OpenLDAP or Active Directory. */
+/** An LDAP directory, such as OpenLDAP or Active Directory. Configures /etc/one/auth/ldap_auth.conf. */
 export interface LdapDirectory {
   /**
-   * DNS names or IP addresses of the directory's servers, which all hold the same data. The first server that answers
-   * decides. In OpenNebula's file and log they are "server 1", "server 2" and so on, counted over all directories. Ends
-   * in :host.
+   * DNS names or IP addresses of the directory's servers, which must hold the same data. The first server that responds
+   * authenticates the user. OpenNebula's configuration and log call them "server 1", "server 2" and so on, numbered
+   * across all directories. Sets `:host` in ldap_auth.conf.
    */
   hosts: pulumi.Input<string>[];
-  /** TCP port of the servers. Default: 636 with "simple_tls", else 389. Ends in :port. */
+  /** TCP port of the servers. Sets `:port` in ldap_auth.conf. Default: 636 with "simple_tls", otherwise 389. */
   port?: number;
   /**
-   * "simple_tls" (LDAPS), "start_tls", or "none", with which passwords go in clear. With TLS the servers' certificates are
-   * checked. Default: "simple_tls". Ends in :encryption.
+   * Encryption method: "simple_tls" (LDAPS), "start_tls", or "none", which sends passwords unencrypted. With TLS,
+   * server certificates are verified. Sets `:encryption` in ldap_auth.conf. Default: "simple_tls".
    */
   encryption?: LdapEncryption;
-  /**
-   * Certificate of the authority that signed the servers' certificates: the text of a PEM file. Default: the public
-   * authorities that the image knows.
-   */
+  /** PEM certificate of the CA that signed the servers' certificates. Default: the image's trusted public CAs. */
   caCertificate?: pulumi.Input<string>;
   /**
-   * Seconds that a server has for a login, before the next one is asked. From 1 to 60. All servers together have 80 seconds,
-   * which they share evenly. Default: 5. Ends in :timeout.
+   * Login timeout per server, from 1 to 60 seconds, after which the next server is tried. It is capped at an equal
+   * share of 80 seconds for all servers. Sets `:timeout` in ldap_auth.conf. Default: 5.
    */
   timeoutSeconds?: number;
   /**
-   * Account that searches the directory: its DN, or "name@domain" with Active Directory. Default: none, the search is
-   * anonymous. Ends in :user.
+   * Bind user for directory searches: a DN, or "name@domain" for Active Directory. Requires `password`. Sets `:user` in
+   * ldap_auth.conf. Default: anonymous bind.
    */
   user?: pulumi.Input<string>;
-  /** Password of `user`. Ends in :password. */
+  /** Password of the bind user. Sets `:password` in ldap_auth.conf. */
   password?: pulumi.Input<string>;
-  /** DN below which users and groups are, such as "dc=example,dc=net". Ends in :base. */
+  /** Base DN of users and groups, such as "dc=example,dc=net". Sets `:base` in ldap_auth.conf. */
   base: pulumi.Input<string>;
   /**
-   * Attribute with the name that users log in by: "uid" with most directories, "sAMAccountName" with Active Directory.
-   * Default: "cn". Ends in :user_field.
+   * Attribute that holds the login name: "uid" in most directories, "sAMAccountName" in Active Directory. Sets
+   * `:user_field` in ldap_auth.conf. Default: "cn".
    */
   userField?: string;
-  /** DN of a group. Only its members can log in. Default: all users of the directory can. Ends in :group. */
+  /** DN of the group whose members may log in. Sets `:group` in ldap_auth.conf. Default: all users may log in. */
   group?: pulumi.Input<string>;
   /**
-   * Attribute by which groups name their members, such as "member" or "memberUid". Default: none is needed, because the
-   * attribute memberOf of users names their groups, as in Active Directory. There, "member:1.2.840.113556.1.4.1941" also
-   * finds the members of groups within `group`. Ends in :group_field and :rfc2307bis.
+   * Group attribute that lists the members, such as "member" or "memberUid". In Active Directory,
+   * "member:1.2.840.113556.1.4.1941" also finds members of groups nested in `group`. Sets `:group_field` and
+   * `:rfc2307bis` in ldap_auth.conf. Default: groups are read from the user's memberOf attribute, as in Active
+   * Directory.
    */
   groupField?: string;
-  /** Attribute of a user that stands in `groupField`: "uid" for "memberUid". Default: "dn". Ends in :user_group_field. */
+  /**
+   * User attribute that `groupField` refers to. For "memberUid", use "uid". Sets `:user_group_field` in ldap_auth.conf.
+   * Default: "dn".
+   */
   userGroupField?: string;
-  /** DN of a group whose members administer all groups that they are in. Default: none. Ends in :group_admin_group_dn. */
+  /**
+   * DN of a group whose members become administrators of all their OpenNebula groups. Sets `:group_admin_group_dn` in
+   * ldap_auth.conf. Default: none.
+   */
   adminGroup?: pulumi.Input<string>;
   /**
-   * ID of OpenNebula's group for users who are in no group with a GROUP_DN. Default: 1, which is "users". Ends in
-   * :mapping_default.
+   * ID of the OpenNebula group for users who match no group's GROUP_DN attribute. Sets `:mapping_default` in
+   * ldap_auth.conf. Default: 1, which is "users".
    */
   defaultGroup?: number;
 }
@@ -95,23 +99,23 @@ const dnRule: Rule<string> = (value) =>
   /^[A-Za-z0-9][A-Za-z0-9.-]* *=.*[^ ,]$/s.test(value)
     ? textRule(value)
     : /^[\w-]+(\.[\w-]+)+$/.test(value)
-      ? `is not a distinguished name (DN); write "dc=${value.replaceAll(".", ",dc=")}".`
-      : 'is not a distinguished name (DN); write one such as "ou=people,dc=example,dc=net".';
+      ? `is not a distinguished name (DN). Use "dc=${value.replaceAll(".", ",dc=")}".`
+      : 'is not a distinguished name (DN). Use a value such as "ou=people,dc=example,dc=net".';
 
 const attributeRule: Rule<string> = (value) =>
   /^[A-Za-z][A-Za-z0-9-]*$/.test(value)
     ? undefined
-    : 'is not the name of an LDAP attribute; write one such as "uid".';
+    : 'is not an LDAP attribute name. Use a name such as "uid".';
 
-/** An attribute, with or without a rule by which the directory compares it. */
+/** Validates an attribute name with an optional matching rule OID. */
 const groupAttributeRule: Rule<string> = (value) =>
   /^[A-Za-z][A-Za-z0-9-]*(:\d+(\.\d+)+)?$/.test(value)
     ? undefined
-    : 'is not the name of an LDAP attribute; write one such as "member", or "member:1.2.840.113556.1.4.1941" for groups within groups of Active Directory.';
+    : 'is not an LDAP attribute name. Use a name such as "member", or "member:1.2.840.113556.1.4.1941" for nested groups in Active Directory.';
 
-const timeoutRule = wholeNumberRule("a time to wait", 1, 60, "seconds");
+const timeoutRule = wholeNumberRule("a timeout", 1, 60, "seconds");
 
-/** Checks a directory and fills in what was left out. */
+/** Validates an LDAP directory and applies its defaults. */
 export function resolveDirectory(
   problems: Problems,
   path: string,
@@ -120,7 +124,7 @@ export function resolveDirectory(
 ): LdapSettings {
   const { encryption = defaults.encryption } = directory;
   const port = encryption === LdapEncryption.SimpleTls ? 636 : 389;
-  checkTogether(problems, path, directory);
+  checkDependentProperties(problems, path, directory);
   return checkFields<LdapSettings>(
     problems,
     path,
@@ -128,7 +132,7 @@ export function resolveDirectory(
     {
       hosts: { rule: ldapHostRule(hostNetwork), isAddress: true },
       port: portRule,
-      // The text may be a private key, so it isn't shown.
+      // The value could be a private key by mistake, so it is never shown.
       caCertificate: certificateInput,
       timeoutSeconds: timeoutRule,
       user: textRule,
@@ -144,45 +148,45 @@ export function resolveDirectory(
   );
 }
 
-function checkTogether(problems: Problems, path: string, directory: LdapDirectory): void {
+function checkDependentProperties(
+  problems: Problems,
+  path: string,
+  directory: LdapDirectory,
+): void {
   const { hosts, user, password, groupField, userGroupField, encryption, caCertificate } =
     directory;
   if (hosts.length === 0) {
-    problems.addWithoutValue(`${path}.hosts`, "is empty; name at least one server.");
+    problems.addWithoutValue(`${path}.hosts`, "is empty. List at least one server.", "Required");
   }
   if ((user === undefined) !== (password === undefined)) {
-    const [missing, given] = user === undefined ? ["user", "password"] : ["password", "user"];
-    problems.addWithoutValue(
-      `${path}.${missing}`,
-      `is missing beside \`${given}\`; write \`${missing}: …\` too.`,
-    );
+    const [missing, present] = user === undefined ? ["user", "password"] : ["password", "user"];
+    const violation = `is required if \`${present}\` is set. Set both, or neither.`;
+    problems.addWithoutValue(`${path}.${missing}`, violation, "Required");
   }
   if (userGroupField !== undefined && groupField === undefined) {
-    const violation = "has an effect only with `groupField`; give that too, or leave it out.";
-    problems.add(`${path}.userGroupField`, userGroupField, violation);
+    const violation = "has no effect without `groupField`. Set `groupField`, or remove it.";
+    problems.add(`${path}.userGroupField`, userGroupField, violation, "Conflict");
   }
   if (caCertificate !== undefined && encryption === LdapEncryption.None) {
-    problems.addWithoutValue(
-      `${path}.caCertificate`,
-      'has no effect with `encryption` "none"; leave one of the two out.',
-    );
+    const violation = 'has no effect if `encryption` is "none". Remove one of the two.';
+    problems.addWithoutValue(`${path}.caCertificate`, violation, "Conflict");
   }
 }
 
-/** The servers of the directories, as the policy of the network has to know them. */
+/** Lists the servers of all directories, for the egress NetworkPolicy. */
 export function ldapServers(directories: readonly LdapSettings[] = []): pulumi.Output<Server>[] {
   return directories.flatMap(({ hosts, port }) =>
     hosts.map((host) => pulumi.output({ host, port })),
   );
 }
 
-/** OpenNebula's names of the servers, directory by directory. */
+/** Returns the names of the servers in ldap_auth.conf, grouped by directory. */
 export function serverNames(directories: readonly Pick<LdapSettings, "hosts">[]): string[][] {
   let count = 0;
   return directories.map(({ hosts }) => hosts.map(() => `server ${(count += 1)}`));
 }
 
-/** A server as ldap_auth.conf has it, in JSON. */
+/** Builds a server's entry for ldap_auth.conf, as JSON. */
 export function serverEntry(
   directory: LdapSettings,
   host: pulumi.Input<string>,
@@ -193,7 +197,7 @@ export function serverEntry(
     ":host": host,
     ":port": directory.port,
     ":timeout": directory.timeoutSeconds,
-    // Without options, net-ldap takes any certificate.
+    // Without TLS options, net-ldap accepts any certificate.
     ...(encryption !== LdapEncryption.None && {
       ":encryption": {
         ":method": `:${encryption}`,
@@ -213,5 +217,5 @@ export function serverEntry(
   });
 }
 
-/** OpenSSL::SSL::VERIFY_PEER of Ruby. */
+/** The value of Ruby's OpenSSL::SSL::VERIFY_PEER. */
 const verifyPeer = 1;

@@ -6,29 +6,26 @@ import { files } from "./files";
 import { type LdapDirectory, type LdapSettings, resolveDirectory } from "./ldap";
 import { resolveSaml, type Saml, type SamlSettings } from "./saml";
 
-/** OpenNebula's drivers for users who are kept elsewhere. */
+/** OpenNebula's authentication drivers for external users. */
 export const LoginDriver = { Ldap: "ldap", Saml: "saml" } as const;
 export type LoginDriver = (typeof LoginDriver)[keyof typeof LoginDriver];
 
-/** Logins of people whose accounts are kept elsewhere, and the second factor for everybody. */
+/** External authentication (LDAP and SAML single sign-on), and two-factor authentication. */
 export interface Login {
-  /**
-   * LDAP directories, asked in this order until one takes name and password. Ends in /etc/one/auth/ldap_auth.conf. Default:
-   * none.
-   */
+  /** LDAP directories, tried in order until one accepts the credentials. Default: none. */
   ldap?: LdapDirectory[];
-  /** Identity providers by SAML 2.0. Default: none. */
+  /** Single sign-on through SAML 2.0 identity providers. Default: none. */
   saml?: Saml;
   /**
-   * Driver that makes an account for a new user at the first login: "ldap" or "saml". OpenNebula knows only one such
-   * driver; for the other, an administrator makes the accounts. Default: the one that is given; with both, name one.
-   * Ends in /etc/one/oned.conf, DEFAULT_AUTH.
+   * Driver that creates an account at a new user's first login: "ldap" or "saml". OpenNebula supports only one such
+   * driver, so an administrator must create the accounts for the other. Required if both `ldap` and `saml` are set.
+   * Sets DEFAULT_AUTH in /etc/one/oned.conf. Default: the configured driver.
    */
   defaultAuth?: LoginDriver;
   /**
-   * Ask each user who logs in to Sunstone by a password for a code too. Sunstone shows how to set that up. The API and
-   * SAML don't ask. With OpenNebula 7.2 or later. Default: false; each user decides. Ends in
-   * /etc/one/fireedge/sunstone/sunstone-server.conf, enforce_2fa.
+   * Requires two-factor authentication (2FA) for password logins to Sunstone, which guides users through the setup.
+   * Does not apply to the API or to SAML. If false, 2FA is optional for each user. Requires OpenNebula 7.2 or later.
+   * Sets `enforce_2fa` in /etc/one/fireedge/sunstone/sunstone-server.conf. Default: false.
    */
   enforceSecondFactor?: boolean;
 }
@@ -38,17 +35,17 @@ export interface LoginSettings extends Login {
   readonly saml?: SamlSettings;
 }
 
-/** Arguments that say where people log in, and from where directories are asked. */
-interface LoginPlace {
+/** Inputs that determine the login URL, and the network from which LDAP servers are reached. */
+interface LoginContext {
   readonly publicUrl?: pulumi.Input<string>;
   readonly expose?: { readonly hostNetwork?: boolean };
 }
 
-/** Checks how people log in, and fills in what was left out. */
+/** Validates `login` and applies its defaults. */
 export function resolveLogin(
   problems: Problems,
   login: Login | undefined,
-  { publicUrl, expose }: LoginPlace,
+  { publicUrl, expose }: LoginContext,
 ): LoginSettings | undefined {
   if (login === undefined) return undefined;
   const { ldap = [], saml, enforceSecondFactor } = login;
@@ -58,7 +55,7 @@ export function resolveLogin(
   return {
     ldap: directories,
     saml: saml && resolveSaml(problems, saml, publicUrl),
-    defaultAuth: resolveDriver(problems, login),
+    defaultAuth: resolveDefaultAuth(problems, login),
     enforceSecondFactor,
   };
 }
@@ -68,82 +65,78 @@ const examples: Readonly<Record<LoginDriver, string>> = {
   saml: "`saml: { entityId: opennebula, identityProviders: [{ issuer: …, certificate: … }] }`",
 };
 
-function resolveDriver(
+function resolveDefaultAuth(
   problems: Problems,
   { ldap = [], saml, defaultAuth }: Login,
 ): LoginDriver | undefined {
-  const given = [
+  const configured = [
     ...(ldap.length === 0 ? [] : [LoginDriver.Ldap]),
     ...(saml === undefined ? [] : [LoginDriver.Saml]),
   ];
-  if (defaultAuth === undefined && given.length > 1) {
-    problems.addWithoutValue(
-      "login.defaultAuth",
-      'is missing, and OpenNebula makes accounts at the first login only for one of `ldap` and `saml`; write "ldap" or "saml".',
-    );
+  if (defaultAuth === undefined && configured.length > 1) {
+    const violation =
+      'is required if both `ldap` and `saml` are set, because OpenNebula creates accounts at first login for only one driver. Set it to "ldap" or "saml".';
+    problems.addWithoutValue("login.defaultAuth", violation, "Required");
   }
-  if (defaultAuth !== undefined && !given.includes(defaultAuth)) {
-    const violation = `needs \`login.${defaultAuth}\`; write ${examples[defaultAuth]} beside it, or leave it out.`;
-    problems.add("login.defaultAuth", defaultAuth, violation);
+  if (defaultAuth !== undefined && !configured.includes(defaultAuth)) {
+    const violation = `requires \`login.${defaultAuth}\`. Add ${examples[defaultAuth]} under \`login\`, or remove this property.`;
+    problems.add("login.defaultAuth", defaultAuth, violation, "Conflict");
   }
-  return defaultAuth ?? given[0];
+  return defaultAuth ?? configured[0];
 }
 
-/** The settings that logins depend on. */
-interface CheckedSettings {
+/** Settings that can conflict with `login`. */
+interface RelatedSettings {
   readonly version: string;
   readonly services: Services;
   readonly login?: LoginSettings;
   readonly configurationChanges: readonly ResolvedSetting[];
 }
 
-/** Refuses what this OpenNebula doesn't have, what needs FireEdge where it is off, and what `settings` say as well. */
+/** Checks `login` against the OpenNebula version, the FireEdge service and overlapping `settings` entries. */
 export function checkLogin(
   problems: Problems,
-  { login = {}, configurationChanges, ...frontEnd }: CheckedSettings,
+  { login = {}, configurationChanges, ...frontEnd }: RelatedSettings,
 ): void {
-  if (login.saml !== undefined) checkSunstone(problems, "login.saml", frontEnd);
+  if (login.saml !== undefined) checkSunstoneSupport(problems, "login.saml", frontEnd);
   if (login.enforceSecondFactor === true) {
-    checkSunstone(problems, "login.enforceSecondFactor", frontEnd);
+    checkSunstoneSupport(problems, "login.enforceSecondFactor", frontEnd);
   }
-  if (isAtLeast(frontEnd.version, "7.2")) refuseLoginByName(problems, configurationChanges);
+  if (isAtLeast(frontEnd.version, "7.2")) rejectProxyAuth(problems, configurationChanges);
   const keys = [
     [files.oned, "DEFAULT_AUTH", "defaultAuth", login.defaultAuth],
     [files.sunstone, "enforce_2fa", "enforceSecondFactor", login.enforceSecondFactor || undefined],
     [files.fireedge, "auth_redirect", "saml.signInUrl", login.saml?.signInUrl],
   ] as const;
-  const given = keys
+  const configured = keys
     .filter(([, , , value]) => value !== undefined)
     .map(([file, path, argument]) => ({ file, path, argument: `login.${argument}` }));
-  refuseSecondSource(problems, configurationChanges, given);
+  refuseSecondSource(problems, configurationChanges, configured);
 }
 
-// FireEdge 7.0 takes the user's name from the proxy before it. Newer versions take the name that the browser sends.
-function refuseLoginByName(problems: Problems, changes: readonly ResolvedSetting[]): void {
+// FireEdge 7.0 takes the username from the reverse proxy. Later versions trust the name that the browser sends.
+function rejectProxyAuth(problems: Problems, changes: readonly ResolvedSetting[]): void {
   for (const [index, { file, path, value }] of changes.entries()) {
     if (file !== files.fireedge || path !== "auth") continue;
     if (value !== "remote" && value !== "x509") continue;
     const violation =
-      "lets everybody log in who types a user's name, since FireEdge 7.2 and newer don't ask the proxy; leave it out, and use `login.saml`.";
-    problems.add(`settings[${index}].value`, value, violation);
+      "would let anyone log in by typing a username, because FireEdge 7.2 and later ignore the proxy's authentication. Remove the entry, and use `login.saml`.";
+    problems.add(`settings[${index}].value`, value, violation, "NotSupported");
   }
 }
 
-function checkSunstone(
+function checkSunstoneSupport(
   problems: Problems,
   property: string,
-  { version, services }: Pick<CheckedSettings, "version" | "services">,
+  { version, services }: Pick<RelatedSettings, "version" | "services">,
 ): void {
   if (!isAtLeast(version, "7.2")) {
-    problems.addWithoutValue(
-      property,
-      `needs OpenNebula 7.2 or later, and \`version\` is ${version}; leave it out until then.`,
-    );
+    const violation = `requires OpenNebula 7.2 or later, but \`version\` is ${version}. Upgrade, or remove this property.`;
+    problems.addWithoutValue(property, violation, "NotSupported");
   }
   if (!daemonSettings(services, "fireedge").enabled) {
-    problems.addWithoutValue(
-      property,
-      "is about Sunstone, and `services.fireedge.enabled` is false; run FireEdge, or leave this out.",
-    );
+    const violation =
+      "requires Sunstone, but `services.fireedge.enabled` is false. Enable FireEdge, or remove this property.";
+    problems.addWithoutValue(property, violation, "Conflict");
   }
 }

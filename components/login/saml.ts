@@ -13,51 +13,60 @@ import {
 } from "../validation";
 import { groupIdRule, textRule } from "./files";
 
-/** Comparison of an identity provider's group names with those in OpenNebula's groups. */
+/** How an identity provider's group names are matched against OpenNebula's groups. */
 export const SamlMappingMode = {
-  /** The whole name. */
+  /** Matches the exact name. */
   Strict: "strict",
-  /** Paths of Keycloak: a member of "/a/b" is one of "/a" too. */
+  /** Matches Keycloak group paths: a member of "/a/b" is also a member of "/a". */
   Keycloak: "keycloak",
 } as const;
 export type SamlMappingMode = (typeof SamlMappingMode)[keyof typeof SamlMappingMode];
 
-/** Identity provider, which confirms who a user is. */
+/** A trusted SAML identity provider. */
 export interface IdentityProvider {
-  /** Its entity ID, as in the Issuer of its assertions. Ends in :issuer. */
+  /** Entity ID of the provider, as in the Issuer element of its assertions. Sets `:issuer` in saml_auth.conf. */
   issuer: pulumi.Input<string>;
-  /** Certificate by which it signs assertions: the text of a PEM file. Ends in :idp_cert. */
+  /** PEM-encoded certificate with which the provider signs assertions. Sets `:idp_cert` in saml_auth.conf. */
   certificate: pulumi.Input<string>;
-  /** Attribute of an assertion that names the user's groups. Default: "member". Ends in :group_field. */
+  /** Assertion attribute that lists the user's groups. Sets `:group_field` in saml_auth.conf. Default: "member". */
   groupField?: string;
-  /** Name of a group. Only its members can log in. Default: all users can. Ends in :group_required. */
+  /** Name of the group that may log in. Sets `:group_required` in saml_auth.conf. Default: all users may log in. */
   group?: pulumi.Input<string>;
-  /** Name of a group whose members administer all groups that they are in. Default: none. Ends in :group_admin_name. */
+  /**
+   * Name of a group whose members become administrators of all their OpenNebula groups. Sets `:group_admin_name` in
+   * saml_auth.conf. Default: none.
+   */
   adminGroup?: pulumi.Input<string>;
-  /** "strict", or "keycloak" for paths such as "/staff/cloud". Default: "strict". Ends in :mapping_mode. */
+  /**
+   * How group names are matched: "strict", or "keycloak" for paths such as "/staff/cloud". Sets `:mapping_mode` in
+   * saml_auth.conf. Default: "strict".
+   */
   mappingMode?: SamlMappingMode;
   /**
-   * ID of OpenNebula's group for users who are in no group with a SAML_GROUP. Default: 1, which is "users". Ends in
-   * :mapping_default.
+   * ID of the OpenNebula group for users who match no group's SAML_GROUP attribute. Sets `:mapping_default` in
+   * saml_auth.conf. Default: 1, which is "users".
    */
   defaultGroup?: number;
 }
 
-/** Login to Sunstone by SAML 2.0, with OpenNebula 7.2 or later. Ends in /etc/one/auth/saml_auth.conf. */
+/** SAML 2.0 single sign-on for Sunstone. Requires OpenNebula 7.2 or later. Configures /etc/one/auth/saml_auth.conf. */
 export interface Saml {
-  /** Entity ID (audience, client ID) that the identity providers have for this OpenNebula. Ends in :sp_entity_id. */
+  /**
+   * Entity ID (audience, or client ID) under which the identity providers know this OpenNebula. Sets `:sp_entity_id` in
+   * saml_auth.conf.
+   */
   entityId: pulumi.Input<string>;
   /**
-   * URL to which browsers bring the assertion (assertion consumer service). Default: /fireedge/api/auth/acs below
-   * `publicUrl`. Ends in :acs_url.
+   * Assertion consumer service (ACS) URL, to which browsers post the assertion. Sets `:acs_url` in saml_auth.conf.
+   * Default: `publicUrl` followed by /fireedge/api/auth/acs.
    */
   acsUrl?: pulumi.Input<string>;
   /**
-   * Address at the identity provider where a login begins; Sunstone's login page has a link to it. Default: no link. Ends in
-   * /etc/one/fireedge-server.conf, auth_redirect.
+   * Sign-in URL at the identity provider, which Sunstone's login page links to. Sets `auth_redirect` in
+   * /etc/one/fireedge-server.conf. Default: no link.
    */
   signInUrl?: pulumi.Input<string>;
-  /** The identity providers that are trusted. Ends in :identity_providers. */
+  /** Trusted identity providers, at least one. Sets `:identity_providers` in saml_auth.conf. */
   identityProviders: IdentityProvider[];
 }
 
@@ -71,13 +80,13 @@ export interface SamlSettings extends WithDefaults<Saml, "acsUrl"> {
 
 const attributeRule: Rule<string> = (value) =>
   value.includes("'")
-    ? "has a quotation mark, which OpenNebula refuses; give the attribute another name."
+    ? "contains a single quote, which OpenNebula rejects. Rename the attribute."
     : textRule(value);
 
-const oneCertificateRule: Rule<string> = (value) =>
+const singleCertificateRule: Rule<string> = (value) =>
   certificateRule(value) ??
   (value.split("BEGIN CERTIFICATE").length > 2
-    ? "has several certificates; give the one by which assertions are signed."
+    ? "contains several certificates. Use only the certificate that signs assertions."
     : undefined);
 
 const rules = {
@@ -86,8 +95,8 @@ const rules = {
   signInUrl: urlRule,
   identityProviders: {
     issuer: textRule,
-    // The text may be a private key, so it isn't shown.
-    certificate: { ...certificateInput, rule: oneCertificateRule },
+    // The value could be a private key by mistake, so it is never shown.
+    certificate: { ...certificateInput, rule: singleCertificateRule },
     groupField: attributeRule,
     group: textRule,
     adminGroup: textRule,
@@ -95,7 +104,7 @@ const rules = {
   },
 };
 
-/** Checks everything about SAML and fills in what was left out. */
+/** Validates `login.saml` and applies its defaults. */
 export function resolveSaml(
   problems: Problems,
   saml: Saml,
@@ -103,22 +112,26 @@ export function resolveSaml(
 ): SamlSettings {
   const path = "login.saml";
   if (saml.identityProviders.length === 0) {
-    problems.addWithoutValue(`${path}.identityProviders`, "is empty; name at least one.");
+    const violation = "is empty. List at least one provider.";
+    problems.addWithoutValue(`${path}.identityProviders`, violation, "Required");
   }
   if (saml.acsUrl === undefined && publicUrl === undefined) {
     const violation =
-      "is missing, and it follows from `publicUrl`; write `publicUrl: https://cloud.example.net` beside `login`, with your own name.";
-    problems.addWithoutValue(`${path}.acsUrl`, violation);
+      "is required if `publicUrl` is not set. Set the top-level `publicUrl` to your URL, such as `publicUrl: https://cloud.example.net`.";
+    problems.addWithoutValue(`${path}.acsUrl`, violation, "Required");
   }
   const acsUrl = mapInput(
     publicUrl ?? "",
     (url) => `${url.replace(/\/$/, "")}/fireedge/api/auth/acs`,
   );
-  const identityProviders = saml.identityProviders.map((one) => ({ ...defaults, ...one }));
+  const identityProviders = saml.identityProviders.map((provider) => ({
+    ...defaults,
+    ...provider,
+  }));
   return { acsUrl, ...checkFields(problems, path, { ...saml, identityProviders }, rules) };
 }
 
-/** Warnings about entries that OpenNebula never asks, as somebody may write them for the next certificate of a provider. */
+/** Returns warnings about duplicate issuers, which users may add to rotate a certificate but OpenNebula ignores. */
 export function repeatedIssuers(saml: SamlSettings | undefined): string[] {
   const issuers = saml?.identityProviders.map(({ issuer }) => issuer) ?? [];
   return issuers.flatMap((issuer, index) =>
@@ -127,12 +140,12 @@ export function repeatedIssuers(saml: SamlSettings | undefined): string[] {
       : errorMessage(
           `login.saml.identityProviders[${index}].issuer`,
           issuer,
-          "is that of an earlier entry too, and OpenNebula looks only at the first one; when the provider changes its certificate, replace `certificate` there.",
+          "duplicates an earlier entry, and OpenNebula uses only the first. When the provider changes its certificate, replace `certificate` in the first entry.",
         ),
   );
 }
 
-/** The identity providers as saml_auth.conf has them, in JSON. */
+/** Builds the `:identity_providers` value for saml_auth.conf, as JSON. */
 export function providerEntries(
   providers: readonly IdentityProviderSettings[],
 ): pulumi.Output<string> {
@@ -140,10 +153,10 @@ export function providerEntries(
     `:provider_${index + 1}`,
     {
       ":issuer": provider.issuer,
-      ":idp_cert": pulumi.output(provider.certificate).apply(withoutFrame),
+      ":idp_cert": pulumi.output(provider.certificate).apply(toBase64Der),
       ":group_field": provider.groupField,
       ":group_required": provider.group,
-      // Without it, OpenNebula takes the members of "cloud-admins" for administrators.
+      // Without an explicit value, OpenNebula makes the members of "cloud-admins" administrators.
       ":group_admin_name": provider.adminGroup ?? null,
       ":mapping_mode": provider.mappingMode,
       ":mapping_default": provider.defaultGroup,
@@ -152,7 +165,7 @@ export function providerEntries(
   return pulumi.jsonStringify(Object.fromEntries(entries));
 }
 
-// In one line, and without the lines around it.
-function withoutFrame(pem: string): string {
+// Returns the certificate as one line of base64, without the PEM header and footer.
+function toBase64Der(pem: string): string {
   return new X509Certificate(pem).raw.toString("base64");
 }

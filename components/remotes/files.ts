@@ -9,69 +9,69 @@ import {
 } from "../validation";
 
 /**
- * A file below /var/lib/one/remotes, where OpenNebula has its drivers, hooks and probes. It replaces a packaged file,
- * or is one of your own. Hypervisors receive it with the others.
+ * A custom driver, hook or probe under /var/lib/one/remotes. It adds a file or replaces a packaged one, and is synced
+ * to the hypervisors with the other remote scripts.
  */
 export interface RemotesFile {
-  /** Path below /var/lib/one/remotes, such as "hooks/ft/fence_host.sh". Files below "etc" are changed by `settings`. */
+  /** Path relative to /var/lib/one/remotes, such as "hooks/ft/fence_host.sh". Use `settings` for files under "etc". */
   path: string;
-  /** The file's text. Either this, `existingConfigMap` or `existingSecret` is needed. */
+  /** Contents of the file. Set exactly one of `content`, `existingConfigMap` and `existingSecret`. */
   content?: pulumi.Input<string>;
-  /** Keep `content` in a Secret instead of a ConfigMap. Needed for a Pulumi secret. Default: false. */
+  /** Stores `content` in a Secret instead of a ConfigMap. Required if `content` is a Pulumi secret. Default: false. */
   secret?: boolean;
-  /** Name of a ConfigMap in the same namespace that holds the file. It is read at each start of the pod. */
+  /** Name of a ConfigMap in the same namespace that holds the file. It is read whenever the pod starts. */
   existingConfigMap?: pulumi.Input<string>;
-  /** Name of a Secret in the same namespace that holds the file. It is read at each start of the pod. */
+  /** Name of a Secret in the same namespace that holds the file. It is read whenever the pod starts. */
   existingSecret?: pulumi.Input<string>;
-  /** Key in the existing ConfigMap or Secret. Default: the last part of `path`. */
+  /** Key of the file in `existingConfigMap` or `existingSecret`. Default: the file name in `path`. */
   key?: string;
   /**
-   * Make the file executable. Default: false, which leaves a file that it replaces as executable as that was, and makes
-   * a new one executable if it begins with "#!".
+   * Makes the file executable. If false, a replaced file keeps its mode, and a new file is executable if it starts with
+   * "#!". Default: false.
    */
   executable?: boolean;
 }
 
 export type RemotesFileSettings = WithDefaults<RemotesFile, "secret" | "key" | "executable">;
 
-// Kubernetes' limit for a ConfigMap and for a Secret.
-const mebibyte = 2 ** 20;
+// The Kubernetes size limit of a ConfigMap or Secret.
+const maxObjectBytes = 2 ** 20;
 
 const pathRule: Rule<string> = (value) => {
   if (/^\/|^remotes\//.test(value)) {
     const inner = value.replace(/^(\/var\/lib\/one\/)?\/?remotes\//, "");
-    const own = inner === value || inner.startsWith("/") ? "" : `write "${inner}", `;
-    return `starts above the folder; ${own}write it below /var/lib/one/remotes, such as "hooks/ft/fence_host.sh".`;
+    const example = inner === value || inner.startsWith("/") ? "hooks/ft/fence_host.sh" : inner;
+    return `must be relative to /var/lib/one/remotes, such as "${example}".`;
   }
   if (!/^[A-Za-z0-9_-][A-Za-z0-9._-]*(\/[A-Za-z0-9_-][A-Za-z0-9._-]*)*$/.test(value)) {
-    return 'is not a path of a file; write letters, digits, ".", "_", "-" and "/", and no part that begins with a dot.';
+    return 'is not a valid file path. Use letters, digits, ".", "_", "-" and "/", and do not start a segment with a dot.';
   }
-  if (value.length > 200) return "is too long; use at most 200 characters.";
-  if (/^etc(\/|$)/.test(value)) return "is a configuration file; change its keys by `settings`.";
+  if (value.length > 200) return "is too long. Use at most 200 characters.";
+  if (/^etc(\/|$)/.test(value)) return "is a configuration file. Use `settings` to edit it.";
   return value === "VERSION"
-    ? "is fixed: OpenNebula finds hosts that are out of date by it; leave it out."
+    ? "cannot be replaced, because OpenNebula uses it to detect outdated hosts. Remove the entry."
     : undefined;
 };
 
 const keyRule: Rule<string> = (value) =>
   /^[-._A-Za-z0-9]{1,253}$/.test(value) && !value.startsWith("..") && value !== "."
     ? undefined
-    : 'is not a key of a ConfigMap or Secret; use letters, digits, "-", "_" and ".".';
+    : 'is not a valid ConfigMap or Secret key. Use letters, digits, "-", "_" and ".".';
 
-/** Problem of a file's text. The sentence never shows the text. */
+/** Validates a file's contents. The violation never includes the contents. */
 export const contentRule: Rule<string> = (value) => {
-  if (value.includes("\0")) return "is not a text; keep a binary file in an `existingConfigMap`.";
+  if (value.includes("\0")) return "is not text. Store a binary file in an `existingConfigMap`.";
   return /^#![^\n]*\r\n/.test(value)
-    ? "ends its lines as Windows does, and Linux then doesn't find the interpreter; save it with Unix line ends."
+    ? "has Windows line endings, so Linux cannot find the interpreter. Save the file with Unix line endings."
     : undefined;
 };
 
-/** Checks the files and fills in what was left out. */
+/** Validates `remotes` and applies the defaults. */
 export function resolveRemotes(
   problems: Problems,
   files: readonly RemotesFile[] = [],
 ): RemotesFileSettings[] {
-  checkPlaces(problems, files);
+  checkPathConflicts(problems, files);
   checkSizes(problems, files);
   return files.map((file, index) => resolveFile(problems, `remotes[${index}]`, file));
 }
@@ -90,70 +90,66 @@ function resolveFile(problems: Problems, property: string, file: RemotesFile): R
 
 function checkSources(problems: Problems, property: string, file: RemotesFile): void {
   const sources = [file.content, file.existingConfigMap, file.existingSecret];
-  if (sources.filter((source) => source !== undefined).length !== 1) {
-    problems.addWithoutValue(
-      property,
-      `needs one source; write \`content: …\` below \`${property}\`, or \`existingConfigMap\` or \`existingSecret\`.`,
-    );
+  const count = sources.filter((source) => source !== undefined).length;
+  if (count !== 1) {
+    const violation =
+      "must set exactly one of `content`, `existingConfigMap` and `existingSecret`.";
+    problems.addWithoutValue(property, violation, count === 0 ? "Required" : "Conflict");
   }
   if (file.content === undefined && file.secret === true) {
-    problems.add(`${property}.secret`, true, "belongs to `content`; leave it out.");
+    problems.add(`${property}.secret`, true, "applies only to `content`. Remove it.", "Conflict");
   }
   if (file.content !== undefined && file.key !== undefined) {
-    problems.add(
-      `${property}.key`,
-      file.key,
-      "belongs to an existing ConfigMap or Secret; leave it out.",
-    );
+    const violation = "applies only to an existing ConfigMap or Secret. Remove it.";
+    problems.add(`${property}.key`, file.key, violation, "Conflict");
   }
 }
 
-// A path can't be a file in one entry and a folder in another.
-function checkPlaces(problems: Problems, files: readonly RemotesFile[]): void {
+// A path cannot be a file in one entry and a directory in another.
+function checkPathConflicts(problems: Problems, files: readonly RemotesFile[]): void {
   const paths = files.map(({ path }) => path);
   paths.forEach((path, index) => {
     const property = `remotes[${index}].path`;
     if (paths.indexOf(path) < index) {
-      problems.add(property, path, "is listed twice; list each file once.");
+      problems.add(property, path, "is listed twice. List each file once.", "Duplicate");
     }
-    const below = paths.find((other) => other.startsWith(`${path}/`));
-    if (below !== undefined) {
-      problems.add(property, path, `is a folder for "${below}"; give one of them another path.`);
+    const child = paths.find((other) => other.startsWith(`${path}/`));
+    if (child !== undefined) {
+      const violation = `is also the directory of "${child}". Change one of the two paths.`;
+      problems.add(property, path, violation, "Conflict");
     }
   });
 }
 
 function checkSizes(problems: Problems, files: readonly RemotesFile[]): void {
   for (const secret of [false, true]) {
-    const own = files.filter((file) => (file.secret ?? false) === secret);
-    const texts = own.map(({ content }) => (typeof content === "string" ? content : ""));
-    const violation = sizeViolation(texts, secret ? "Secret" : "ConfigMap");
-    if (violation !== undefined) problems.addWithoutValue("remotes", violation);
+    const group = files.filter((file) => (file.secret ?? false) === secret);
+    const contents = group.map(({ content }) => (typeof content === "string" ? content : ""));
+    const violation = sizeViolation(contents, secret ? "Secret" : "ConfigMap");
+    if (violation !== undefined) problems.addWithoutValue("remotes", violation, "OutOfRange");
   }
 }
 
-/** Reason why the texts don't fit into the object that carries them, or undefined. */
-export function sizeViolation(texts: readonly string[], kind: string): string | undefined {
-  const size = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
-  return size > mebibyte
-    ? `the contents have ${size} bytes, and a ${kind} carries ${mebibyte}; keep large files in an \`existingConfigMap\` each.`
+/** Returns a violation if the contents together exceed the size limit of a ConfigMap or Secret. */
+export function sizeViolation(contents: readonly string[], kind: string): string | undefined {
+  const size = contents.reduce((sum, content) => sum + Buffer.byteLength(content), 0);
+  return size > maxObjectBytes
+    ? `has ${size} bytes of content, but a ${kind} holds at most ${maxObjectBytes}. Put each large file in a separate \`existingConfigMap\`.`
     : undefined;
 }
 
-const places =
+const driverPaths =
   /^(auth|datastore|hooks|im|ipam|market|scheduler|tm|vgpu|vmm|vnm|onebex)\/|^(CommandManager\.rb|DriverLogger\.rb|create_container_image\.sh|scripts_common\.sh|vtpm_setup)$/;
 
-/** Files where OpenNebula has no drivers, as sentences for a preview. */
+/** Returns warnings about files outside the directories in which OpenNebula looks for drivers. */
 export function unknownPlaces(files: readonly RemotesFileSettings[]): readonly string[] {
   return files.flatMap(({ path }, index) =>
-    places.test(path)
+    driverPaths.test(path)
       ? []
-      : [
-          errorMessage(
-            `remotes[${index}].path`,
-            path,
-            'is in no folder of OpenNebula\'s drivers, which looks for nothing there by itself; check the path, such as "hooks/ft/fence_host.sh".',
-          ),
-        ],
+      : errorMessage(
+          `remotes[${index}].path`,
+          path,
+          'is outside the directories in which OpenNebula looks for drivers. Check the path, which should look like "hooks/ft/fence_host.sh".',
+        ),
   );
 }

@@ -2,49 +2,49 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { autonamedMetadata, type Scope } from "../kubernetes";
 import type { PodPart } from "../pod";
+import { CodedError } from "../util";
 import { checkDeferredInput, secretErrorMessage, isDeferred } from "../validation";
 import { contentRule, type RemotesFileSettings, sizeViolation } from "./files";
 
+type KeyToPath = k8s.types.input.core.v1.KeyToPath;
 type Projection = k8s.types.input.core.v1.VolumeProjection;
 
-/** The users' files in the pod. */
+/** The volume that provides the custom files to the pod. */
 export interface Remotes extends PodPart {
-  /** Names of the objects that hold the files: other content has another name. */
+  /** Names of the objects that hold the files. A name changes with its object's content. */
   readonly names: readonly pulumi.Input<string>[];
 }
 
-const executableByGroup = 0o550;
+const executableMode = 0o550;
 
-/** Writes the files into a ConfigMap and a Secret, and mounts each at its own path for `prepare`. */
+/** Stores the files in a ConfigMap and a Secret, and projects each file to its path in the `prepare` container. */
 export function createRemotes(scope: Scope, remotes: readonly RemotesFileSettings[]): Remotes {
   if (remotes.length === 0) return { names: [] };
   const { name, opts } = scope;
   const metadata = autonamedMetadata(scope);
-  const own = remotes.filter(({ content }) => content !== undefined);
-  const open = own.filter(({ secret }) => !secret);
-  const hidden = own.filter(({ secret }) => secret);
+  const inlineFiles = remotes.filter(({ content }) => content !== undefined);
+  const plainFiles = inlineFiles.filter(({ secret }) => !secret);
+  const secretFiles = inlineFiles.filter(({ secret }) => secret);
   const sources: Projection[] = [];
   const names: pulumi.Input<string>[] = [];
-  if (open.length > 0) {
-    const data = contents(open, "ConfigMap");
-    const made = new k8s.core.v1.ConfigMap(`${name}-remotes`, { metadata, data }, opts);
-    sources.push({ configMap: { name: made.metadata.name, items: open.map(ownItem) } });
-    names.push(made.metadata.name);
+  const addSource = (kind: keyof Projection, source: pulumi.Input<string>, items: KeyToPath[]) => {
+    sources.push({ [kind]: { name: source, items } });
+    names.push(source);
+  };
+  if (plainFiles.length > 0) {
+    const data = buildData(plainFiles, "ConfigMap");
+    const configMap = new k8s.core.v1.ConfigMap(`${name}-remotes`, { metadata, data }, opts);
+    addSource("configMap", configMap.metadata.name, plainFiles.map(toInlineItem));
   }
-  if (hidden.length > 0) {
-    const stringData = pulumi.secret(contents(hidden, "Secret"));
-    const made = new k8s.core.v1.Secret(`${name}-secret-remotes`, { metadata, stringData }, opts);
-    sources.push({ secret: { name: made.metadata.name, items: hidden.map(ownItem) } });
-    names.push(made.metadata.name);
+  if (secretFiles.length > 0) {
+    const stringData = pulumi.secret(buildData(secretFiles, "Secret"));
+    const secret = new k8s.core.v1.Secret(`${name}-secret-remotes`, { metadata, stringData }, opts);
+    addSource("secret", secret.metadata.name, secretFiles.map(toInlineItem));
   }
   for (const file of remotes) {
-    const { existingConfigMap, existingSecret } = file;
-    const items = [item(file, file.key)];
-    if (existingConfigMap !== undefined) {
-      sources.push({ configMap: { name: existingConfigMap, items } });
-    }
-    if (existingSecret !== undefined) sources.push({ secret: { name: existingSecret, items } });
-    names.push(...[existingConfigMap, existingSecret].filter((given) => given !== undefined));
+    const items = [toItem(file, file.key)];
+    if (file.existingConfigMap !== undefined) addSource("configMap", file.existingConfigMap, items);
+    if (file.existingSecret !== undefined) addSource("secret", file.existingSecret, items);
   }
   const volume = "own-remotes";
   const mount = { name: volume, mountPath: "/etc/opennebula/remotes", readOnly: true };
@@ -55,32 +55,33 @@ export function createRemotes(scope: Scope, remotes: readonly RemotesFileSetting
   };
 }
 
-function item(file: RemotesFileSettings, key: string): k8s.types.input.core.v1.KeyToPath {
-  return { key, path: file.path, ...(file.executable ? { mode: executableByGroup } : {}) };
+function toItem(file: RemotesFileSettings, key: string): KeyToPath {
+  return { key, path: file.path, ...(file.executable ? { mode: executableMode } : {}) };
 }
 
-function ownItem(file: RemotesFileSettings): k8s.types.input.core.v1.KeyToPath {
-  return item(file, keyOf(file.path));
+function toInlineItem(file: RemotesFileSettings): KeyToPath {
+  return toItem(file, toKey(file.path));
 }
 
-// A key can't hold "/", and no part of a path begins with a dot.
-function keyOf(path: string): string {
+// Keys cannot contain "/". ".." is an unambiguous separator, because no path segment starts with a dot.
+function toKey(path: string): string {
   return path.replaceAll("/", "..");
 }
 
-function contents(
+function buildData(
   files: readonly RemotesFileSettings[],
   kind: string,
 ): pulumi.Output<Record<string, string>> {
-  return pulumi.all(files.map(contentOf)).apply((texts) => {
+  return pulumi.all(files.map(getCheckedContent)).apply((texts) => {
     const violation = sizeViolation(texts, kind);
-    if (violation !== undefined) throw new Error(`remotes: ${violation}`);
-    return Object.fromEntries(files.map(({ path }, index) => [keyOf(path), texts[index] ?? ""]));
+    if (violation !== undefined) throw new CodedError("RemotesTooLarge", `remotes: ${violation}`);
+    return Object.fromEntries(files.map(({ path }, index) => [toKey(path), texts[index] ?? ""]));
   });
 }
 
-// A ConfigMap is readable for more people than a Secret: a secret content must be declared so.
-function contentOf({ path, secret, content = "" }: RemotesFileSettings): pulumi.Output<string> {
+// More users can read a ConfigMap than a Secret, so a Pulumi secret requires `secret: true`.
+function getCheckedContent(file: RemotesFileSettings): pulumi.Output<string> {
+  const { path, secret, content = "" } = file;
   const output = pulumi.output(content);
   if (!isDeferred(content)) return output;
   const property = `remotes: ${path}`;
@@ -90,11 +91,8 @@ function contentOf({ path, secret, content = "" }: RemotesFileSettings): pulumi.
     .all([pulumi.unsecret(checked), pulumi.isSecret(output)])
     .apply(([text, isSecret]) => {
       if (!isSecret) return text;
-      throw new Error(
-        secretErrorMessage(
-          property,
-          "is a Pulumi secret and would land in a ConfigMap; set `secret: true` on the file.",
-        ),
-      );
+      const violation =
+        "is a Pulumi secret, but would be stored in a ConfigMap. Set `secret: true` on the file.";
+      throw new CodedError("SecretInConfigMap", secretErrorMessage(property, violation));
     });
 }

@@ -1,4 +1,4 @@
-// Showback, the cost of virtual machines: prices, and when OpenNebula calculates it.
+// Showback (VM cost reports): default prices, and the CronJob that calculates costs.
 
 import {
   type Configuration,
@@ -12,27 +12,22 @@ import type { Network } from "../network";
 import { sshClientMounts, sshClientVolumes } from "../pod";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
 
-/**
- * Cost of virtual machines, month by month: `oneshowback list` and Sunstone show the last calculation. It is 0 until
- * you set prices.
- */
+/** Monthly VM cost reports, shown by `oneshowback list` and Sunstone. Costs are 0 until you set prices. */
 export interface Showback {
-  /** Calculate it. Default: true. */
+  /** Enables the scheduled cost calculation. Default: true. */
   enabled?: boolean;
   /**
-   * Schedule: the five fields of cron, in `timeZone`. Default: each day at midnight, as with OpenNebula's packages.
+   * Schedule of the calculation, as a five-field cron expression in `timeZone`. Default: daily at midnight, as in
+   * OpenNebula's packages.
    */
   schedule?: string;
-  /**
-   * Default prices for an hour. Each calculation prices past months anew, also with new defaults. Default: none, as
-   * with OpenNebula's packages.
-   */
+  /** Default hourly prices. Each run also applies the current prices to past months. Default: none. */
   costs?: ShowbackCosts;
 }
 
 export type ShowbackSettings = WithDefaults<Showback, "enabled" | "schedule">;
 
-/** Checks when it is calculated, and fills in what was left out. */
+/** Validates `showback` and applies its defaults. */
 export function resolveShowback(problems: Problems, showback: Showback = {}): ShowbackSettings {
   const settings = { enabled: true, schedule: "0 0 * * *", ...showback };
   const rules = { cpu: costRule, memory: costRule, disk: costRule };
@@ -42,10 +37,10 @@ export function resolveShowback(problems: Problems, showback: Showback = {}): Sh
 
 const component = "showback";
 
-/** Large clouds have many months to calculate. */
-const longestSeconds = 6 * 3600;
+/** A large cloud can have many months to calculate. */
+const deadlineSeconds = 6 * 3600;
 
-/** Creates the CronJob, which logs in to the pod that leads. */
+/** Creates the CronJob that runs the calculation on the leader pod over SSH. */
 export function createShowback(
   scope: Scope,
   runtime: Runtime,
@@ -56,7 +51,7 @@ export function createShowback(
   const spec = jobSpec(scope, runtime, {
     role: "showback",
     component,
-    deadline: longestSeconds,
+    deadline: deadlineSeconds,
     env: [{ name: "OPENNEBULA_FRONT_END", value: network.pod }],
     requests: { cpu: "10m", memory: "32Mi" },
     volumes: sshClientVolumes(configuration),
@@ -66,25 +61,22 @@ export function createShowback(
   createCronJob(scope, `${scope.name}-showback`, component, cronJob);
 }
 
-/**
- * Prices for an hour, in your currency, for virtual machines whose template and disks set none. Ends in
- * /etc/one/oned.conf, DEFAULT_COST.
- */
+/** Hourly prices, in any currency, for VMs whose template and disks set none. Sets DEFAULT_COST in oned.conf. */
 export interface ShowbackCosts {
-  /** Price of one CPU. Default: none. */
+  /** Hourly price of one CPU. Default: none. */
   cpu?: number;
-  /** Price of 1 GB of memory, which is 1024 MB. Default: none. */
+  /** Hourly price of 1 GB (1024 MB) of memory. Default: none. */
   memory?: number;
-  /** Price of 1 GB of disk, which is 1024 MB. Default: none. */
+  /** Hourly price of 1 GB (1024 MB) of disk. Default: none. */
   disk?: number;
 }
 
 const costRule: Rule<number> = (value) =>
   Number.isFinite(value) && value >= 0 && value <= 1e9
     ? undefined
-    : "is not what an hour can cost; give a number from 0 to 1000000000.";
+    : "is not a valid hourly price. Use a number from 0 to 1000000000.";
 
-/** Keys of DEFAULT_COST by the argument, and how many of OpenNebula's units are in one of ours: it counts in MB. */
+/** Input name, DEFAULT_COST key and divisor. OpenNebula prices memory and disk per MB. */
 const costKeys = [
   ["cpu", "CPU_COST", 1],
   ["memory", "MEMORY_COST", 1024],
@@ -93,18 +85,18 @@ const costKeys = [
 
 const onedFile = "/etc/one/oned.conf";
 
-/** Changes of oned.conf by the costs that are given. */
+/** Returns the oned.conf changes for the configured prices. */
 export function costChanges(costs: ShowbackCosts = {}): ResolvedSetting[] {
-  return costKeys.flatMap(([name, key, units]) => {
+  return costKeys.flatMap(([name, key, divisor]) => {
     const cost = costs[name];
     if (cost === undefined) return [];
-    const value = plainNumber(cost / units);
+    const value = formatDecimal(cost / divisor);
     const path = `DEFAULT_COST/${key}`;
     return [{ file: onedFile, path, value, action: SettingAction.Set, secret: false }];
   });
 }
 
-/** Refuses `settings` for a cost that is given here too. */
+/** Rejects `settings` entries for a price that `showback.costs` also sets. */
 export function checkCosts(
   problems: Problems,
   settings: {
@@ -113,17 +105,17 @@ export function checkCosts(
   },
 ): void {
   const { costs = {} } = settings.showback;
-  const given = costKeys
+  const configured = costKeys
     .filter(([name]) => costs[name] !== undefined)
     .map(([name, key]) => ({
       file: onedFile,
       path: `DEFAULT_COST/${key}`,
       argument: `showback.costs.${name}`,
     }));
-  refuseSecondSource(problems, settings.configurationChanges, given);
+  refuseSecondSource(problems, settings.configurationChanges, configured);
 }
 
-// Without an exponent, which not every reader of the file knows.
-function plainNumber(value: number): string {
+// Avoids exponent notation, which some parsers of oned.conf do not support.
+function formatDecimal(value: number): string {
   return value.toFixed(15).replace(/\.?0+$/, "");
 }

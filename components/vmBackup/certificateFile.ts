@@ -33,8 +33,8 @@ export function getCertificatePath({
 }
 
 /**
- * The certificate with which restic checks the bucket's server, if it needs one of its own: a file among OpenNebula's drivers, with
- * which it reaches every hypervisor. It is in a Secret, since the text may be one of Pulumi's secrets.
+ * Returns the bucket's custom CA certificate for restic, if any, as a `remotes` file so that it reaches every
+ * hypervisor. The file is stored in a Secret, because its content may be a Pulumi secret.
  */
 export function certificateFile(
   vmBackup: { readonly repository: { readonly s3?: S3Bucket } } | undefined,

@@ -1,4 +1,4 @@
-// Backups of virtual machines, by OpenNebula's own backup job: where they go, when they are made, and what proves them.
+// VM backups through OpenNebula's backup jobs: repository, schedule and restore tests.
 export { certificateFile } from "./certificateFile";
 export { createVmBackup } from "./jobs";
 export {

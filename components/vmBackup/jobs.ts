@@ -14,73 +14,76 @@ import { sshClientMounts, sshClientVolumes } from "../pod";
 import { type DriverLocation, getCertificatePath } from "./certificateFile";
 import type { VmBackupSettings } from "./vmBackup";
 
-/** Parts of the front-end that the Jobs need to log in. */
-interface FrontEnd extends CopiedFrontEnd {
+/** Front-end resources that the VM backup Jobs depend on. */
+interface VmBackupDependencies extends CopiedFrontEnd {
   readonly network: Pick<Network, "pod" | "hostname">;
-  /** The front-end's own backups; their password is empty without them. */
+  /** Passwords of the front-end's backups. `password` is empty if those backups are disabled. */
   readonly backups: {
     readonly password: pulumi.Output<string>;
-    readonly formerPassword?: pulumi.Output<string>;
+    readonly previousPassword?: pulumi.Output<string>;
   };
-  /** Password of the repositories where there are none of those. */
+  /** Repository password to use if front-end backups are disabled. */
   readonly machinesPassword: pulumi.Output<string> | undefined;
-  /** Every password that was made: copies may have an earlier one. */
+  /** Volume with all generated passwords, because a secondary repository may use an earlier one. */
   readonly keptPasswords: Pick<CopySource, "volumes" | "volumeMounts">;
 }
 
 const component = "vm-backup";
 
-/** Hours after which a Job is given up. OpenNebula goes on with backups that have begun. */
-const hours = 23;
+/** Job timeout. OpenNebula continues the backups that have already started. */
+const timeoutHours = 23;
 
 /**
- * Creates the Job that makes datastore and backup job in OpenNebula, and the CronJobs that run them. Returns the password of
- * the repositories: that of the front-end's own backups, where there are some.
+ * Creates the Job that sets up the datastore and backup job in OpenNebula, and the CronJobs that run backups and
+ * restore tests. Returns the repository password, which is that of the front-end's backups if they are enabled.
  */
 export function createVmBackup(
   scope: Scope,
   runtime: Runtime,
   settings: DriverLocation & { readonly vmBackup?: VmBackupSettings; readonly backup?: object },
-  frontEnd: FrontEnd,
+  frontEnd: VmBackupDependencies,
 ): pulumi.Output<string> {
   const { vmBackup, backup } = settings;
   const { machinesPassword } = frontEnd;
   if (vmBackup === undefined || machinesPassword === undefined) return frontEnd.backups.password;
   const { name } = scope;
   const password = backup === undefined ? machinesPassword : frontEnd.backups.password;
-  const secret = createSettings(scope, vmBackup, frontEnd, password, getCertificatePath(settings));
-  const job = (task: string): JobArgs => jobFor(task, secret, frontEnd);
-  createJob(scope, `${name}-vm-backup`, runtime, { ...job("settings"), deadline: 570 });
-  const create = (resource: string, schedule: string, task: string): void => {
-    const when = spread(schedule, pulumi.interpolate`${scope.namespace}/${name}`);
-    const spec = cronJobSpec(scope, when, jobSpec(scope, runtime, job(task)));
+  const certificatePath = getCertificatePath(settings);
+  const secret = createSettingsSecret(scope, vmBackup, frontEnd, password, certificatePath);
+  const buildJob = (task: string): JobArgs => buildTaskJobArgs(task, secret, frontEnd);
+  createJob(scope, `${name}-vm-backup`, runtime, { ...buildJob("settings"), deadline: 570 });
+  const scheduleTask = (resource: string, schedule: string, task: string): void => {
+    const spreadSchedule = spread(schedule, pulumi.interpolate`${scope.namespace}/${name}`);
+    const spec = cronJobSpec(scope, spreadSchedule, jobSpec(scope, runtime, buildJob(task)));
     createCronJob(scope, resource, component, spec);
   };
   const { trial, copy } = vmBackup;
   const { s3 } = vmBackup.repository;
-  create(`${name}-vm-backup`, vmBackup.schedule, "run");
-  if (trial.enabled) create(`${name}-vm-trial`, trial.schedule, `trial ${trial.timeoutSeconds}`);
-  const { formerPassword } = frontEnd.backups;
+  scheduleTask(`${name}-vm-backup`, vmBackup.schedule, "run");
+  if (trial.enabled) {
+    scheduleTask(`${name}-vm-trial`, trial.schedule, `trial ${trial.timeoutSeconds}`);
+  }
+  const { previousPassword } = frontEnd.backups;
   createCopy(scope, runtime, copy, frontEnd, {
     role: "vm-backup-copy",
-    passwords: [password, ...(formerPassword === undefined ? [] : [formerPassword])],
-    first: s3 === undefined ? { frontEnd: "/var/lib/one/vm-backup/repositories" } : { s3 },
-    folder: "machines",
+    passwords: [password, previousPassword].filter((value) => value !== undefined),
+    primary: s3 === undefined ? { frontEnd: "/var/lib/one/vm-backup/repositories" } : { s3 },
+    subdirectory: "machines",
     ...frontEnd.keptPasswords,
   });
   return password;
 }
 
-/** Arguments of a Job that runs a task in the front-end's pod. */
-function jobFor(
+/** Builds the arguments of a Job that runs a task in the front-end pod. */
+function buildTaskJobArgs(
   task: string,
   secret: pulumi.Output<string>,
-  { network, configuration }: FrontEnd,
+  { network, configuration }: VmBackupDependencies,
 ): JobArgs {
   return {
     role: "vm-backup-job",
     component,
-    deadline: hours * 3600,
+    deadline: timeoutHours * 3600,
     env: [
       { name: "OPENNEBULA_FRONT_END", value: network.pod },
       { name: "OPENNEBULA_TASK", value: task },
@@ -94,11 +97,11 @@ function jobFor(
   };
 }
 
-/** The settings as the role vm-backup reads them, in a Secret: keys and password are among them. */
-function createSettings(
+/** Creates the settings for the vm-backup command. They contain keys and the password, so they go in a Secret. */
+function createSettingsSecret(
   scope: Scope,
   { repository: { s3 }, keepLast, timeoutSeconds, onlyMarked }: VmBackupSettings,
-  { network }: FrontEnd,
+  { network }: VmBackupDependencies,
   password: pulumi.Output<string>,
   certificatePath: pulumi.Output<string>,
 ): pulumi.Output<string> {

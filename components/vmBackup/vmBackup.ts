@@ -17,75 +17,68 @@ import {
 } from "../validation";
 
 /**
- * Backups of virtual machines: OpenNebula's restic datastore and a backup job, which are made and kept as declared.
- * Without `vmBackup`, both stay with all backups, and no new backups are made.
+ * Scheduled VM backups. The component creates and manages a restic datastore and a backup job in OpenNebula. Removing
+ * `vmBackup` stops new backups, but keeps the datastore, the job and all existing backups.
  */
 export interface VmBackup {
-  /** Place of the backups, which are encrypted. Default: a volume of the front-end, which is lost with the cluster. */
+  /** Repository for the encrypted backups. Default: a front-end volume, which is lost if the cluster is lost. */
   repository?: VmBackupRepository;
   /**
-   * A second copy that nobody can delete. Each hypervisor has the key of the first repository, and could delete
-   * everything in it. Default: none.
+   * Replicates backups to an immutable secondary repository. Every hypervisor has the credentials of the primary
+   * repository and could delete its contents. Default: none.
    */
   copy?: BackupCopy;
-  /**
-   * Schedule: the five fields of cron, in `timeZone`. Default: each day between one and two o'clock.
-   */
+  /** Backup schedule, as a five-field cron expression in `timeZone`. Default: daily between 01:00 and 02:00. */
   schedule?: string;
-  /**
-   * Number of backups to keep for each machine, from 1 to 10000. Older ones are deleted after each round. Default: 7.
-   */
+  /** Number of backups to keep per VM, from 1 to 10000. Older backups are deleted after each run. Default: 7. */
   keepLast?: number;
   /**
-   * Seconds after which the backup of a machine is ended, so that others get their turn, from 600 to 80000. Default: 43200,
-   * which is twelve hours.
+   * Timeout for one VM's backup, from 600 to 80000 seconds. The backup is then canceled so that other VMs can proceed.
+   * Default: 43200, which is 12 hours.
    */
   timeoutSeconds?: number;
-  /**
-   * Back up only machines whose template has BACKUP = "YES". Default: false, which backs up all machines but those whose
-   * template has BACKUP = "NO".
-   */
+  /** Backs up only VMs with BACKUP = "YES" in their template, instead of all without "NO". Default: false. */
   onlyMarked?: boolean;
-  /** Proves that backups can be restored. Default: once a day. */
+  /** Scheduled restore test. Default: once a day. */
   trial?: VmBackupTrial;
 }
 
-/**
- * Place of the backups of virtual machines: give one of these. Backups in a former place stay there and can be
- * restored.
- */
+/** Repository for VM backups. Set exactly one property. Backups in a previous repository remain restorable. */
 export interface VmBackupRepository {
-  /** A volume of the front-end's, which hypervisors reach by its SSH server: it is lost with the cluster. */
+  /** A front-end volume, which hypervisors access over SSH. It does not survive the loss of the cluster. */
   volume?: VmBackupVolume;
-  /** A bucket of S3 or of a compatible store, which front-end and hypervisors reach. Needs OpenNebula 7.4. */
+  /** An S3-compatible bucket that the front-end and hypervisors can reach. Requires OpenNebula 7.4 or later. */
   s3?: S3Bucket;
 }
 
-/** The volume of these backups. A new claim outlives `pulumi destroy`. */
+/** The volume for VM backups. A PVC that the component creates survives `pulumi destroy`. */
 export interface VmBackupVolume {
-  /** Size, a Kubernetes quantity of bytes. It can grow where the storage class allows it, never shrink. Default: "100Gi". */
+  /**
+   * Size of the new PVC, as a Kubernetes quantity. It can be increased if the StorageClass allows volume expansion, but
+   * never reduced. Default: "100Gi".
+   */
   size?: pulumi.Input<string>;
-  /** StorageClass of a new claim. Default: the cluster's own. */
+  /** StorageClass of the new PVC. Default: the cluster's default StorageClass. */
   storageClass?: pulumi.Input<string>;
-  /** Access mode of the volume. Several `replicas` need "ReadWriteMany", which NFS has. Default: "ReadWriteOnce". */
+  /** Access mode of the new PVC. Several `replicas` require "ReadWriteMany", as on NFS. Default: "ReadWriteOnce". */
   accessMode?: AccessMode;
   /**
-   * Name of an existing PersistentVolumeClaim to use instead, which user 9869 can write. `size` and `accessMode` have no
-   * effect then, and `storageClass` is refused.
+   * Name of an existing PersistentVolumeClaim to use, which must be writable by UID 9869. If set, `size` and
+   * `accessMode` are ignored, and `storageClass` is not allowed.
    */
   existingClaim?: pulumi.Input<string>;
 }
 
 /**
- * The repository is checked, and one machine is started from its newest backup in a network of its own, where it must answer:
- * by its guest agent, or to a ping over IPv6. Each machine gets its turn. The copy is then deleted.
+ * A restore test: checks the repository, then boots one VM from its newest backup on an isolated network. The VM must
+ * respond through its guest agent or to an IPv6 ping, and is then deleted. Successive tests rotate through all VMs.
  */
 export interface VmBackupTrial {
-  /** Try backups out. Default: true. */
+  /** Enables restore tests. Default: true. */
   enabled?: boolean;
-  /** Schedule: as `schedule` of the backups. Default: each day between five and six o'clock. */
+  /** Schedule of the restore test, in the format of `vmBackup.schedule`. Default: daily between 05:00 and 06:00. */
   schedule?: string;
-  /** Seconds within which the machine must answer, from 60 to 7200. Default: 600. */
+  /** Time within which the restored VM must respond, from 60 to 7200 seconds. Default: 600. */
   timeoutSeconds?: number;
 }
 
@@ -98,21 +91,21 @@ export interface VmBackupSettings extends WithDefaults<
   readonly trial: Required<VmBackupTrial>;
 }
 
-/** Other settings on which backups depend. */
-interface Circumstances {
+/** Other settings that VM backups depend on. */
+interface RelatedSettings {
   readonly version: string;
   readonly replicas?: number;
   readonly backup?: { readonly password?: pulumi.Input<string> };
 }
 
-/** Checks `vmBackup` and fills in what was left out. Without `vmBackup`, virtual machines aren't backed up. */
+/** Validates `vmBackup` and applies its defaults. Without `vmBackup`, VMs are not backed up. */
 export function resolveVmBackup(
   problems: Problems,
   vmBackup: VmBackup | undefined,
-  circumstances: Circumstances,
+  related: RelatedSettings,
 ): VmBackupSettings | undefined {
   if (vmBackup === undefined) return undefined;
-  checkPassword(problems, circumstances.backup?.password);
+  checkPassword(problems, related.backup?.password);
   const { repository = { volume: {} }, trial = {} } = vmBackup;
   return {
     schedule: "H 1 * * *",
@@ -122,9 +115,9 @@ export function resolveVmBackup(
     ...checkFields(problems, "vmBackup", vmBackup, {
       schedule: scheduleRule,
       keepLast: wholeNumberRule("a number of backups", 1, 10_000),
-      timeoutSeconds: wholeNumberRule("a time-out", 600, 80_000, "seconds"),
+      timeoutSeconds: wholeNumberRule("a timeout", 600, 80_000, "seconds"),
     }),
-    repository: resolveVmRepository(problems, repository, circumstances),
+    repository: resolveVmRepository(problems, repository, related),
     copy: resolveCopy(problems, "vmBackup.copy", vmBackup.copy),
     trial: {
       enabled: true,
@@ -132,48 +125,42 @@ export function resolveVmBackup(
       timeoutSeconds: 600,
       ...checkFields(problems, "vmBackup.trial", trial, {
         schedule: scheduleRule,
-        timeoutSeconds: wholeNumberRule("a time-out", 60, 7200, "seconds"),
+        timeoutSeconds: wholeNumberRule("a timeout", 60, 7200, "seconds"),
       }),
     },
   };
 }
 
-// OpenNebula writes it into a line of shell.
+// OpenNebula inserts the password into a shell command.
 function checkPassword(problems: Problems, password: pulumi.Input<string> | undefined): void {
   if (typeof password !== "string" || !password.includes("'")) return;
   const violation =
-    "has a ' in it, which OpenNebula can't take for `vmBackup`; choose one without.";
+    "contains a single quote ('), which OpenNebula does not support for `vmBackup`. Use a password without one.";
   problems.addWithoutValue("backup.password", violation);
 }
 
 function resolveVmRepository(
   problems: Problems,
   { volume, s3 }: VmBackupRepository,
-  { version, replicas = 1 }: Circumstances,
+  { version, replicas = 1 }: RelatedSettings,
 ): VmBackupSettings["repository"] {
   const path = "vmBackup.repository";
   if (s3 !== undefined && !isAtLeast(version, "7.4")) {
-    problems.addWithoutValue(
-      `${path}.s3`,
-      `needs OpenNebula 7.4 or later, and \`version\` is ${version}; use a volume until then.`,
-    );
+    const violation = `requires OpenNebula 7.4 or later, but \`version\` is ${version}. Upgrade, or use a volume.`;
+    problems.addWithoutValue(`${path}.s3`, violation, "NotSupported");
   }
   if (s3?.existingServiceAccount !== undefined) {
-    problems.addWithoutValue(
-      `${path}.s3.existingServiceAccount`,
-      "has no effect on hypervisors, which write to the bucket themselves; give accessKeyId and secretAccessKey, or use a volume.",
-    );
+    const violation =
+      "is not supported, because hypervisors write to the bucket directly. Set `accessKeyId` and `secretAccessKey`, or use a volume.";
+    problems.addWithoutValue(`${path}.s3.existingServiceAccount`, violation, "NotSupported");
   }
   const settings =
     volume && resolveOwnVolume(problems, `${path}.volume`, { size: "100Gi", ...volume });
   const isShared =
     settings?.existingClaim !== undefined || settings?.accessMode === AccessMode.ReadWriteMany;
   if (settings !== undefined && replicas > 1 && !isShared) {
-    problems.add(
-      `${path}.volume.accessMode`,
-      settings.accessMode,
-      `can't be mounted by ${replicas} replicas; give "ReadWriteMany" and a storage class that has it, or use s3.`,
-    );
+    const violation = `cannot be mounted by ${replicas} replicas. Use "ReadWriteMany" with a StorageClass that supports it, or use \`s3\`.`;
+    problems.add(`${path}.volume.accessMode`, settings.accessMode, violation, "Conflict");
   }
   return { volume: settings, ...resolvePlace(problems, path, { volume, s3 }) };
 }

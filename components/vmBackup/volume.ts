@@ -5,7 +5,7 @@ import type { VmBackupSettings } from "./vmBackup";
 
 const name = "vm-backup";
 
-/** Gives the front-end's SSH server a volume for backups, if they go to one. The claim always outlives `destroy`. */
+/** Creates the VM backup PVC, if configured, and mounts it in the sshd container. The PVC survives `destroy`. */
 export function createVmBackupVolume(
   scope: Scope,
   { vmBackup }: { readonly vmBackup?: VmBackupSettings },

@@ -4,13 +4,13 @@ import { mapInput } from "../../validation";
 import type { PowerControl } from "./deviceSettings";
 import type { RecoveredSettings } from "./settings";
 
-const bySnmp = /^fence_(emerson|ibmblade|intelmodular|ipdu|lindypdu|\w+_snmp)$/;
-const byIpmi = /^fence_(idrac|ilo[345]|imm|ipmilan|ipmilanplus)$/;
+const snmpAgents = /^fence_(emerson|ibmblade|intelmodular|ipdu|lindypdu|\w+_snmp)$/;
+const ipmiAgents = /^fence_(idrac|ilo[345]|imm|ipmilan|ipmilanplus)$/;
 
-/** SSH, Telnet and the web: what agents speak that neither know SNMP nor IPMI. */
-const otherPorts = [22, 23, 80, 443];
+/** SSH, Telnet, HTTP and HTTPS: the ports of fence agents that use neither SNMP nor IPMI. */
+const fallbackPorts = [22, 23, 80, 443];
 
-/** The controllers and power switches that the front-end connects to when a hypervisor has died. */
+/** Lists the BMCs and PDUs that the front-end connects to in order to fence a failed hypervisor. */
 export function powerServers({
   recovery,
   hypervisors = [],
@@ -18,25 +18,25 @@ export function powerServers({
   if (recovery === undefined) return [];
   return mapInput(hypervisors, (hosts) =>
     hosts.flatMap(({ powerControl }) =>
-      powerControl === undefined ? [] : serversOf(powerControl),
+      powerControl === undefined ? [] : listDeviceServers(powerControl),
     ),
   );
 }
 
-function serversOf({ redfish, ipmi, agent = "", options = {} }: PowerControl) {
+function listDeviceServers({ redfish, ipmi, agent = "", options = {} }: PowerControl) {
   if (redfish !== undefined) return [serverAt(redfish)];
-  if (ipmi !== undefined) return [serverWith(ipmi, 623, "UDP")];
+  if (ipmi !== undefined) return [toServer(ipmi, 623, "UDP")];
   const address = options["ip"] ?? options["ipaddr"];
-  // Agents of a public cloud find it by themselves.
-  if (address === undefined) return [serverWith("cloud", 443)];
+  // Fence agents for public clouds take no address and find the API themselves.
+  if (address === undefined) return [toServer("cloud", 443)];
   const port = options["ipport"];
-  if (bySnmp.test(agent)) return [serverWith(address, port ?? 161, "UDP")];
-  if (byIpmi.test(agent)) return [serverWith(address, port ?? 623, "UDP")];
-  return (port === undefined ? otherPorts : [port]).map((each) => serverWith(address, each));
+  if (snmpAgents.test(agent)) return [toServer(address, port ?? 161, "UDP")];
+  if (ipmiAgents.test(agent)) return [toServer(address, port ?? 623, "UDP")];
+  return (port === undefined ? fallbackPorts : [port]).map((tcpPort) => toServer(address, tcpPort));
 }
 
-// Options of agents are secret, since some are passwords. An address isn't, and a NetworkPolicy shows it.
-function serverWith(
+// Agent options are secret because some are passwords. The address is not, and it appears in a NetworkPolicy.
+function toServer(
   host: pulumi.Input<string>,
   port: pulumi.Input<string | number>,
   protocol?: "UDP",

@@ -2,117 +2,117 @@ import { imageTable } from "../../util";
 import { withoutFinalDot } from "../../validation";
 import type { PowerControl } from "./deviceSettings";
 
-/** Server that a power control switches, as far as the text tells. */
-interface ServerPlace {
+/** The physical server that a fencing device controls, as far as its settings identify that server. */
+interface FencingTarget {
   readonly address: string;
   readonly port: string;
-  /** What chooses one of several servers there, such as outlets. */
-  readonly choice: Readonly<Record<string, readonly string[]>>;
+  /** Options that select one of several servers on the device, such as PDU outlets. */
+  readonly selectors: Readonly<Record<string, readonly string[]>>;
 }
 
-/** What is known of power controls. docker/caretaker/recovery/place.rb reads it too, and also compares the addresses behind names. */
-interface Controls {
-  /** Ports of SSH, Telnet, HTTP, SNMP, HTTPS and IPMI, so that they lead to one controller. */
+/** Fencing device data, shared with docker/caretaker/recovery/place.rb, which also compares resolved addresses. */
+interface FencingFacts {
+  /** Standard SSH, Telnet, HTTP, SNMP, HTTPS and IPMI ports, which all reach the same device. */
   readonly ports: readonly string[];
-  /** Agents of a management controller, which has one server: they take no notice of `plug`. */
+  /** Pattern of BMC agents. A BMC controls a single server, so these agents ignore `plug`. */
   readonly ofOneServer: string;
-  /** Options that say the same, by the name that they have here. */
+  /** Maps option aliases to canonical names. */
   readonly same: Readonly<Record<string, string>>;
-  /** Options that choose a server. All others, such as logins and times, don't. */
+  /** Options that select a server, unlike credentials and timeouts. */
   readonly choosing: readonly string[];
 }
 
-const known = imageTable("caretaker/recovery/controls.json") as Controls;
-const ofOneServer = new RegExp(`^${known.ofOneServer}$`);
+const facts = imageTable("caretaker/recovery/controls.json") as FencingFacts;
+const singleServerAgents = new RegExp(`^${facts.ofOneServer}$`);
 
-/** True if both power controls switch the same server, or may do so. */
-export function isSameServer(one: PowerControl, other: PowerControl): boolean {
-  const [first, second] = [placeOf(one), placeOf(other)];
-  if (first === undefined || second === undefined) return false;
+/** Returns true if two fencing devices control, or may control, the same server. */
+export function isSameServer(left: PowerControl, right: PowerControl): boolean {
+  const [leftTarget, rightTarget] = [getTarget(left), getTarget(right)];
+  if (leftTarget === undefined || rightTarget === undefined) return false;
   return (
-    first.address === second.address &&
-    first.port === second.port &&
-    Object.entries(first.choice).every(([key, values]) => {
-      const others = second.choice[key];
-      return others === undefined || values.some((value) => others.includes(value));
+    leftTarget.address === rightTarget.address &&
+    leftTarget.port === rightTarget.port &&
+    Object.entries(leftTarget.selectors).every(([key, values]) => {
+      const rightValues = rightTarget.selectors[key];
+      return rightValues === undefined || values.some((value) => rightValues.includes(value));
     })
   );
 }
 
-/** Undefined while the address isn't known. */
-function placeOf(control: PowerControl): ServerPlace | undefined {
+/** Returns undefined if the address is an unresolved Output. */
+function getTarget(control: PowerControl): FencingTarget | undefined {
   const { redfish, ipmi, agent, system } = control;
   if (typeof redfish === "string") {
     if (!URL.canParse(redfish)) return undefined;
     const { hostname, port } = new URL(redfish);
-    return place(hostname, port, system === undefined ? {} : { system });
+    return buildTarget(hostname, port, system === undefined ? {} : { system });
   }
-  if (typeof ipmi === "string") return place(ipmi, "", {});
-  return agent === undefined ? undefined : placeOfAgent(agent, control.options ?? {});
+  if (typeof ipmi === "string") return buildTarget(ipmi, "", {});
+  return agent === undefined ? undefined : getAgentTarget(agent, control.options ?? {});
 }
 
-function placeOfAgent(agent: string, given: object): ServerPlace | undefined {
-  const options = textsOf(given);
+function getAgentTarget(agent: string, rawOptions: object): FencingTarget | undefined {
+  const options = normalizeOptions(rawOptions);
   if (options === undefined) return undefined;
-  const isByPlug = /^(1|yes|on|true)$/i.test(options["port_as_ip"] ?? "");
-  const address = (isByPlug ? options["plug"] : options["ip"]) ?? agent;
-  const ignored = isByPlug || ofOneServer.test(agent) ? "plug" : "";
-  const choice = Object.entries(options).filter(
-    ([key]) => [...known.choosing, "switch"].includes(key) && key !== ignored,
+  const isPlugAddress = /^(1|yes|on|true)$/i.test(options["port_as_ip"] ?? "");
+  const address = (isPlugAddress ? options["plug"] : options["ip"]) ?? agent;
+  const ignored = isPlugAddress || singleServerAgents.test(agent) ? "plug" : "";
+  const selectors = Object.entries(options).filter(
+    ([key]) => [...facts.choosing, "switch"].includes(key) && key !== ignored,
   );
-  return place(address, options["ipport"] ?? "", Object.fromEntries(choice));
+  return buildTarget(address, options["ipport"] ?? "", Object.fromEntries(selectors));
 }
 
-/** Options by one name for each; undefined while one isn't known. */
-function textsOf(given: object): Readonly<Record<string, string>> | undefined {
-  const texts: Record<string, string> = {};
-  for (const [key, value] of Object.entries(given) as [string, unknown][]) {
+/** Converts options to strings under their canonical names. Returns undefined if a value is an unresolved Output. */
+function normalizeOptions(rawOptions: object): Readonly<Record<string, string>> | undefined {
+  const normalized: Record<string, string> = {};
+  for (const [key, value] of Object.entries(rawOptions) as [string, unknown][]) {
     if (typeof value !== "string" && typeof value !== "number") return undefined;
     const name = key.replaceAll("-", "_");
-    texts[known.same[name] ?? name] = String(value);
+    normalized[facts.same[name] ?? name] = String(value);
   }
-  return texts;
+  return normalized;
 }
 
-function place(
+function buildTarget(
   address: string,
   port: string,
-  { plug, system, switch: number = "1", ...others }: Record<string, string>,
-): ServerPlace {
-  const lists = Object.entries(others).map(([key, value]) => [key, [canonical(value)]] as const);
+  { plug, system, switch: switchNumber = "1", ...others }: Record<string, string>,
+): FencingTarget {
+  const lists = Object.entries(others).map(([key, value]) => [key, [normalize(value)]] as const);
   return {
     address: canonicalAddress(address),
-    port: known.ports.includes(port) ? "" : port,
-    choice: {
+    port: facts.ports.includes(port) ? "" : port,
+    selectors: {
       ...Object.fromEntries(lists),
-      ...(plug !== undefined && { plug: outlets(plug, number) }),
-      ...(system !== undefined && { system: [canonical(lastPart(system))] }),
+      ...(plug !== undefined && { plug: parseOutlets(plug, switchNumber) }),
+      ...(system !== undefined && { system: [normalize(getLastSegment(system))] }),
     },
   };
 }
 
-/** Outlets as "switch:outlet". An agent takes several for a server with two power supplies. */
-function outlets(plug: string, number: string): string[] {
-  return plug.split(",").map((each) => {
-    const [outlet = "", of = number] = /^\s*\d+:\d+\s*$/.test(each)
-      ? each.split(":").reverse()
-      : [each];
-    return `${canonical(of)}:${canonical(outlet)}`;
+/** Parses outlets as "switch:outlet". A server with redundant power supplies has several outlets. */
+function parseOutlets(plug: string, switchNumber: string): string[] {
+  return plug.split(",").map((entry) => {
+    const [outlet = "", outletSwitch = switchNumber] = /^\s*\d+:\d+\s*$/.test(entry)
+      ? entry.split(":").reverse()
+      : [entry];
+    return `${normalize(outletSwitch)}:${normalize(outlet)}`;
   });
 }
 
-function lastPart(path: string): string {
+function getLastSegment(path: string): string {
   return path.replace(/\/+$/, "").replace(/^.*\//, "");
 }
 
-function canonical(text: string): string {
+function normalize(text: string): string {
   return text
     .trim()
     .toLowerCase()
     .replace(/^0+(?=\d+$)/, "");
 }
 
-/** The name or address in one form for all ways to write it, which the parser of URLs knows. */
+/** Normalizes a DNS name or IP address with the URL parser, so that equivalent spellings compare equal. */
 export function canonicalAddress(text: string): string {
   const name = withoutFinalDot(text.trim().toLowerCase());
   const url = `http://${name.includes(":") && !name.startsWith("[") ? `[${name}]` : name}`;

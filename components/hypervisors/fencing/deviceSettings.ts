@@ -1,53 +1,50 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkFields, isDnsName, type Problems, type Rule, urlRule } from "../../validation";
 
-/** Way to switch a hypervisor off from outside: give one of `redfish`, `ipmi` and `agent`. */
+/** The fencing device that powers off a hypervisor. Set exactly one of `redfish`, `ipmi` and `agent`. */
 export interface PowerControl {
-  /** URL of its management controller (BMC) with Redfish, such as "https://kvm7-bmc.example.net". */
+  /** URL of the host's Redfish BMC, such as "https://kvm7-bmc.example.net". */
   redfish?: pulumi.Input<string>;
-  /** DNS name or IP address of its management controller with IPMI 2.0. */
+  /** DNS name or IP address of the host's IPMI 2.0 BMC. */
   ipmi?: pulumi.Input<string>;
-  /** A program of the package fence-agents, such as "fence_apc" for a power switch. */
+  /** Name of a fence agent from the fence-agents package, such as "fence_apc" for a PDU. */
   agent?: string;
-  /** Options of `agent`, by the names that its manual page lists for standard input, such as { ip: "192.0.2.9", plug: "7" }. */
+  /** Options for `agent`, named as in the STDIN parameters of its man page, such as { ip: "192.0.2.9", plug: "7" }. */
   options?: Record<string, pulumi.Input<string>>;
-  /** User who may switch the machine off. Default: `recovery.user`. */
+  /** User on the fencing device who can power off the host. Default: `recovery.user`. */
   user?: pulumi.Input<string>;
-  /** Password of that user, a secret. Default: `recovery.password`. */
+  /** Password of `user`, stored as a secret. Default: `recovery.password`. */
   password?: pulumi.Input<string>;
-  /** Number or name of the machine, where a controller with Redfish has several. Default: the only one. */
+  /** ID or name of the Redfish system, if the BMC manages several systems. Default: the only system. */
   system?: string;
-  /**
-   * Check the certificate of the controller with Redfish. Most controllers come with a self-signed certificate, which
-   * this refuses. Default: true.
-   */
+  /** Verifies the Redfish BMC's TLS certificate. Most factory certificates are self-signed and fail. Default: true. */
   checkCertificate?: boolean;
   /**
-   * Check that the controller belongs to this hypervisor, by the UUID that both know. Otherwise a wrong address would switch
-   * off another server. Default: true.
+   * Verifies that the BMC and the hypervisor report the same system UUID, so that a wrong address cannot power off
+   * another server. Default: true.
    */
   checkServer?: boolean;
 }
 
-const ways = ["redfish", "ipmi", "agent"] as const;
+const methods = ["redfish", "ipmi", "agent"] as const;
 
-/** Checks how a hypervisor is switched off. */
+/** Validates a fencing device and applies its defaults. */
 export function resolvePowerControl(
   problems: Problems,
   path: string,
   control: PowerControl,
 ): PowerControl {
-  const given = ways.filter((way) => control[way] !== undefined);
-  if (given.length !== 1) {
-    const count =
-      given.length === 0 ? "has no method" : `has several methods (${given.join(", ")})`;
-    problems.addWithoutValue(path, `${count}; give one of redfish, ipmi and agent.`);
+  const configured = methods.filter((method) => control[method] !== undefined);
+  if (configured.length !== 1) {
+    const [summary, code] =
+      configured.length === 0
+        ? (["has no method", "Required"] as const)
+        : ([`has several methods (${configured.join(", ")})`, "Conflict"] as const);
+    problems.addWithoutValue(path, `${summary}. Set exactly one of redfish, ipmi and agent.`, code);
   }
   if (control.options !== undefined && control.agent === undefined) {
-    problems.addWithoutValue(
-      `${path}.options`,
-      "belong to `agent`, which is missing; leave them out.",
-    );
+    const violation = "requires `agent`. Set `agent`, or remove the options.";
+    problems.addWithoutValue(`${path}.options`, violation, "Conflict");
   }
   for (const key of Object.keys(control.options ?? {})) {
     problems.check(`${path}.options`, key, optionRule);
@@ -55,14 +52,14 @@ export function resolvePowerControl(
   const fields = { checkCertificate: true, checkServer: true, ...control };
   const checked = checkFields<PowerControl>(problems, path, fields, {
     redfish: urlRule,
-    ipmi: controllerRule,
+    ipmi: bmcAddressRule,
     agent: agentRule,
     user: lineRule,
     password: { rule: lineRule, isSecret: true },
   });
   const { options } = control;
   if (options === undefined) return checked;
-  // Some agents take passwords of their own among them.
+  // Treat all options as secret, because some agents take passwords as options.
   const rules = Object.keys(options).map(
     (key) => [key, { rule: lineRule, isSecret: true }] as const,
   );
@@ -72,37 +69,37 @@ export function resolvePowerControl(
   };
 }
 
-// A server that lost its network or its disks goes on, and its virtual machines would run twice.
-const ofConnections =
+// These agents only cut network or storage access. The server keeps running, so its VMs would run twice (split-brain).
+const fabricAgents =
   /^fence_(brocade|cisco_mds|compute|crosslink|evacuate|ifmib|mpath|sanbox2|scsi)$/;
-const withoutState = /^fence_(ack_manual|dummy|heuristics_ping|kdump|ovh|rcd_serial|sbd)$/;
-const instead =
-  'give `redfish`, `ipmi`, or the agent of a power switch, such as "fence_apc_snmp", or use `recovery.lease`.';
+const statelessAgents = /^fence_(ack_manual|dummy|heuristics_ping|kdump|ovh|rcd_serial|sbd)$/;
+const agentHint =
+  'Use `redfish`, `ipmi`, a PDU agent such as "fence_apc_snmp", or `recovery.lease`.';
 
 const agentRule: Rule<string> = (value) => {
   if (!/^fence_[a-z0-9_]+$/.test(value)) {
-    return 'is not a program of fence-agents; write its name, such as "fence_ipmilan".';
+    return 'is not a fence agent. Use the name of a program from fence-agents, such as "fence_ipmilan".';
   }
-  if (ofConnections.test(value)) {
-    return `cuts a server off from its network or its disks, and leaves it on; ${instead}`;
+  if (fabricAgents.test(value)) {
+    return `disconnects a server from its network or storage but does not power it off. ${agentHint}`;
   }
-  return withoutState.test(value)
-    ? `can't tell whether a server's power is off; ${instead}`
+  return statelessAgents.test(value)
+    ? `cannot confirm that a server is powered off. ${agentHint}`
     : undefined;
 };
 
 const optionRule: Rule<string> = (value) =>
   /^[a-z][a-z0-9_-]*$/.test(value) && value !== "action"
     ? undefined
-    : 'is not an option that an agent takes here; write one such as "ip" or "plug".';
+    : 'is not a supported agent option. Use a name such as "ip" or "plug".';
 
-const controllerRule: Rule<string> = (value) =>
+const bmcAddressRule: Rule<string> = (value) =>
   isDnsName(value) || /^[0-9a-fA-F.:]+$/.test(value)
     ? undefined
-    : "is neither a DNS name nor an IP address; give one, without scheme and port.";
+    : "is not a DNS name or IP address. Use the address without a scheme or port.";
 
-// Agents read one option a line.
+// Fence agents read one option per line.
 export const lineRule: Rule<string> = (value) =>
   /^[^\p{Cc}]+$/u.test(value)
     ? undefined
-    : "has control characters or is empty; give one line of text.";
+    : "is empty or contains control characters. Use a single line of text.";

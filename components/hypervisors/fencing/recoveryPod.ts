@@ -17,27 +17,27 @@ import { type RecoveredSettings, recoveryPlan } from "./settings";
 const component = "recovery";
 const planMount = { name: "plan", mountPath: "/etc/opennebula/recovery", readOnly: true };
 
-/** Seconds after which the pod leaves a node that is silent. Kubernetes waits for five minutes by default. */
-const leavesAfter = 10;
+/** Time after which the pod is evicted from an unresponsive node. The Kubernetes default is 5 minutes. */
+const evictionSeconds = 10;
 
-type Watched = Pick<EnrolledFrontEnd, "network" | "configuration" | "statefulSet">;
+type WatchedFrontEnd = Pick<EnrolledFrontEnd, "network" | "configuration" | "statefulSet">;
 
 /**
- * Creates the pod that has the front-end watch its hypervisors. It alone has the passwords of their power controls, so that a
- * change of them restarts nothing else.
+ * Creates the Deployment that makes the front-end watch its hypervisors for VM failover. Only this pod has the fencing
+ * credentials, so changing them restarts nothing else.
  */
 export function createRecovery(
   scope: Scope,
   runtime: Runtime,
   { recovery, hypervisors }: RecoveredSettings,
-  frontEnd: Watched,
+  frontEnd: WatchedFrontEnd,
 ): void {
   if (recovery === undefined) return;
   const resource = `${scope.name}-recovery`;
   const metadata = autonamedMetadata(scope, component);
   const data = { "recovery.json": recoveryPlan(recovery, hypervisors) };
   const plan = createSecret(scope, resource, data, component);
-  const account = createReporter(scope, resource, frontEnd.statefulSet.metadata.name);
+  const account = createEventAccount(scope, resource, frontEnd.statefulSet.metadata.name);
   const labels = commonLabels(scope, component);
   const matchLabels = {
     "app.kubernetes.io/instance": scope.name,
@@ -45,20 +45,20 @@ export function createRecovery(
   };
   const spec = {
     replicas: 1,
-    // The pod of a lost node ends only when the node is back, and a new one mustn't wait for that. Two don't watch at the same time:
-    // docker/caretaker/recovery/task.rb has a lock.
+    // Not Recreate: a pod on a lost node terminates only when the node returns, and its replacement must not wait. A
+    // lock in docker/caretaker/recovery/task.rb prevents two concurrent watchers.
     strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
     selector: { matchLabels },
     template: {
       metadata: { labels, ...annotationsOf(scope) },
-      spec: podSpec(scope, runtime, frontEnd, { plan, account }),
+      spec: buildPodSpec(scope, runtime, frontEnd, { plan, account }),
     },
   };
   new k8s.apps.v1.Deployment(resource, { metadata, spec }, scope.opts);
 }
 
-// Events of the front-end tell what happened to a host.
-function createReporter(
+// The watcher records host failures as Events on the front-end's StatefulSet.
+function createEventAccount(
   scope: Scope,
   resource: string,
   statefulSet: pulumi.Input<string>,
@@ -74,18 +74,18 @@ function createReporter(
   ]);
 }
 
-function podSpec(
+function buildPodSpec(
   scope: Scope,
   runtime: Runtime,
-  { network, configuration }: Watched,
+  { network, configuration }: WatchedFrontEnd,
   { plan, account }: { plan: pulumi.Input<string>; account: pulumi.Input<string> },
 ): k8s.types.input.core.v1.PodSpec {
   const { tolerations = [] } = runtime.scheduling;
-  const leaving = ["not-ready", "unreachable"].map((state) => ({
+  const evictionTolerations = ["not-ready", "unreachable"].map((state) => ({
     key: `node.kubernetes.io/${state}`,
     operator: "Exists",
     effect: "NoExecute",
-    tolerationSeconds: leavesAfter,
+    tolerationSeconds: evictionSeconds,
   }));
   const container = {
     ...containerSpec("recovery-watch", runtime),
@@ -95,7 +95,7 @@ function podSpec(
   };
   return {
     ...basePodSpec(runtime),
-    tolerations: [...tolerations, ...leaving],
+    tolerations: [...tolerations, ...evictionTolerations],
     serviceAccountName: account,
     terminationGracePeriodSeconds: 5,
     containers: limited(runtime, [container]),

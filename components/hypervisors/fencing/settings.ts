@@ -10,30 +10,30 @@ import type { KnownHypervisor } from "../hypervisors";
 import { lineRule } from "./deviceSettings";
 
 /**
- * Recovery from a dead hypervisor: its virtual machines start on others when it is proven to be off, by its `powerControl`
- * or by a lease. Machines whose disks are only on that host can't.
+ * VM high availability. The VMs of a failed hypervisor restart on other hosts once that hypervisor is fenced, through
+ * its `powerControl` or by an expired lease. VMs whose disks exist only on the failed host cannot fail over.
  */
 export interface Recovery {
   /**
-   * Seconds without an answer after which a hypervisor is switched off, from 3 to 3600. Other hypervisors are asked first.
-   * Default: 5.
+   * Number of seconds, from 3 to 3600, that a hypervisor can be unresponsive before it is fenced. The other hypervisors
+   * are first asked whether they can reach it. Default: 5.
    */
   silenceSeconds?: number;
   /**
-   * Have each hypervisor hold a lease on shared storage with files, such as NFS. A lease that runs out proves within three
-   * minutes that the hypervisor is dead, also without `powerControl`. A hypervisor that can't write to this storage for
-   * 80 seconds is reset by its own watchdog, with all its virtual machines. Default: false.
+   * Enables self-fencing: each hypervisor holds a sanlock lease on shared file storage, such as NFS. An expired lease
+   * confirms within 3 minutes that the host has failed, even without `powerControl`. A hypervisor that cannot write to
+   * this storage for 80 seconds is reset by its watchdog, along with all its VMs. Default: false.
    */
   lease?: boolean;
-  /** User of each `powerControl` that names none. Default: none. */
+  /** Fencing device user for each `powerControl` that does not set `user`. Default: none. */
   user?: pulumi.Input<string>;
-  /** Password of that user, a secret. Default: none. */
+  /** Secret fencing device password for each `powerControl` that does not set `password`. Default: none. */
   password?: pulumi.Input<string>;
 }
 
 export type RecoverySettings = Recovery & Required<Pick<Recovery, "silenceSeconds" | "lease">>;
 
-/** Checks `recovery` and fills in what was left out. Without `recovery`, no hypervisor is switched off. */
+/** Validates `recovery` and applies its defaults. Without `recovery`, no hypervisor is fenced. */
 export function resolveRecovery(
   problems: Problems,
   recovery: Recovery | undefined,
@@ -44,42 +44,42 @@ export function resolveRecovery(
     "recovery",
     { silenceSeconds: 5, lease: false, ...recovery },
     {
-      silenceSeconds: wholeNumberRule("a time of silence", 3, 3600, "seconds"),
+      silenceSeconds: wholeNumberRule("a timeout", 3, 3600, "seconds"),
       user: lineRule,
       password: lineRule,
     },
   );
 }
 
-/** The settings that decide which virtual machines start elsewhere by themselves. */
+/** Settings that determine which VMs fail over automatically. */
 export interface RecoveredSettings {
   readonly recovery?: RecoverySettings;
   readonly hypervisors?: pulumi.Input<readonly KnownHypervisor[]>;
 }
 
-/** Names the hypervisors that can't be switched off, and power controls that nothing uses. */
+/** Returns warnings about hypervisors that cannot be fenced, and about fencing devices that are never used. */
 export function recoveryWarnings({ recovery, hypervisors = [] }: RecoveredSettings): string[] {
-  const [controlled, others] = [true, false].map((has) =>
+  const [withDevice, withoutDevice] = [true, false].map((hasDevice) =>
     (getIfKnown(hypervisors) ?? [])
-      .filter(({ powerControl }) => (powerControl !== undefined) === has)
+      .filter(({ powerControl }) => (powerControl !== undefined) === hasDevice)
       .map(({ name }) => name)
       .join(", "),
   );
   if (recovery === undefined) {
-    return controlled === ""
+    return withDevice === ""
       ? []
       : [
-          `${controlled} can be switched off by \`powerControl\`, but nothing does; add \`recovery: {}\`.`,
+          `${withDevice}: \`powerControl\` is set, but fencing is disabled. Add \`recovery: {}\` to enable it.`,
         ];
   }
-  return others === "" || recovery.lease
+  return withoutDevice === "" || recovery.lease
     ? []
     : [
-        `${others}: without \`powerControl\` or \`recovery.lease: true\`, virtual machines start elsewhere only after somebody has seen that the host is off, and typed \`npx opennebula-kubernetes hypervisors dead\` with its name.`,
+        `${withoutDevice}: Without \`powerControl\` or \`recovery.lease: true\`, VMs do not fail over automatically. After a failure, confirm that the host is off and run \`npx opennebula-kubernetes hypervisors dead\` with its name.`,
       ];
 }
 
-/** Role whose packages are only in the image if a hypervisor is switched off by IPMI or an agent. */
+/** Lists the optional image role with the fencing packages, if any hypervisor uses IPMI or a fence agent. */
 export function powerRoles({ recovery, hypervisors = [] }: RecoveredSettings): string[] {
   // The image must not depend on unresolved hosts: adding one would make the preview restart the front-end.
   const isNeeded =
@@ -89,9 +89,9 @@ export function powerRoles({ recovery, hypervisors = [] }: RecoveredSettings): s
   return recovery !== undefined && isNeeded ? ["power"] : [];
 }
 
-/** Plan of the recovery, as docker/caretaker/recovery/plan.rb reads it. */
+/** Builds the JSON plan that docker/caretaker/recovery/plan.rb reads. */
 export function recoveryPlan(
-  { silenceSeconds, lease, ...login }: RecoverySettings,
+  { silenceSeconds, lease, ...credentials }: RecoverySettings,
   hypervisors: pulumi.Input<readonly KnownHypervisor[]> = [],
 ): pulumi.Output<string> {
   const hosts = mapInput(hypervisors, (list) =>
@@ -99,10 +99,10 @@ export function recoveryPlan(
       name,
       address,
       sshPort,
-      ...(powerControl && { powerControl: { ...login, ...powerControl } }),
+      ...(powerControl && { powerControl: { ...credentials, ...powerControl } }),
     })),
   );
-  // Without leases, the pod stays as earlier releases made it.
+  // Omit `lease` if false, so that pods from earlier releases are not restarted.
   const plan = { afterSeconds: silenceSeconds, ...(lease && { lease }), hosts };
   return pulumi.secret(pulumi.jsonStringify(plan));
 }
