@@ -1,9 +1,9 @@
-import { itJudges } from "../../../support/ruleTable";
 import { sampleKeys } from "../../../support/sampleKeys";
+import { describeValidation } from "../../../support/validation";
 
 const endpoint = "https://s3.example.net";
-const first = { endpoint, bucket: "machines", accessKeyId: "id-1", secretAccessKey: "key" };
-const second = { ...first, bucket: "copies", accessKeyId: "id-2" };
+const primary = { endpoint, bucket: "machines", accessKeyId: "id-1", secretAccessKey: "key" };
+const secondary = { ...primary, bucket: "copies", accessKeyId: "id-2" };
 const sftp = {
   host: "nas.example.net",
   user: "copies",
@@ -12,29 +12,38 @@ const sftp = {
   privateKey: sampleKeys.openssh.privateKey,
 };
 
-itJudges("arguments of a copy of backups", (copy) => ({ backup: { copy } }), {
-  allowed: [{ s3: second }, { s3: second, days: 1, schedule: "@daily" }, { sftp, locked: false }],
-  refused: [
-    [{}, "backup.copy: has no destination; write `s3: { bucket"],
-    [{ s3: second, sftp, locked: false }, "backup.copy: names s3 and sftp, but"],
-    [{ s3: second, days: 0 }, "backup.copy.days: 0 is not a number of days; give"],
-    [{ s3: second, schedule: "now" }, 'backup.copy.schedule: "now" is not a schedule'],
-    [{ sftp }, "backup.copy.sftp: can't keep anybody with its key from deleting copies; name"],
-    [{ s3: { bucket: "copies", existingServiceAccount: "one" } }, "give accessKeyId"],
+describeValidation("backup.copy", (copy) => ({ backup: { copy } }), {
+  valid: [
+    { s3: secondary },
+    { s3: secondary, days: 1, schedule: "@daily" },
+    { sftp, locked: false },
+  ],
+  invalid: [
+    [{}, "Required", "backup.copy"],
+    [{ s3: secondary, sftp, locked: false }, "Conflict", "backup.copy"],
+    [{ s3: secondary, days: 0 }, "Invalid", "backup.copy.days"],
+    [{ s3: secondary, schedule: "now" }, "Invalid", "backup.copy.schedule"],
+    [{ sftp }, "Conflict", "backup.copy.sftp"],
+    [
+      { s3: { bucket: "copies", existingServiceAccount: "one" } },
+      "NotSupported",
+      "backup.copy.s3.existingServiceAccount",
+    ],
   ],
 });
 
-itJudges(
-  "the place of a copy beside the first one",
-  (s3) => ({ vmBackup: { repository: { s3: first }, copy: { s3 } } }),
+describeValidation(
+  "vmBackup.copy isolation",
+  (s3) => ({ vmBackup: { repository: { s3: primary }, copy: { s3 } } }),
   {
-    allowed: [second, { ...second, endpoint: "https://s3.other.example", bucket: "machines" }],
-    refused: [
-      [{ ...second, accessKeyId: "id-1" }, "accessKeyId: is the key of the first backups"],
-      [{ ...second, bucket: "machines", prefix: "two" }, '"machines" has the first backups'],
+    valid: [secondary, { ...secondary, endpoint: "https://s3.other.example", bucket: "machines" }],
+    invalid: [
+      [{ ...secondary, accessKeyId: "id-1" }, "Conflict", "vmBackup.copy.s3.accessKeyId"],
+      [{ ...secondary, bucket: "machines", prefix: "two" }, "Conflict", "vmBackup.copy.s3.bucket"],
       [
-        { ...second, bucket: "machines", endpoint: "https://S3.example.net:443/" },
-        '"machines" has the first backups',
+        { ...secondary, bucket: "machines", endpoint: "https://S3.example.net:443/" },
+        "Conflict",
+        "vmBackup.copy.s3.bucket",
       ],
     ],
   },

@@ -2,88 +2,97 @@ import { expect } from "chai";
 import { rotates } from "../../../../components/credentials/keyRotation";
 import type { KeyRotation } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
-import { itJudges } from "../../../support/ruleTable";
 import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
+import { describeValidation } from "../../../support/validation";
 
-describe("rotation of keys", () => {
-  const cases: readonly (readonly [isUnderWay: boolean, KeyRotation | undefined])[] = [
+describe("isRotatingKeys", () => {
+  const cases: readonly (readonly [expected: boolean, KeyRotation | undefined])[] = [
     [false, undefined],
     [true, { sshKeyGenerations: [1, 2] }],
     [true, { hostKeyGenerations: [2] }],
     [true, { monitorKeyGeneration: 2 }],
     [true, { furtherHostPublicKeys: [publicKeyNamed("host")] }],
   ];
-  for (const [isUnderWay, keyRotation] of cases) {
-    it(`is ${isUnderWay ? "" : "not "}under way with ${JSON.stringify(keyRotation)}`, () => {
-      expect(rotates(settingsOf({ keyRotation }).keyRotation)).to.equal(isUnderWay);
+  for (const [expected, keyRotation] of cases) {
+    it(`returns ${expected} for ${JSON.stringify(keyRotation)}`, () => {
+      expect(rotates(settingsOf({ keyRotation }).keyRotation)).to.equal(expected);
     });
   }
 });
 
-itJudges("generations of keys", (keyRotation) => ({ keyRotation }), {
-  refused: [
-    [{ sshKeyGenerations: [1, 1] }, "sshKeyGenerations: [1,1] names a generation twice; name each"],
-    [{ hostKeyGenerations: [] }, "keyRotation.hostKeyGenerations: [] has no generation; name the"],
-    [{ hostKeyGenerations: [0] }, "keyRotation.hostKeyGenerations: [0]"],
-    [{ monitorKeyGeneration: 10_000 }, "monitorKeyGeneration: 10000 is"],
-    [{ monitorKeyGeneration: 1.5 }, "monitorKeyGeneration: 1.5 is not a generation; count with wh"],
-    [{ furtherSshPublicKeys: ["-----BEGIN RSA PRIVATE KEY-----"] }, "is not a public key; give"],
+describeValidation("key generations", (keyRotation) => ({ keyRotation }), {
+  invalid: [
+    [{ sshKeyGenerations: [1, 1] }, "Invalid", "keyRotation.sshKeyGenerations"],
+    [{ hostKeyGenerations: [] }, "Invalid", "keyRotation.hostKeyGenerations"],
+    [{ hostKeyGenerations: [0] }, "Invalid", "keyRotation.hostKeyGenerations"],
+    [{ monitorKeyGeneration: 10_000 }, "Invalid", "keyRotation.monitorKeyGeneration"],
+    [{ monitorKeyGeneration: 1.5 }, "Invalid", "keyRotation.monitorKeyGeneration"],
+    [
+      { furtherSshPublicKeys: ["-----BEGIN RSA PRIVATE KEY-----"] },
+      "Invalid",
+      "keyRotation.furtherSshPublicKeys[0]",
+    ],
   ],
 });
 
-itJudges(
-  "generations of the user's own keys",
+describeValidation(
+  "generations of user-supplied keys",
   (keyRotation) => ({ keyRotation, credentials: sampleKeys.credentials }),
   {
-    allowed: [{}],
-    refused: [
-      [
-        { sshKeyGenerations: [1, 2] },
-        "keyRotation.sshKeyGenerations: [1,2] has no effect while credentials.sshPrivateKey ",
-      ],
-      [
-        { hostKeyGenerations: [1, 2] },
-        "keyRotation.hostKeyGenerations: [1,2] has no effect while credentials.sshHostKey ",
-      ],
+    valid: [{}],
+    invalid: [
+      [{ sshKeyGenerations: [1, 2] }, "Conflict", "keyRotation.sshKeyGenerations"],
+      [{ hostKeyGenerations: [1, 2] }, "Conflict", "keyRotation.hostKeyGenerations"],
     ],
   },
 );
 
-const both = [2, 1];
-const twice = { databasePasswordGenerations: both, backupPasswordGenerations: both };
-const places = { database: { bundled: {} }, backup: {} };
-const given = { backup: { password: "a-given-password" } };
+const rotating = [2, 1];
+const rotatingPasswords = {
+  databasePasswordGenerations: rotating,
+  backupPasswordGenerations: rotating,
+};
+const withGeneratedPasswords = { database: { bundled: {} }, backup: {} };
+const withCustomPassword = { backup: { password: "a-given-password" } };
 const credentials = { oneadminPassword: "Given-Pass-1" };
 
-itJudges("rotation of passwords", (args) => args, {
-  allowed: [
+describeValidation("password rotation", (args) => args, {
+  valid: [
     {
-      ...places,
-      keyRotation: { oneadminPasswordGeneration: 3, serveradminGeneration: 2, ...twice },
+      ...withGeneratedPasswords,
+      keyRotation: {
+        oneadminPasswordGeneration: 3,
+        serveradminGeneration: 2,
+        ...rotatingPasswords,
+      },
     },
-    { ...given, keyRotation: { formerBackupPassword: "a-former-password" } },
-    // The stack keeps passwords that may open earlier backups.
-    { keyRotation: { backupPasswordGenerations: both } },
-    { ...given, keyRotation: { backupPasswordGenerations: both } },
+    { ...withCustomPassword, keyRotation: { formerBackupPassword: "a-former-password" } },
+    // The stack retains passwords that may open earlier backups.
+    { keyRotation: { backupPasswordGenerations: rotating } },
+    { ...withCustomPassword, keyRotation: { backupPasswordGenerations: rotating } },
     { credentials, keyRotation: { oneadminPasswordGeneration: 1 } },
   ],
-  refused: [
-    [{ keyRotation: { serveradminGeneration: 0 } }, "serveradminGeneration: 0 is not a generation"],
+  invalid: [
+    [{ keyRotation: { serveradminGeneration: 0 } }, "Invalid", "keyRotation.serveradminGeneration"],
     [
-      { ...places, keyRotation: { databasePasswordGenerations: [] } },
-      "keyRotation.databasePasswordGenerations: [] has no",
+      { ...withGeneratedPasswords, keyRotation: { databasePasswordGenerations: [] } },
+      "Invalid",
+      "keyRotation.databasePasswordGenerations",
     ],
     [
-      { keyRotation: { databasePasswordGenerations: both } },
-      "is for database.bundled, and there is none",
+      { keyRotation: { databasePasswordGenerations: rotating } },
+      "Conflict",
+      "keyRotation.databasePasswordGenerations",
     ],
     [
-      { ...places, keyRotation: { formerBackupPassword: "canary-former" } },
-      "needs backup.password",
+      { ...withGeneratedPasswords, keyRotation: { formerBackupPassword: "canary-former" } },
+      "Conflict",
+      "keyRotation.formerBackupPassword",
     ],
     [
       { credentials, keyRotation: { oneadminPasswordGeneration: 2 } },
-      "while credentials.oneadminPassword gives the password",
+      "Conflict",
+      "keyRotation.oneadminPasswordGeneration",
     ],
   ],
 });

@@ -10,15 +10,15 @@ import { itDecides } from "../../../support/ruleTable";
 import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
 
 const key = sampleKeys.pkcs1.privateKey;
-/** Only the name of the cipher in it tells that it has a passphrase. */
+/** Only the cipher name inside this key shows that it has a passphrase. */
 const encryptedOpenssh = sshpk
   .generatePrivateKey("ed25519")
   .toString("openssh", { passphrase: "canary-phrase" });
-const whole = publicKeyNamed("kvm1");
-const onWindows = key.replaceAll("\n", "\r\n");
+const publicKey = publicKeyNamed("kvm1");
+const crlfKey = key.replaceAll("\n", "\r\n");
 
-describe("rule of", () => {
-  itDecides("password", passwordRule, {
+describe("credential validation", () => {
+  itDecides("oneadminPasswordRule", passwordRule, {
     allowed: [
       ...["a-b.c_d/e", "'\"\\$#!%&~", "p".repeat(256), "correct-horse", "opennebula-7f3a"],
       ...["Grüße-Schlüssel", "пароль-облака", "密码密码密码密码", "ü".repeat(128)],
@@ -31,9 +31,9 @@ describe("rule of", () => {
       ...["opennebula", "OpenNebula", "oneadmin", "password", "Password", "12345678", "changeme"],
     ],
   });
-  itDecides("private key", privateKeyRule, {
+  itDecides("privateKeyRule", privateKeyRule, {
     allowed: [
-      ...[key, key.trim(), onWindows, `\uFEFF${onWindows}`, `\n${key}\n\n`],
+      ...[key, key.trim(), crlfKey, `\uFEFF${crlfKey}`, `\n${key}\n\n`],
       ...[sampleKeys.openssh.privateKey, sampleKeys.pkcs8.privateKey, sampleKeys.sec1.privateKey],
     ],
     refused: [
@@ -41,31 +41,36 @@ describe("rule of", () => {
       ...[sampleKeys.encrypted, encryptedOpenssh, "PuTTY-User-Key-File-3: ssh-ed25519"],
     ],
   });
-  it("a private key names a passphrase, and PuTTY", () => {
+  it("privateKeyRule identifies encrypted keys and PuTTY keys", () => {
     for (const encrypted of [sampleKeys.encrypted, encryptedOpenssh]) {
       expect(privateKeyRule(encrypted)).to.match(/^has a passphrase/);
     }
-    expect(privateKeyRule("PuTTY-User-Key-File-2: ssh-rsa")).to.match(/^is a key of PuTTY/);
+    expect(privateKeyRule("PuTTY-User-Key-File-2: ssh-rsa")).to.match(/^is a PuTTY key/);
   });
-  it("a private key ends up with the line ends that OpenSSH reads", () => {
-    for (const written of [key, key.trim(), onWindows, `\uFEFF${onWindows}`]) {
-      expect(privateKeyInput.written?.(written)).to.equal(key);
+  it("privateKeyInput normalizes line endings for OpenSSH", () => {
+    for (const input of [key, key.trim(), crlfKey, `\uFEFF${crlfKey}`]) {
+      expect(privateKeyInput.written?.(input)).to.equal(key);
     }
   });
-  it("a private key may have lost its lines, as in YAML without a bar", () => {
+  it("privateKeyInput restores line breaks that YAML folding removed", () => {
     const folded = key.trim().replaceAll("\n", " ");
     expect(privateKeyRule(folded)).to.equal(undefined);
     expect(privateKeyInput.written?.(folded)).to.equal(key);
   });
-  itDecides("public key", publicKeyRule, {
-    allowed: [whole, `${whole} one@example`, sampleKeys.pkcs1.publicKey, sampleKeys.sec1.publicKey],
+  itDecides("publicKeyRule", publicKeyRule, {
+    allowed: [
+      publicKey,
+      `${publicKey} one@example`,
+      sampleKeys.pkcs1.publicKey,
+      sampleKeys.sec1.publicKey,
+    ],
     refused: [
       ...[
         "ssh-ed25519 AAAA",
-        whole.slice(0, -20),
-        whole.slice(12),
-        `kvm1 ${whole}`,
-        `${whole}AAAA`,
+        publicKey.slice(0, -20),
+        publicKey.slice(12),
+        `kvm1 ${publicKey}`,
+        `${publicKey}AAAA`,
       ],
       ...["", "ssh-ed25519", "ssh-dss AAAA", "AAAA", key, "ssh-rsa AA AA\n", "ssh-rsa 'AA'"],
     ],

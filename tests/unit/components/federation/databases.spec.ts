@@ -3,24 +3,25 @@ import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../../../components/args";
 import { createFederation } from "../../../../components/federation";
 import { resolveSettings } from "../../../../components/resolve";
+import { expectRejection } from "../../../support/errors";
 import { minimal } from "../../../support/scenarios";
 import { valueOf } from "../../../support/settle";
 
 const database = { host: "db.example.net", existingSecret: "login" };
 
-describe("A master and a zone in one program", () => {
-  let number = 0;
+describe("a federation whose master and slave are in one program", () => {
+  let masterCount = 0;
 
-  /** The master's address as the zone gets it, or why the preview ends. */
-  async function joined(master: Partial<OpenNebulaArgs>, zone: Partial<OpenNebulaArgs>) {
-    const part = (name: string, args: Partial<OpenNebulaArgs>, address: string) =>
+  /** Creates both zones, and returns the master URL that the slave's pod receives. */
+  async function join(master: Partial<OpenNebulaArgs>, zone: Partial<OpenNebulaArgs>) {
+    const createZone = (name: string, args: Partial<OpenNebulaArgs>, address: string) =>
       createFederation(resolveSettings(name, { ...minimal, ...args }), {
         endpoints: pulumi.output({ xmlrpc: `http://${address}:2633/RPC2`, ssh: "" }),
       });
-    number += 1;
-    const address = `192.0.2.${number}`;
-    part("berlin", { ...master, federation: { mode: "master" } }, address);
-    const { oned } = part(
+    masterCount += 1;
+    const address = `192.0.2.${masterCount}`;
+    createZone("berlin", { ...master, federation: { mode: "master" } }, address);
+    const { oned } = createZone(
       "paris",
       {
         ...zone,
@@ -29,19 +30,22 @@ describe("A master and a zone in one program", () => {
       },
       "192.0.2.99",
     );
-    const env = await valueOf(oned?.env ?? []).catch(String);
-    return typeof env === "string"
-      ? env
-      : env.find(({ name }) => name === "OPENNEBULA_MASTER_ONED")?.value;
+    const env = await valueOf(oned?.env ?? []);
+    return env.find(({ name }) => name === "OPENNEBULA_MASTER_ONED")?.value;
   }
 
-  it("need one kind of database", async () => {
-    expect(await joined({}, {})).to.equal("http://192.0.2.1:2633/RPC2");
-    expect(await joined({ database }, { database })).to.equal("http://192.0.2.2:2633/RPC2");
-    const refused = "federation.master: has a database server, and this zone SQLite; declare `data";
-    expect(await joined({ database }, {})).to.contain(refused);
-    expect(await joined({}, { database })).to.contain(
-      "has SQLite, and this zone a database server",
-    );
+  it("accepts zones with the same database backend", async () => {
+    expect(await join({}, {})).to.equal("http://192.0.2.1:2633/RPC2");
+    expect(await join({ database }, { database })).to.equal("http://192.0.2.2:2633/RPC2");
+  });
+
+  it("rejects zones with different database backends", async () => {
+    for (const [master, slave, backends] of [
+      [{ database }, {}, /a database server.*SQLite/],
+      [{}, { database }, /SQLite.*a database server/],
+    ] as const) {
+      const error = await expectRejection(join(master, slave), "FederationDatabaseMismatch");
+      expect(error.message).to.contain("federation.master").and.match(backends);
+    }
   });
 });

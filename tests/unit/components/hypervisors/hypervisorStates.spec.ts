@@ -5,32 +5,32 @@ import {
   statesOf,
 } from "../../../../components/hypervisors/hypervisorStates";
 
-describe("states of hypervisors", () => {
-  it("are what the Job has written, without what it didn't know", () => {
-    const written = [
+describe("the enrollment result", () => {
+  it("yields the host states without null fields", () => {
+    const hosts = [
       { name: "kvm1", id: 0, state: "on", lastMonitored: "2026-01-01T00:00:00Z", error: null },
       { name: "kvm2", id: 1, state: "err", hasSshKeys: false, error: "no route to host" },
     ];
-    expect(statesOf({ hypervisors: JSON.stringify(written) })).to.deep.equal([
+    expect(statesOf({ hypervisors: JSON.stringify(hosts) })).to.deep.equal([
       { name: "kvm1", id: 0, state: "on", lastMonitored: "2026-01-01T00:00:00Z" },
       { name: "kvm2", id: 1, state: "err", hasSshKeys: false, error: "no route to host" },
     ]);
   });
 
-  it("say which hosts wait or miss something, and how many Jobs have ended so", () => {
-    const written = [
+  it("lists waiting hosts, hosts that missed changes, and the attempt count", () => {
+    const hosts = [
       { name: "kvm1", waiting: false, missed: false, attempt: 2 },
       { name: "kvm2", waiting: true },
       { name: "kvm3", missed: true, version: "7.4.0", error: "can't be reached" },
     ];
-    const data = { hypervisors: JSON.stringify(written) };
+    const data = { hypervisors: JSON.stringify(hosts) };
     expect(hostsThat(data, "waiting")).to.deep.equal([{ name: "kvm2" }]);
     const missed = { name: "kvm3", version: "7.4.0", error: "can't be reached" };
     expect(hostsThat(data, "missed")).to.deep.equal([missed]);
     expect(attemptOf(data)).to.equal(2);
   });
 
-  it("are none before the Job has written them", () => {
+  it("is empty before the Job has run", () => {
     expect([statesOf(undefined), hostsThat({}, "waiting"), attemptOf({})]).to.eql([[], [], 0]);
   });
 });

@@ -9,7 +9,7 @@ import {
 import { packageRoot } from "../../../../components/util";
 import { scratchForEach } from "../../../support/scratch";
 
-describe("build context", () => {
+describe("the Docker build context", () => {
   const scratch = scratchForEach();
   let source: string;
   let program: string;
@@ -22,21 +22,21 @@ describe("build context", () => {
     scratch.write("docker/.dockerignore", "*.md\n");
   });
 
-  const digestOf = (folder = source): string => readBuildContext(folder).digest;
+  const getDigest = (directory = source): string => readBuildContext(directory).digest;
   const stage = (): string => stageBuildContext(readBuildContext(source), program);
 
-  it("is docker/ of this package", () => {
+  it("is the package's docker/ directory", () => {
     const paths = ownBuildContext().files.map((file) => file.path);
     expect(paths).to.include.members(["Dockerfile", "entrypoint"]);
-    expect(ownBuildContext().digest).to.equal(digestOf(join(packageRoot(), "docker")));
+    expect(ownBuildContext().digest).to.equal(getDigest(join(packageRoot(), "docker")));
   });
 
-  it("has its files in one order, whatever the file system's is", () => {
+  it("lists files in sorted order", () => {
     const paths = readBuildContext(source).files.map((file) => file.path);
     expect(paths).to.deep.equal(["Dockerfile", "roles/oned"]);
   });
 
-  it("is the same in a clone on Windows and in the npm package, beside what editors leave", () => {
+  it("ignores CRLF line endings, README files and hidden files", () => {
     const before = readBuildContext(source);
     scratch.write("docker/Dockerfile", "FROM scratch\r\n");
     scratch.write("docker/roles/README.md", "# Roles\n");
@@ -45,35 +45,35 @@ describe("build context", () => {
     expect(readBuildContext(source)).to.deep.equal(before);
   });
 
-  it("has a digest that neither times nor modes nor the folder change", () => {
-    const before = digestOf();
+  it("has a digest that is independent of timestamps, file modes and location", () => {
+    const before = getDigest();
     fs.chmodSync(join(source, "Dockerfile"), 0o600);
     fs.utimesSync(join(source, "Dockerfile"), 1, 1);
-    expect(digestOf()).to.equal(before);
+    expect(getDigest()).to.equal(before);
     fs.cpSync(source, scratch.at("elsewhere"), { recursive: true });
-    expect(digestOf(scratch.at("elsewhere"))).to.equal(before);
+    expect(getDigest(scratch.at("elsewhere"))).to.equal(before);
   });
 
-  it("has a digest that every content, name and boundary changes", () => {
-    const digests = [digestOf()];
+  it("has a digest that changes with any file's content or path", () => {
+    const digests = [getDigest()];
     scratch.write("docker/roles/oned", "#!/bin/bash\n");
-    digests.push(digestOf());
+    digests.push(getDigest());
     scratch.write("docker/roles/hem");
-    digests.push(digestOf());
+    digests.push(getDigest());
     fs.rmSync(join(source, "roles", "hem"));
     scratch.write("docker/hem");
-    digests.push(digestOf());
+    digests.push(getDigest());
     expect(new Set(digests)).to.have.property("size", digests.length);
   });
 
-  describe("staged for Docker", () => {
-    it("lies at a relative path that is named by its content", () => {
+  describe("stageBuildContext", () => {
+    it("returns a relative, content-addressed path", () => {
       const path = stage();
-      expect(path).to.equal(`.opennebula-kubernetes/docker-${digestOf().slice(0, 16)}`);
-      expect(digestOf(join(program, path))).to.equal(digestOf());
+      expect(path).to.equal(`.opennebula-kubernetes/docker-${getDigest().slice(0, 16)}`);
+      expect(getDigest(join(program, path))).to.equal(getDigest());
     });
 
-    it("lies at the same path on a machine with other modes, and has the same modes there", () => {
+    it("produces the same path and file modes regardless of umask and source modes", () => {
       const before = stage();
       fs.rmSync(join(program, before), { recursive: true });
       const mask = process.umask(0o077);
@@ -88,14 +88,14 @@ describe("build context", () => {
       expect(["Dockerfile", "roles/oned"].map(mode)).to.deep.equal([0o644, 0o644]);
     });
 
-    it("is left alone while it is complete", () => {
+    it("does not rewrite an intact directory", () => {
       const path = join(program, stage());
       const before = fs.statSync(path).ino;
       stage();
       expect(fs.statSync(path).ino).to.equal(before);
     });
 
-    it("is looked through once for each context, unless it has gone", () => {
+    it("verifies a directory once per context, but recreates a deleted directory", () => {
       const context = readBuildContext(source);
       const path = join(program, stageBuildContext(context, program));
       stageBuildContext(context, program);
@@ -104,25 +104,25 @@ describe("build context", () => {
       expect(fs.readdirSync(path)).to.include("hem");
       fs.rmSync(path, { recursive: true });
       stageBuildContext(context, program);
-      expect(digestOf(path)).to.equal(context.digest);
+      expect(getDigest(path)).to.equal(context.digest);
     });
 
-    it("is made anew when someone changed it", () => {
+    it("recreates a modified directory", () => {
       const path = join(program, stage());
       fs.writeFileSync(join(path, "Dockerfile"), "FROM other\n");
       stage();
       expect(fs.readFileSync(join(path, "Dockerfile"), "utf8")).to.equal("FROM scratch\n");
     });
 
-    it("leaves nothing half-made behind, and nothing for git to see", () => {
+    it("leaves no temporary directories, and hides its output from Git", () => {
       stage();
       scratch.write("docker/Dockerfile", "FROM next\n");
       stage();
-      const store = join(program, ".opennebula-kubernetes");
-      const entries = fs.readdirSync(store).sort();
+      const stagingRoot = join(program, ".opennebula-kubernetes");
+      const entries = fs.readdirSync(stagingRoot).sort();
       expect(entries).to.have.length(3);
       expect(entries[0]).to.equal(".gitignore");
-      expect(fs.readFileSync(join(store, ".gitignore"), "utf8")).to.equal("*\n");
+      expect(fs.readFileSync(join(stagingRoot, ".gitignore"), "utf8")).to.equal("*\n");
     });
   });
 });

@@ -1,84 +1,99 @@
 import { expect } from "chai";
 import { resolveRemotes, unknownPlaces } from "../../../../components/remotes/files";
 import { Problems } from "../../../../components/validation/problems";
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
-const places = [
+const driverPaths = [
   ...["hooks/ft/fence_host.sh", "vmm/kvm/deploy", "tm/my-tm/clone", "datastore/fs/cp"],
   ...["im/kvm-probes.d/host/system/own_probe.rb", "auth/own/authenticate", "market/mine/monitor"],
   ...["scripts_common.sh", "vnm/hooks/pre/a-b_c.1", "hooks/9"],
 ];
-const noPaths = [
-  ...["", "hooks/../auth/a", "../a", "./hooks/a", "hooks//a", "hooks/", "hooks/.hidden"],
+const invalidPaths = [
+  ...["hooks/../auth/a", "../a", "./hooks/a", "hooks//a", "hooks/", "hooks/.hidden"],
   ...["hooks/a b", "hooks/a\n", "hooks/ä"],
 ];
-const above = ["/hooks/a", "/var/lib/one/remotes/hooks/a", "remotes/hooks/a"];
-const noKeys = ["a/b", "..", ".", "..a", "a b", "ä", "x".repeat(254)];
+const nonRelativePaths = ["/hooks/a", "/var/lib/one/remotes/hooks/a", "remotes/hooks/a"];
+const invalidKeys = ["a/b", "..", ".", "..a", "a b", "ä", "x".repeat(254)];
 
-const half = "ä".repeat(2 ** 18);
+const halfMebibyte = "ä".repeat(2 ** 18);
 const file = (name: string, content = "x", secret = false) => ({
   path: `hooks/${name}`,
   content,
   secret,
 });
 
-itJudges("a file below remotes", (more) => ({ remotes: [{ path: "hooks/a", ...more }] }), {
-  allowed: [
-    ...places.map((path) => ({ path, content: "x" })),
-    ...["a", "a.b", ".a", "A_b-c", "a..b"].map((key) => ({ existingSecret: "a", key })),
-    { path: "hooks/a.txt", content: "a\r\nb\r\n" },
-  ],
-  refused: [
-    ...noPaths.map((path) => [{ path, content: "x" }, "path: "] as const),
-    ...above.map((path) => [{ path, content: "x" }, "starts above the folder"] as const),
-    [{ path: `hooks/${"x".repeat(200)}`, content: "x" }, "is too long"],
-    [{ path: "etc", content: "x" }, "is a configuration file"],
-    [{ path: "etc/vnm/OpenNebulaNetwork.conf", content: "x" }, "change its keys by `settings`."],
-    [{ path: "VERSION", content: "x" }, "is fixed: OpenNebula finds hosts that are out of date by"],
-
-    [{}, "remotes[0]: needs one source; write `content: …` below `remotes[0]`"],
-    [{ content: "x", existingSecret: "a" }, "remotes[0]: needs one source"],
-    [{ existingConfigMap: "a", existingSecret: "b" }, "remotes[0]: needs one source"],
-    [{ existingSecret: "a", secret: true }, "secret: true belongs to `content`; leave it out."],
-    [{ content: "x", key: "a" }, 'key: "a" belongs to an existing ConfigMap or Secret; leave it'],
-    ...noKeys.map(
-      (key) => [{ existingSecret: "a", key }, "is not a key of a ConfigMap or Secret"] as const,
-    ),
-    [{ existingConfigMap: "Not A Name" }, 'remotes[0].existingConfigMap: "Not A Name" '],
-
-    [
-      { content: "#!/bin/sh\r\ncanary\r\n" },
-      "remotes[0].content: the value (not shown) ends its lines as Windows does",
+describeValidation(
+  "a remotes file",
+  (overrides) => ({ remotes: [{ path: "hooks/a", ...overrides }] }),
+  {
+    valid: [
+      ...driverPaths.map((path) => ({ path, content: "x" })),
+      ...["a", "a.b", ".a", "A_b-c", "a..b"].map((key) => ({ existingSecret: "a", key })),
+      { path: "hooks/a.txt", content: "a\r\nb\r\n" },
     ],
-    [{ content: "canary\0" }, "is not a text"],
-  ],
-});
+    invalid: [
+      [{ path: "", content: "x" }, "Required", "remotes[0].path"],
+      ...invalidPaths.map(
+        (path) => [{ path, content: "x" }, "Invalid", "remotes[0].path"] as const,
+      ),
+      ...nonRelativePaths.map(
+        (path) => [{ path, content: "x" }, "Invalid", "remotes[0].path"] as const,
+      ),
+      [{ path: `hooks/${"x".repeat(200)}`, content: "x" }, "Invalid", "remotes[0].path"],
+      [{ path: "etc", content: "x" }, "Invalid", "remotes[0].path"],
+      [{ path: "etc/vnm/OpenNebulaNetwork.conf", content: "x" }, "Invalid", "remotes[0].path"],
+      [{ path: "VERSION", content: "x" }, "Invalid", "remotes[0].path"],
 
-itJudges("files below remotes", (args) => args, {
-  allowed: [
+      [{}, "Required", "remotes[0]"],
+      [{ content: "x", existingSecret: "a" }, "Conflict", "remotes[0]"],
+      [{ existingConfigMap: "a", existingSecret: "b" }, "Conflict", "remotes[0]"],
+      [{ existingSecret: "a", secret: true }, "Conflict", "remotes[0].secret"],
+      [{ content: "x", key: "a" }, "Conflict", "remotes[0].key"],
+      ...invalidKeys.map(
+        (key) => [{ existingSecret: "a", key }, "Invalid", "remotes[0].key"] as const,
+      ),
+      [{ existingConfigMap: "Not A Name" }, "Invalid", "remotes[0].existingConfigMap"],
+
+      [{ content: "#!/bin/sh\r\ncanary\r\n" }, "Invalid", "remotes[0].content"],
+      [{ content: "canary\0" }, "Invalid", "remotes[0].content"],
+    ],
+  },
+);
+
+describeValidation("the remotes list", (args) => args, {
+  valid: [
     { remotes: [file("a"), file("ab")] },
-    { remotes: [file("a", half), file("b", half), file("c", half, true)] },
+    { remotes: [file("a", halfMebibyte), file("b", halfMebibyte), file("c", halfMebibyte, true)] },
   ],
-  refused: [
-    [{ remotes: [file("a"), file("b"), file("a")] }, '[2].path: "hooks/a" is listed twice; list'],
-    [{ remotes: [file("a/b"), file("a")] }, '[1].path: "hooks/a" is a folder for "hooks/a/b"'],
+  invalid: [
+    [{ remotes: [file("a"), file("b"), file("a")] }, "Duplicate", "remotes[2].path"],
+    [{ remotes: [file("a/b"), file("a")] }, "Conflict", "remotes[1].path"],
     [
-      { remotes: [file("a", half, true), file("b", half, true), file("c", "x", true)] },
-      "remotes: the contents have 1048577 bytes, and a Secret carries 1048576; keep large files in",
+      {
+        remotes: [
+          file("a", halfMebibyte, true),
+          file("b", halfMebibyte, true),
+          file("c", "x", true),
+        ],
+      },
+      "OutOfRange",
+      "remotes",
     ],
   ],
 });
 
-describe("files below remotes", () => {
-  it("are told of where OpenNebula looks for nothing", () => {
-    const told = (...paths: string[]) => {
+describe("getUnknownRemotesWarnings", () => {
+  it("warns only about files outside OpenNebula's driver directories", () => {
+    const getWarnings = (...paths: string[]) => {
       const files = paths.map((path) => ({ path, content: "x" }));
       return unknownPlaces(resolveRemotes(new Problems(), files));
     };
-    expect(told(...places)).to.deep.equal([]);
-    expect(told("mine/a", "fence_host.sh", "Hooks/a", "kvm/deploy")).to.have.length(4);
-    expect(told("hook/ft/fence_host.sh")).to.deep.equal([
-      'remotes[0].path: "hook/ft/fence_host.sh" is in no folder of OpenNebula\'s drivers, which looks for nothing there by itself; check the path, such as "hooks/ft/fence_host.sh".',
-    ]);
+    expect(getWarnings(...driverPaths)).to.deep.equal([]);
+    expect(getWarnings("mine/a", "fence_host.sh", "Hooks/a", "kvm/deploy")).to.have.length(4);
+    const [warning, ...others] = getWarnings("hook/ft/fence_host.sh");
+    expect(warning).to.match(
+      /^remotes\[0\].path: "hook\/ft\/fence_host.sh" .*"hooks\/ft\/fence_host.sh"/,
+    );
+    expect(others).to.deep.equal([]);
   });
 });

@@ -1,33 +1,36 @@
 import { forMembers } from "../../../support/members";
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
 const s3 = { bucket: "machines", accessKeyId: "id", secretAccessKey: "key" };
 
-itJudges("arguments of virtual machines' backups", (vmBackup) => ({ vmBackup }), {
-  refused: [
-    [{ schedule: "nightly" }, 'vmBackup.schedule: "nightly" is not a schedule'],
-    [{ keepLast: 0 }, "vmBackup.keepLast: 0 is not a number of backups; give"],
-    [{ onlyMarked: "yes" }, "vmBackup.onlyMarked: "],
-    [{ trial: { timeoutSeconds: 5 } }, "vmBackup.trial.timeoutSeconds: 5 is not a time-out"],
-    [{ repository: { volume: {}, s3 } }, "vmBackup.repository: names volume and s3, but"],
-    [
-      { repository: { s3: { ...s3, bucket: "No" } } },
-      's3.bucket: "No" is not the name of a bucket',
-    ],
-    [{ repository: { volume: { size: "much" } } }, 'vmBackup.repository.volume.size: "much"'],
+describeValidation("vmBackup", (vmBackup) => ({ vmBackup }), {
+  invalid: [
+    [{ schedule: "nightly" }, "Invalid", "vmBackup.schedule"],
+    [{ keepLast: 0 }, "Invalid", "vmBackup.keepLast"],
+    [{ onlyMarked: "yes" }, "TypeInvalid", "vmBackup.onlyMarked"],
+    [{ trial: { timeoutSeconds: 5 } }, "Invalid", "vmBackup.trial.timeoutSeconds"],
+    [{ repository: { volume: {}, s3 } }, "Conflict", "vmBackup.repository"],
+    [{ repository: { s3: { ...s3, bucket: "No" } } }, "Invalid", "vmBackup.repository.s3.bucket"],
+    [{ repository: { volume: { size: "much" } } }, "Invalid", "vmBackup.repository.volume.size"],
   ],
 });
 
-itJudges("circumstances of virtual machines' backups", (args) => args, {
-  refused: [
-    [{ version: "7.2", vmBackup: { repository: { s3 } } }, "s3: needs OpenNebula 7.4 or later"],
+describeValidation("vmBackup with related settings", (args) => args, {
+  invalid: [
+    [
+      { version: "7.2", vmBackup: { repository: { s3 } } },
+      "NotSupported",
+      "vmBackup.repository.s3",
+    ],
     [
       { ...forMembers, replicas: 3, vmBackup: { keepLast: 1 } },
-      'volume.accessMode: "ReadWriteOnce" can\'t be mounted by 3 replicas; give "ReadWriteMany"',
+      "Conflict",
+      "vmBackup.repository.volume.accessMode",
     ],
     [
       { backup: { password: "it's-a-password" }, vmBackup: { keepLast: 1 } },
-      "has a ' in it, which",
+      "Invalid",
+      "backup.password",
     ],
   ],
 });

@@ -5,16 +5,16 @@ import { Library } from "../../../../support/library";
 import { rubyOutput } from "../../../../support/ruby";
 
 const redfish = "https://bmc.invalid";
-const plug = (number: string, more = {}): PowerControl => ({
+const plug = (outlet: string, overrides = {}): PowerControl => ({
   agent: "fence_apc",
-  options: { ip: "192.0.2.30", plug: number, ...more },
+  options: { ip: "192.0.2.30", plug: outlet, ...overrides },
 });
 const ipmilan = (options: Record<string, string>): PowerControl => ({
   agent: "fence_ipmilan",
   options: { ip: "192.0.2.30", ...options },
 });
 
-/** Pairs of power controls that switch one server, in other words. */
+/** Pairs of differently written fencing devices that control the same server. */
 const same: readonly (readonly [PowerControl, PowerControl])[] = [
   [plug("1"), plug("1")],
   [plug("1"), { agent: "fence_apc", options: { plug: "1", ip: "192.0.2.30" } }],
@@ -54,22 +54,22 @@ const different: readonly (readonly [PowerControl, PowerControl])[] = [
   ],
 ];
 
-describe("Two power controls", () => {
+describe("fencing device identity", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("switch one server, whatever their text looks like, or two", () => {
-    for (const [one, other] of same) {
-      expect([isSameServer(one, other), isSameServer(other, one)], JSON.stringify(other)) //
+  it("isSameServer recognizes equivalent settings and distinguishes different servers", () => {
+    for (const [left, right] of same) {
+      expect([isSameServer(left, right), isSameServer(right, left)], JSON.stringify(right)) //
         .to.deep.equal([true, true]);
     }
-    for (const [one, other] of different) {
-      expect(isSameServer(one, other), JSON.stringify(other)).to.equal(false);
+    for (const [left, right] of different) {
+      expect(isSameServer(left, right), JSON.stringify(right)).to.equal(false);
     }
   });
 
-  it("are compared in the same way by the front-end, which also knows the addresses of names", async () => {
-    const named: [PowerControl, PowerControl] = [{ ipmi: "bmc1" }, { ipmi: "192.0.2.7" }];
-    const pairs = JSON.stringify([...same, named, ...different]);
+  it("the maintenance agent agrees with isSameServer, and also resolves DNS names", async () => {
+    const resolvedPair: [PowerControl, PowerControl] = [{ ipmi: "bmc1" }, { ipmi: "192.0.2.7" }];
+    const pairs = JSON.stringify([...same, resolvedPair, ...different]);
     const code = `
       require "json"
       Addrinfo.define_singleton_method(:getaddrinfo) do |name, *|
