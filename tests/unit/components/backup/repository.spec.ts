@@ -51,7 +51,7 @@ describeValidation(
   (overrides) => ({ backup: { repository: { s3: { ...s3, ...overrides } } } }),
   {
     invalid: [
-      [{ accessKeyId: undefined }, "Invalid", "backup.repository.s3.accessKeyId"],
+      [{ accessKeyId: undefined }, "Required", "backup.repository.s3.accessKeyId"],
       [{ endpoint: "s3.example.net" }, "Invalid", "backup.repository.s3.endpoint"],
       [{ endpoint: "https://s3/one" }, "Invalid", "backup.repository.s3.endpoint"],
       [{ endpoint: "https://me:canary@s3" }, "Invalid", "backup.repository.s3.endpoint"],
@@ -60,7 +60,7 @@ describeValidation(
       [{ region: "a b" }, "Invalid", "backup.repository.s3.region"],
       [{ secretAccessKey: "canary canary" }, "Invalid", "backup.repository.s3.secretAccessKey"],
       [{ caCertificate: "/canary.pem" }, "Invalid", "backup.repository.s3.caCertificate"],
-      [{ endpoint, caCertificate }, "Invalid", "backup.repository.s3.caCertificate"],
+      [{ endpoint, caCertificate }, "Conflict", "backup.repository.s3.caCertificate"],
     ],
   },
 );
@@ -78,15 +78,15 @@ describeValidation("backup bucket credentials", (args) => args, {
     },
   ],
   invalid: [
-    [{ backup: { repository: { s3: { bucket: "b-1" } } } }, "Invalid", "backup.repository.s3"],
+    [{ backup: { repository: { s3: { bucket: "b-1" } } } }, "Required", "backup.repository.s3"],
     [
       { backup: { repository: { s3: { bucket: "b-1", accessKeyId: "canary" } } } },
-      "Invalid",
+      "Required",
       "backup.repository.s3.secretAccessKey",
     ],
     [
       { backup: { repository: { s3: { ...s3, existingServiceAccount: "backups" } } } },
-      "Invalid",
+      "Conflict",
       "backup.repository.s3.existingServiceAccount",
     ],
     [
