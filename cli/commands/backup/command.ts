@@ -11,16 +11,16 @@ import { backUp, type BackupMade } from "./runBackup";
 
 const declaration = {
   verb: "backup",
-  does: "Makes a backup of each front-end of the stack now, as its CronJob does, and waits for it.",
+  does: "Back up each front-end of the stack now, and wait for the backups to finish.",
   example: "--stack live",
   options: { stack: stackOption, json: jsonOption },
-  notes: `To restore a front-end, write \`restore\` into the stack's file; docs/backup/front-end.md has an example. For a virtual machine, run
+  notes: `To restore a front-end, set \`restore\` in the stack configuration file (see docs/backup/front-end.md). To restore a VM, run
 ${commandName} vm-backup restore.
 
-Exit code: 0 all backups succeeded, 1 one failed or the cluster doesn't answer, 2 wrong options.`,
+Exit codes: 0 all backups succeeded, 1 a backup failed or the cluster is unreachable, 2 invalid options.`,
 } as const;
 
-/** Runs the verb `backup`. It calls `pause` before it asks again whether a Job has ended. */
+/** Runs the `backup` command. `pause` is the delay between polls of a Job. */
 export async function backup(
   args: readonly string[],
   tools: Tools,
@@ -29,27 +29,27 @@ export async function backup(
   const options = await readOptions(declaration, args, tools);
   if (options === undefined) return { text: usageOf(declaration), code: 0 };
   const { stack, cluster } = await openStack(options, tools);
-  tools.say(`Stack "${options.stack}": makes backups in ${cluster.name}.`);
-  const made = await backUp(cluster.api, stack, pause, tools.say);
-  const code = made.every(({ reason }) => reason === undefined) ? 0 : 1;
-  if (options.json) return { text: `${JSON.stringify(made, null, 2)}\n`, code };
-  return { text: backupLines(made), code };
+  tools.say(`Stack "${options.stack}": creating backups in ${cluster.name}.`);
+  const results = await backUp(cluster.api, stack, pause, tools.say);
+  const code = results.every(({ reason }) => reason === undefined) ? 0 : 1;
+  if (options.json) return { text: `${JSON.stringify(results, null, 2)}\n`, code };
+  return { text: backupLines(results), code };
 }
 
-/** One line for each front-end. */
-export function backupLines(made: readonly BackupMade[]): string {
-  return made.map((one) => `${inOneLine(lineOf(one))}\n`).join("");
+/** Formats one line per front-end. */
+export function backupLines(results: readonly BackupMade[]): string {
+  return results.map((result) => `${inOneLine(formatResult(result))}\n`).join("");
 }
 
-function lineOf({ name, namespace, job, backup, reason, cancelled }: BackupMade): string {
+function formatResult({ name, namespace, job, backup, reason, cancelled }: BackupMade): string {
   if (cancelled === true) return `${name}: the backup failed: ${reason ?? ""}`;
   if (reason !== undefined) {
     const log = shell`kubectl -n ${namespace} logs job/${job}`;
     return `${name}: the backup failed: ${reason} See ${log}.`;
   }
   const { snapshot, time = "now", size, added } = backup;
-  if (snapshot === undefined) return `${name}: the Job ${job} made a backup.`;
+  if (snapshot === undefined) return `${name}: Job ${job} created a backup.`;
   const total = size === undefined ? "" : `, ${sizeText(size)} in total`;
   const growth = added === undefined ? "" : `, ${sizeText(added)} new`;
-  return `${name}: backup ${snapshot} of ${time}${total}${growth}`;
+  return `${name}: backup ${snapshot} from ${time}${total}${growth}`;
 }

@@ -1,67 +1,61 @@
 import type { Finding, Findings } from "../../lib/frontend/checkFindings";
 import { escaped } from "../../lib/plan/render/markdown";
 import { inOneLine, visible } from "../../lib/terminal/output";
-import { type Proof, states, type Step, type Test, testsOf } from "./smokeTestResult";
+import { type Proof, type Step, type Test, testsOf } from "./smokeTestResult";
 
-const signs = { proven: "✅", failed: "❌", impossible: "➖" } as const;
+const icons = { proven: "✅", failed: "❌", impossible: "➖" } as const;
 
-/** A page in Markdown for people who want to know whether a cloud works. */
-export function page(frontEnd: string, proof: Proof, found: Findings): string {
-  const { time, version, seconds, steps } = proof;
+/** Renders the smoke test and the consistency check as a Markdown report. */
+export function page(frontEnd: string, smokeTest: Proof, check: Findings): string {
+  const { time, version, seconds, steps } = smokeTest;
   const when = time.replace("T", " ").replace(/:\d\dZ$/, " UTC");
   const text = [
-    `# ${escaped(frontEnd)}: does this cloud work?`,
+    `# Smoke test report for ${escaped(frontEnd)}`,
     "",
-    `**${verdict(proof, found)}**`,
+    `**${verdict(smokeTest, check)}**`,
     "",
-    `OpenNebula ${escaped(version)}, ${found.machines} virtual machines on ${found.hypervisors} hypervisors. Tried on ${when} with tiny virtual machines, within ${seconds} s. Nothing of them is left.`,
-    ...steps.flatMap(stepLines),
-    ...agreementLines(found),
+    `OpenNebula ${escaped(version)}, ${check.machines} VMs on ${check.hypervisors} hosts. Tested on ${when} with tiny VMs in ${seconds} s. All test VMs were removed.`,
+    ...steps.flatMap(renderStep),
+    ...renderConsistency(check),
     "",
   ];
   return visible(text.join("\n"));
 }
 
-/** The result in one sentence. */
-export function verdict(proof: Proof, { findings }: Findings): string {
-  const [proven, failed, impossible] = states.map((state) => testsOf(proof, state).length);
-  const bad = findings.filter(({ severity }) => severity !== "waste").length;
-  const rest = impossible ? ` ${impossible} couldn't be tried here.` : "";
-  const points =
-    bad === 0
-      ? ""
-      : ` OpenNebula and its hypervisors disagree in ${bad} point${bad === 1 ? "" : "s"}.`;
-  const tried = `${proven} of ${(proven ?? 0) + (failed ?? 0)} tests passed.`;
-  return (
-    (failed ? "No, not all of it: " : bad > 0 ? "It does, but: " : "Yes: ") + tried + rest + points
-  );
+/** Summarizes the smoke test and the consistency check in one line. */
+export function verdict(smokeTest: Proof, { findings }: Findings): string {
+  const countTests = (state: Test["state"]): number => testsOf(smokeTest, state).length;
+  const [passed, failed] = [countTests("proven"), countTests("failed")];
+  const count = findings.filter(({ severity }) => severity !== "waste").length;
+  const status = failed > 0 ? "Failed" : count > 0 ? "Passed with findings" : "Passed";
+  let summary = `${status}: ${passed} of ${passed + failed} tests passed.`;
+  if (countTests("impossible") > 0) summary += ` ${countTests("impossible")} skipped.`;
+  if (count > 0) summary += ` The consistency check found ${count} problem${count > 1 ? "s" : ""}.`;
+  return summary;
 }
 
-function stepLines({ title, tests }: Step): string[] {
-  const none = "- ➖ not tried, since no virtual machine runs";
-  return ["", `## ${title}`, "", ...(tests.length === 0 ? [none] : tests.map(testLine))];
+function renderStep({ title, tests }: Step): string[] {
+  const none = "- ➖ skipped because no VM is running";
+  return ["", `## ${title}`, "", ...(tests.length === 0 ? [none] : tests.map(renderTest))];
 }
 
-function testLine({ subject, state, text, seconds }: Test): string {
-  const said = escaped(inOneLine(text));
+function renderTest({ subject, state, text, seconds }: Test): string {
+  const message = escaped(inOneLine(text));
   const duration = seconds === undefined || state !== "proven" ? "" : ` (${seconds} s)`;
-  if (subject === undefined) return `- ${signs[state]} not tried: ${said}`;
-  return `- ${signs[state]} ${escaped(subject)} ${said}${duration}`;
+  if (subject === undefined) return `- ${icons[state]} skipped: ${message}`;
+  return `- ${icons[state]} ${escaped(subject)} ${message}${duration}`;
 }
 
-function agreementLines({ findings, notCompared }: Findings): string[] {
-  const title = ["", "## OpenNebula and its hypervisors agree", ""];
+function renderConsistency({ findings, notCompared }: Findings): string[] {
+  const title = ["", "## Consistency check", ""];
   const missing = notCompared.map(
-    ({ host, reason }) => `- ➖ ${escaped(host)} wasn't compared: ${escaped(reason)}`,
+    ({ host, reason }) => `- ➖ ${escaped(host)} wasn't checked: ${escaped(reason)}`,
   );
-  const lines = [...findings.map(findingLine), ...missing];
-  return [
-    ...title,
-    ...(lines.length === 0 ? ["- ✅ about all virtual machines and disks"] : lines),
-  ];
+  const lines = [...findings.map(renderFinding), ...missing];
+  return [...title, ...(lines.length === 0 ? ["- ✅ all VMs and disks are consistent"] : lines)];
 }
 
-function findingLine({ severity, sentence, advice }: Finding): string {
+function renderFinding({ severity, sentence, advice }: Finding): string {
   const text = escaped([sentence, advice ?? ""].join(" ").trim());
-  return `- ${severity === "waste" ? signs.impossible : signs.failed} ${severity}: ${text}`;
+  return `- ${severity === "waste" ? icons.impossible : icons.failed} ${severity}: ${text}`;
 }

@@ -4,66 +4,64 @@ import { inOneLine } from "../../lib/terminal/output";
 import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
 import { findingText, stepsText } from "./report";
 
-/** What has become of the findings that were to be repaired, by their IDs. */
+/** The outcome of a repair, by finding ID. */
 export interface Repaired {
   readonly repaired: string[];
   readonly failed: { id: string; reason: string }[];
 }
 
-// A command line for the pod has a limit.
-const atOnce = 50;
+// IDs are sent in batches, because the length of an exec command is limited.
+const batchSize = 50;
 
-/** Shows the steps for each finding, and has those repaired that somebody confirms. */
+/** Shows the repair steps for each finding, and repairs the findings that the user confirms. */
 export async function repair(
-  ask: Ask,
+  run: Ask,
   { findings }: Findings,
-  isConfirmed: () => Promise<boolean>,
-  say: (text: string) => void,
+  confirm: () => Promise<boolean>,
+  log: (text: string) => void,
 ): Promise<Repaired> {
-  const wanted: Finding[] = [];
+  const confirmed: Finding[] = [];
   for (const finding of findings) {
     if (finding.repair.length === 0) {
-      say(`\n${findingText(finding)}Only a person can decide about this.\n`);
+      log(`\n${findingText(finding)}This finding must be resolved manually.\n`);
     } else {
-      // The advice is this repair.
-      say(`\n${findingText({ ...finding, advice: undefined })}${stepsText(finding)}`);
-      if (await isConfirmed()) wanted.push(finding);
+      // Omit the hint, which only recommends this repair.
+      log(`\n${findingText({ ...finding, advice: undefined })}${stepsText(finding)}`);
+      if (await confirm()) confirmed.push(finding);
     }
   }
-  if (wanted.length === 0) {
-    say("\nNothing was changed.\n");
+  if (confirmed.length === 0) {
+    log("\nNothing was changed.\n");
     return { repaired: [], failed: [] };
   }
-  const done = await repairAll(ask, wanted);
-  say(`\n${outcomeText(wanted, done)}`);
-  return done;
+  const outcome = await repairAll(run, confirmed);
+  log(`\n${formatOutcome(confirmed, outcome)}`);
+  return outcome;
 }
 
-async function repairAll(ask: Ask, wanted: readonly Finding[]): Promise<Repaired> {
-  const answers: JsonObject[] = [];
-  for (let at = 0; at < wanted.length; at += atOnce) {
-    const ids = wanted.slice(at, at + atOnce).map(({ id }) => id);
-    answers.push(await ask(["check", "--repair", ...ids]));
+async function repairAll(run: Ask, confirmed: readonly Finding[]): Promise<Repaired> {
+  const responses: JsonObject[] = [];
+  for (let start = 0; start < confirmed.length; start += batchSize) {
+    const ids = confirmed.slice(start, start + batchSize).map(({ id }) => id);
+    responses.push(await run(["check", "--repair", ...ids]));
   }
   return {
-    repaired: answers.flatMap((answer) => textsAt(answer, "repaired")),
-    failed: answers.flatMap((answer) =>
-      objectsAt(answer, "failed").map((one) => ({
-        id: textAt(one, "id") ?? "",
-        reason: textAt(one, "reason") ?? "no reason given",
+    repaired: responses.flatMap((response) => textsAt(response, "repaired")),
+    failed: responses.flatMap((response) =>
+      objectsAt(response, "failed").map((failure) => ({
+        id: textAt(failure, "id") ?? "",
+        reason: textAt(failure, "reason") ?? "no reason given",
       })),
     ),
   };
 }
 
-function outcomeText(wanted: readonly Finding[], { repaired, failed }: Repaired): string {
-  return wanted
-    .map(({ id, sentence, repair: steps }) => {
-      // What was wrong would read as if it still were.
-      const done = steps.map((step) => `done     ${inOneLine(step)}\n`).join("");
-      if (repaired.includes(id)) return done;
-      const reason = failed.find((one) => one.id === id)?.reason;
-      return `failed   ${inOneLine(sentence)}\n         ${inOneLine(reason ?? "it isn't there any more")}\n`;
-    })
-    .join("");
+function formatOutcome(confirmed: readonly Finding[], { repaired, failed }: Repaired): string {
+  const lines = confirmed.flatMap(({ id, sentence, repair: steps }) => {
+    // Print the steps, because the finding's message would read as if the problem still existed.
+    if (repaired.includes(id)) return steps.map((step) => `done     ${inOneLine(step)}\n`);
+    const reason = failed.find((failure) => failure.id === id)?.reason;
+    return `failed   ${inOneLine(sentence)}\n         ${inOneLine(reason ?? "the finding no longer exists")}\n`;
+  });
+  return lines.join("");
 }

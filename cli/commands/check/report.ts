@@ -7,75 +7,76 @@ import {
   type Severity,
 } from "../../lib/frontend/checkFindings";
 import { inOneLine } from "../../lib/terminal/output";
+import { truncateLines } from "../../lib/terminal/truncateLines";
 
-/** Findings of a severity that are shown. A long list hides the others; `--json` has all. */
-const most = 50;
+/** Maximum number of findings per severity, so that one long list doesn't bury the others. */
+const maxFindings = 50;
 
 const width = Math.max(...severities.map((name) => name.length)) + 3;
 const indent = " ".repeat(width);
 
-/** The same findings with commands for this stack: who pastes one could repair another cloud. */
-export function forStack(found: Findings, stack: string): Findings {
+/** Adds `--stack` to the commands in the hints, so that a pasted command can't act on another stack. */
+export function forStack(result: Findings, stack: string): Findings {
   const commands = new RegExp(`${commandName} (?:check|one)\\b`, "g");
-  const named = (text: string): string =>
+  const addStack = (text: string): string =>
     text.replaceAll(commands, (command) => command + shell` --stack ${stack}`);
-  const findings = found.findings.map((one) => ({
-    ...one,
-    advice: one.advice === undefined ? undefined : named(one.advice),
+  const findings = result.findings.map((finding) => ({
+    ...finding,
+    advice: finding.advice === undefined ? undefined : addStack(finding.advice),
   }));
-  return { ...found, findings };
+  return { ...result, findings };
 }
 
-/** A finding with what to do. */
+/** Formats a finding and its hint. */
 export function findingText({ severity, sentence, advice }: Finding): string {
   const first = `${severity.padEnd(width)}${inOneLine(sentence)}\n`;
   return advice === undefined ? first : `${first}${indent}${inOneLine(advice)}\n`;
 }
 
-/** The steps of a repair, below its finding. */
+/** Formats the repair steps of a finding, indented below it. */
 export function stepsText({ repair }: Finding): string {
-  return repair.map((step, at) => `${indent}${at + 1}. ${inOneLine(step)}\n`).join("");
+  return repair.map((step, index) => `${indent}${index + 1}. ${inOneLine(step)}\n`).join("");
 }
 
-/** What was compared. */
+/** Formats the scope of the check: the number of VMs and hosts, the duration, and any skipped hosts. */
 export function headText({ machines, hypervisors, seconds, notCompared }: Findings): string {
-  const sizes = `${counted(machines, "virtual machine")} on ${counted(hypervisors, "hypervisor")}`;
+  const sizes = `${formatCount(machines, "VM")} on ${formatCount(hypervisors, "host")}`;
   const hosts = notCompared.map(({ host, reason }) => `  ${host}: ${inOneLine(reason)}\n`);
-  const missing = hosts.length === 0 ? "" : `Not compared:\n${hosts.join("")}`;
+  const missing = hosts.length === 0 ? "" : `Not checked:\n${hosts.join("")}`;
   return `${sizes}, ${seconds.toFixed(1)} s\n${missing}`;
 }
 
-/** All of it for a terminal. */
-export function report(found: Findings, stack: string): string {
-  const { findings, notCompared } = found;
+/** Formats the whole result for the terminal. */
+export function report(result: Findings, stack: string): string {
+  const { findings, notCompared } = result;
   if (findings.length === 0) {
-    const agreement = notCompared.length === 0 ? "OpenNebula agrees with them" : "The others agree";
-    return `${headText(found)}\n${agreement}.\n`;
+    const scope = notCompared.length === 0 ? "its hosts" : "the other hosts";
+    return `${headText(result)}\nOpenNebula is consistent with ${scope}.\n`;
   }
-  const shown = severities.map((severity) => listed(findings, severity)).join("");
+  const shown = severities.map((severity) => formatGroup(findings, severity)).join("");
   const repairable = findings.some(({ repair }) => repair.length > 0);
   const command = commandName + shell` check --stack ${stack} --repair`;
-  const advice = `\n${command}   shows what it would do, and asks for each\n`;
-  return `${headText(found)}\n${shown}${repairable ? advice : ""}`;
+  const hint = `\nTo review and confirm each repair, run: ${command}\n`;
+  return `${headText(result)}\n${shown}${repairable ? hint : ""}`;
 }
 
-function listed(findings: readonly Finding[], severity: Severity): string {
-  const all = findings.filter((one) => one.severity === severity);
-  const rest = all.length - most;
-  const more = rest > 0 ? `${severity.padEnd(width)}and ${rest} more; --json has all\n` : "";
-  return all.slice(0, most).map(findingText).join("") + more;
+function formatGroup(findings: readonly Finding[], severity: Severity): string {
+  const all = findings.filter((finding) => finding.severity === severity).map(findingText);
+  const more = (count: number) =>
+    `${severity.padEnd(width)}and ${count} more (use --json to list all)\n`;
+  return truncateLines(all, maxFindings, more).join("");
 }
 
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
+function formatCount(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** Exit code: 0 if nothing is wrong, 3 if something is, 4 if a machine is in danger, 1 if nobody could be asked. */
+/** Returns 0 if consistent, 3 if inconsistent, 4 for a critical finding, and 1 if no host could be checked. */
 export function exitCode({ hypervisors, notCompared }: Findings, findings: readonly Finding[]) {
-  const has = (...sought: Severity[]): boolean =>
-    findings.some(({ severity }) => sought.includes(severity));
+  const has = (...wanted: Severity[]): boolean =>
+    findings.some(({ severity }) => wanted.includes(severity));
   if (has("danger")) return 4;
-  // Waste isn't wrong.
+  // Orphaned data ("waste") doesn't count as an inconsistency.
   if (has("wrong", "lost")) return 3;
   return hypervisors === 0 && notCompared.length > 0 ? 1 : 0;
 }

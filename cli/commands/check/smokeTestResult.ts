@@ -1,39 +1,39 @@
 import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
 
-/** What may become of a test. */
-export const states = ["proven", "failed", "impossible"] as const;
+/** Outcomes of a test case as the image reports them: passed, failed and skipped. */
+const states = ["proven", "failed", "impossible"] as const;
 
-/** Reads the answer of the role proof: what was tried in a cloud, step by step. */
-export function proofIn(answer: JsonObject) {
+/** Parses the result of the `proof` entrypoint command, which runs the smoke test. */
+export function proofIn(response: JsonObject) {
   return {
-    time: textAt(answer, "time") ?? "",
-    /** OpenNebula's version. */
-    version: textAt(answer, "opennebula") ?? "",
-    seconds: Number(answer["seconds"] ?? 0),
-    steps: objectsAt(answer, "steps").map((step) => ({
+    time: textAt(response, "time") ?? "",
+    /** OpenNebula version. */
+    version: textAt(response, "opennebula") ?? "",
+    seconds: Number(response["seconds"] ?? 0),
+    steps: objectsAt(response, "steps").map((step) => ({
       title: textAt(step, "title") ?? "",
-      tests: objectsAt(step, "results").map(testIn),
+      tests: objectsAt(step, "results").map(parseTestCase),
     })),
   };
 }
 
-function testIn(one: JsonObject) {
-  const { seconds } = one;
-  const state: (typeof states)[number] = states.find((each) => each === one["state"]) ?? "failed";
+function parseTestCase(entry: JsonObject) {
+  const { seconds } = entry;
+  const state = states.find((known) => known === entry["state"]) ?? ("failed" as const);
   return {
-    /** Such as a hypervisor; undefined if the whole step is impossible. */
-    subject: textAt(one, "subject"),
+    /** What was tested, such as a host. Undefined if the whole step was skipped. */
+    subject: textAt(entry, "subject"),
     state,
-    text: textAt(one, "text") ?? "",
+    text: textAt(entry, "text") ?? "",
     seconds: typeof seconds === "number" ? seconds : undefined,
   };
 }
 
 export type Proof = ReturnType<typeof proofIn>;
 export type Step = Proof["steps"][number];
-export type Test = ReturnType<typeof testIn>;
+export type Test = ReturnType<typeof parseTestCase>;
 
-/** The tests with a result. */
+/** Returns the test cases with the given outcome. */
 export function testsOf({ steps }: Proof, state: Test["state"]): readonly Test[] {
   return steps.flatMap(({ tests }) => tests.filter((test) => test.state === state));
 }

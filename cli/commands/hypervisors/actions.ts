@@ -5,67 +5,67 @@ import { jsonOption, stackOption } from "../../lib/pulumi/stackOptions";
 const actions = {
   drain: {
     form: "HOSTS",
-    does: "Moves all virtual machines away, and first names those that can't move.",
+    does: "Migrate all VMs off the hosts, after listing any VMs that can't be migrated.",
     example: "drain kvm1 kvm2",
     also: ["cordon", "disable", "empty", "evacuate", "flush", "maintenance"],
   },
   patch: {
     form: "HOSTS | --all",
     does:
-      "Host by host: moves the virtual machines away, updates the system, restarts where that is needed, tries a virtual\n" +
-      "machine, and takes the host into service again.",
+      "Patch one host at a time: drain it, update its packages, reboot if needed, start a test VM,\n" +
+      "and return the host to service.",
     example: "patch --all",
     own: ["all"],
     also: ["reboot", "restart", "update", "upgrade"],
   },
   resume: {
     form: "HOSTS",
-    does: "Ends a maintenance, or takes a host back that had died.",
+    does: "End maintenance, or return a failed host to service.",
     example: "resume kvm1",
     also: ["activate", "enable", "uncordon", "undrain"],
   },
   forecast: {
     form: "",
-    does: "Says which virtual machines would start elsewhere if a host died.",
+    does: "Show which VMs would fail over if a host failed.",
     example: "forecast --without kvm1,kvm2",
     own: ["without"],
     also: ["simulate", "check", "plan"],
   },
   dead: {
     form: "HOST",
-    does: "You have seen that this host is off: its virtual machines start elsewhere.",
+    does: "Confirm that a host is powered off, so that its VMs fail over.",
     example: "dead kvm1",
     also: ["fence", "kill", "lost", "off"],
   },
 } as const;
 
-/** What people look for here and find elsewhere. */
+/** Hints for subcommands that users may expect here, but that are covered elsewhere. */
 const elsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
-    ["add", "create", "delete", "enrol", "enroll", "remove"].map((word) => [
-      word,
-      "change the list `hypervisors` in the stack's file, and run up",
+    ["add", "create", "delete", "enrol", "enroll", "remove"].map((name) => [
+      name,
+      "edit `hypervisors` in the stack configuration file, then run up",
     ]),
   ),
   ...Object.fromEntries(
-    ["get", "list", "ls", "show", "status"].map((word) => [word, "status shows the hypervisors"]),
+    ["get", "list", "ls", "show", "status"].map((name) => [name, "run status to list the hosts"]),
   ),
 };
 
-/** The verb `hypervisors`. */
+/** Specification of the `hypervisors` command. */
 export const declaration = {
   verb: "hypervisors",
-  does: "Takes hypervisors out of service for a maintenance, and back.",
+  does: "Drain, patch and resume KVM hosts.",
   example: "drain kvm1 kvm2",
   forms: actionList(actions),
   actions,
   elsewhere,
   options: {
-    all: flag("all hypervisors of the stack"),
-    without: option("HOSTS", "as if these hosts were removed, such as kvm1,kvm2"),
+    all: flag("select all hosts of the stack"),
+    without: option("HOSTS", "exclude these hosts from the forecast, such as kvm1,kvm2"),
     stack: stackOption,
     json: jsonOption,
   },
-  notes: `A command that was interrupted goes on when it runs again.
-Exit code: 0 all is done, 1 a part isn't or the cluster doesn't answer, 2 wrong options.`,
+  notes: `If a command is interrupted, run it again to resume.
+Exit codes: 0 success, 1 incomplete or the cluster is unreachable, 2 invalid options.`,
 } as const satisfies ActiveVerb<keyof typeof actions>;

@@ -1,31 +1,34 @@
-import { shell } from "../../../components/util";
+import { CodedError, shell } from "../../../components/util";
+import { commandName } from "../../lib/args/parse";
 import { jobStatus } from "../../lib/frontend/jobResults";
-import { awaitJob, jobOf } from "../../lib/frontend/jobs";
+import { awaitJob, findJobPod, jobOf } from "../../lib/frontend/jobs";
 import type { FrontEndPod } from "../../lib/frontend/pods";
 import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
-import { Failure } from "../../lib/util/errors";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
+import type { Log } from "../../lib/kubernetes/execStreams";
+import { UsageError } from "../../lib/util/errors";
+import { type JsonObject, objectAt, objectsAt } from "../../lib/util/json";
 
-/** Patches hosts by a Job, since only Jobs have the login for that, and passes its log on. Answers whether all is done. */
+/** Patches hosts in a Job, which has the SSH credentials, and streams its log. Returns true on success. */
 export async function patch(
   api: Api,
   { name, namespace }: FrontEndPod,
   hosts: readonly string[],
-  hear: (text: string) => void,
+  onOutput: (text: string) => void,
   pause: () => Promise<void>,
 ): Promise<boolean> {
-  const address = { apiVersion: "batch/v1", kind: "CronJob", name: `${name}-patch`, namespace };
-  const cronJob = await api.find(address);
+  const ref = { apiVersion: "batch/v1", kind: "CronJob", name: `${name}-patch`, namespace };
+  const cronJob = await api.find(ref);
   if (cronJob === undefined) {
-    throw new Failure(
-      `${name} has no login for its hypervisors; set enrolment.login, and run npm run up.`,
+    throw new UsageError(
+      "HostLoginMissing",
+      `Front-end ${name} has no credentials for its hosts. Set enrolment.login, then run ${commandName} up.`,
     );
   }
   const job = addressOf(await api.create(withHosts(jobOf(cronJob), hosts)));
-  hear(`The Job ${job.name} works in the cluster, also without this command.\n`);
-  const end = shell`kubectl -n ${namespace} delete job ${job.name}`;
-  hear(`To end it: ${end}. The same command then goes on.\n`);
-  return followed(api, job, hear, pause);
+  onOutput(`Job ${job.name} runs in the cluster and continues if you interrupt this command.\n`);
+  const stop = shell`kubectl -n ${namespace} delete job ${job.name}`;
+  onOutput(`To stop the Job, run ${stop}. Rerun this command to resume.\n`);
+  return followJob(api, job, onOutput, pause);
 }
 
 function withHosts(job: JsonObject, hosts: readonly string[]): JsonObject {
@@ -33,39 +36,26 @@ function withHosts(job: JsonObject, hosts: readonly string[]): JsonObject {
   const pod = objectAt(template, "spec");
   const variable = { name: "OPENNEBULA_HOSTS", value: hosts.join(" ") };
   const containers = objectsAt(pod, "containers").map((container) => {
-    const others = objectsAt(container, "env").filter((one) => one["name"] !== variable.name);
+    const others = objectsAt(container, "env").filter((entry) => entry["name"] !== variable.name);
     return { ...container, env: [...others, variable] };
   });
-  const spec = {
-    ...objectAt(job, "spec"),
-    template: { ...template, spec: { ...pod, containers } },
-  };
-  return { ...asObject(job), spec };
+  const patched = { ...template, spec: { ...pod, containers } };
+  return { ...job, spec: { ...objectAt(job, "spec"), template: patched } };
 }
 
-/** Passes a Job's log on until it ends. */
-async function followed(
-  api: Api,
-  job: Address,
-  hear: (text: string) => void,
-  pause: () => Promise<void>,
-): Promise<boolean> {
-  let heard = 0;
-  const look = async (found: JsonObject | undefined): Promise<boolean | undefined> => {
-    const state = found && jobStatus(found);
-    const log = await logOf(api, job);
-    hear(log.slice(heard));
-    heard = Math.max(heard, log.length);
-    if (state === undefined) throw new Error(`The Job ${job.name} was deleted.`);
-    if (state.state === "running") return undefined;
-    if (state.reason !== undefined) hear(`${state.reason}\n`);
-    return state.state === "done";
+/** Streams a Job's log until the Job finishes. Returns true if it succeeded. */
+function followJob(api: Api, job: Address, onOutput: Log, pause: () => Promise<void>) {
+  let offset = 0;
+  const poll = async (current: JsonObject | undefined): Promise<boolean | undefined> => {
+    const status = current && jobStatus(current);
+    const pod = await findJobPod(api, job);
+    const log = pod === undefined ? "" : await api.log(addressOf(pod));
+    onOutput(log.slice(offset));
+    offset = Math.max(offset, log.length);
+    if (status === undefined) throw new CodedError("JobDeleted", `Job ${job.name} was deleted.`);
+    if (status.state === "running") return undefined;
+    if (status.reason !== undefined) onOutput(`${status.reason}\n`);
+    return status.state === "done";
   };
-  return awaitJob(api, job, look, pause);
-}
-
-async function logOf(api: Api, { name, namespace = "" }: Address): Promise<string> {
-  const pods = await api.list("v1", "Pod", namespace);
-  const pod = pods.find((one) => textAt(one, "metadata", "labels", "job-name") === name);
-  return pod === undefined ? "" : api.log(addressOf(pod));
+  return awaitJob(api, job, poll, pause);
 }

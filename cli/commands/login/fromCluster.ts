@@ -1,3 +1,4 @@
+import { CodedError } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import { withBalancer } from "../../lib/evaluate/resources/placeholders";
 import { passwordOf } from "../../lib/frontend/adminPassword";
@@ -12,15 +13,15 @@ import type { JsonObject } from "../../lib/util/json";
 import { enumeratedBriefly } from "../../lib/util/text";
 import { isOff, type Login, type Logins } from "./fromState";
 
-/** Logins to a stack's front-ends as the cluster has them, whatever Pulumi's state says. */
+/** Reads the logins of a stack's front-ends from the cluster, independently of the Pulumi state. */
 export async function runningLogins(options: Options, tools: Tools): Promise<Logins> {
   const { stack, cluster } = await openStack(options, tools);
   const declared = frontEndsOf(stack).map(addressOf);
-  const found = await Promise.all(declared.map((one) => cluster.api.find(one)));
-  const running = found.filter((one) => one !== undefined);
-  if (running.length === 0) throw await missing(options.stack, declared, cluster);
-  const logins = running.map((one) =>
-    loginTo(cluster.api, one, stack.sunstones?.[nameOf(one) ?? ""]),
+  const found = await Promise.all(declared.map((ref) => cluster.api.find(ref)));
+  const running = found.filter((statefulSet) => statefulSet !== undefined);
+  if (running.length === 0) throw await createNotDeployedError(options.stack, declared, cluster);
+  const logins = running.map((statefulSet) =>
+    readLogin(cluster.api, statefulSet, stack.sunstones?.[nameOf(statefulSet) ?? ""]),
   );
   return {
     logins: await Promise.all(logins),
@@ -29,40 +30,33 @@ export async function runningLogins(options: Options, tools: Tools): Promise<Log
   };
 }
 
-async function loginTo(
-  api: Api,
-  statefulSet: JsonObject,
-  sunstone: string | undefined,
-): Promise<Login> {
+async function readLogin(api: Api, statefulSet: JsonObject, sunstone?: string): Promise<Login> {
   const service = { ...addressOf(statefulSet), apiVersion: "v1", kind: "Service" };
-  const [balancer] = addressesOf((await api.find(service)) ?? {});
-  return {
-    frontEnd: service.name,
-    address:
-      sunstone === undefined
-        ? isOff
-        : (withBalancer(sunstone, balancer) ?? "has no address of the load balancer yet"),
-    user: "oneadmin",
-    password: await passwordOf(api, statefulSet),
-  };
+  const [loadBalancer] = addressesOf((await api.find(service)) ?? {});
+  const url = sunstone === undefined ? isOff : withBalancer(sunstone, loadBalancer);
+  const address = url ?? "has no load balancer address yet";
+  const password = await passwordOf(api, statefulSet);
+  return { frontEnd: service.name, address, user: "oneadmin", password };
 }
 
-async function missing(
+async function createNotDeployedError(
   stack: string,
   declared: readonly Address[],
   { api, name }: Cluster,
 ): Promise<Error> {
-  const sought = declared.map(placeOf);
-  // Not everybody may look into each namespace.
+  const sought = declared.map(formatRef);
+  // The user may not be allowed to list StatefulSets in all namespaces.
   const all = await api.list("apps/v1", "StatefulSet").catch(() => []);
-  const [other, ...more] = all.filter(isFrontEnd).map((one) => placeOf(addressOf(one)));
-  const what = `${enumeratedBriefly(sought) || "none is declared"}, ${name}`;
-  const problem = `Stack "${stack}" has no front-end yet (${what})`;
-  if (other === undefined) return new Error(`${problem}; deploy it with ${commandName} up.`);
-  const others = more.length === 0 ? `${other} runs` : `${enumeratedBriefly([other, ...more])} run`;
-  return new Error(`${problem}. But ${others} there: choose its stack with --stack.`);
+  const others = all.filter(isFrontEnd).map(addressOf).map(formatRef);
+  const expected = `${enumeratedBriefly(sought) || "none is declared"}, ${name}`;
+  const hint =
+    others.length === 0
+      ? `Deploy it with ${commandName} up.`
+      : `The cluster runs ${enumeratedBriefly(others)}. Select the matching stack with --stack.`;
+  const message = `Stack "${stack}" has no deployed front-end (${expected}). ${hint}`;
+  return new CodedError("NotDeployed", message);
 }
 
-function placeOf({ name, namespace = "default" }: Address): string {
+function formatRef({ name, namespace = "default" }: Address): string {
   return `${name} in namespace ${namespace}`;
 }

@@ -6,7 +6,7 @@ import type { Options } from "../../lib/pulumi/stackOptions";
 import { plain } from "../../lib/pulumi/state/checkpoint";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
 
-/** Login to a front-end. */
+/** The Sunstone URL and credentials of a front-end. */
 export interface Login {
   readonly frontEnd: string;
   readonly address: string;
@@ -14,53 +14,54 @@ export interface Login {
   readonly password: string;
 }
 
-/** What a login asks of the cluster. */
+/** The API methods that password verification needs. */
 export type Asked = Pick<Api, "exec" | "find" | "list">;
 
-/** Logins, and the way to the front-ends that have to accept them. */
+/** Logins, with what is needed to verify them against the running front-ends. */
 export interface Logins {
   readonly logins: readonly Login[];
   readonly statefulSets: readonly Address[];
   readonly connect: () => Promise<Asked>;
 }
 
-/** Where Sunstone is without FireEdge. */
+/** Shown instead of the Sunstone URL if FireEdge is disabled. */
 export const isOff = "is off";
 
 /**
- * Logins in Pulumi's state; undefined if it lacks one. An `up` that failed leaves a front-end without outputs, and the state
- * may be lost, or nobody may have its passphrase.
+ * Reads the logins from the Pulumi state. Returns undefined if any is unavailable: a failed `up` leaves a front-end
+ * without outputs, and the state or its passphrase may be lost.
  */
 export async function recordedLogins(options: Options, tools: Tools): Promise<Logins | undefined> {
   const backend = await backendOf(options, tools).catch(() => undefined);
   const state = await backend?.state("--show-secrets").catch(() => undefined);
   const resources = objectsAt(state, "deployment", "resources");
-  const frontEnds = resources.filter((one) => one["type"] === componentType);
-  const logins = frontEnds.flatMap((one) => loginOf(one) ?? []);
+  const frontEnds = resources.filter((resource) => resource["type"] === componentType);
+  const logins = frontEnds.flatMap((resource) => parseLogin(resource) ?? []);
   if (logins.length === 0 || logins.length < frontEnds.length) return undefined;
-  const onlyPulumiKnows = { provider: { isEncrypted: true } };
+  const encryptedProvider = { provider: { isEncrypted: true } };
   return {
     logins,
-    statefulSets: frontEnds.map(statefulSetOf),
+    statefulSets: frontEnds.map(toStatefulSetRef),
     connect: async () =>
-      (await openCluster(options, onlyPulumiKnows, Promise.resolve(backend), tools)).api,
+      (await openCluster(options, encryptedProvider, Promise.resolve(backend), tools)).api,
   };
 }
 
-function loginOf(component: JsonObject): Login | undefined {
+function parseLogin(component: JsonObject): Login | undefined {
   const outputs = valueAt(component, "outputs");
   const endpoints = valueAt(outputs, "endpoints");
   const password = plain(valueAt(outputs, "oneadminPassword"));
   if (endpoints === undefined || password === undefined) return undefined;
   const address = textAt(endpoints, "fireedge") ?? isOff;
-  return { frontEnd: nameIn(component), address, user: "oneadmin", password };
+  return { frontEnd: getComponentName(component), address, user: "oneadmin", password };
 }
 
-function nameIn(component: JsonObject): string {
+function getComponentName(component: JsonObject): string {
   return textAt(component, "urn")?.split("::").at(-1) ?? "";
 }
 
-function statefulSetOf(component: JsonObject): Address {
+function toStatefulSetRef(component: JsonObject): Address {
+  const name = getComponentName(component);
   const namespace = textAt(component, "outputs", "namespace");
-  return { apiVersion: "apps/v1", kind: "StatefulSet", name: nameIn(component), namespace };
+  return { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
 }

@@ -1,40 +1,30 @@
-import { describeOutage } from "../../../components/replicas";
-import { findReplicas } from "../../lib/frontend/replicas";
+import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
 import { type Address, ApiError } from "../../lib/kubernetes/client";
 import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
 import { isReady } from "../../lib/kubernetes/podStatus";
-import { inOneLine } from "../../lib/terminal/output";
 import { inTime } from "../../lib/util/async";
 import type { Asked, Logins } from "./fromState";
 
-/** Reports each replica on a failed node, and each front-end that rejects oneadmin's password. Gives up after five seconds. */
+/** Returns warnings about replicas on failed nodes and about rejected passwords. Gives up after five seconds. */
 export async function refusals({ statefulSets, connect }: Logins): Promise<string[]> {
   const api = connect();
-  const asked = statefulSets.map(async (one) => {
-    const answer = api.then((connected) => isRefused(connected, one));
-    const outages = api.then((connected) => listNodeOutages(connected, one));
-    const [rejects, notes] = await Promise.all([inTime(answer, 5, false), inTime(outages, 5, [])]);
-    return rejects ? [...notes, sentence(one)] : notes;
+  const checks = statefulSets.map(async (ref) => {
+    const rejection = api.then((connected) => isPasswordRejected(connected, ref));
+    const replicas = api.then((connected) => findReplicas(connected, ref.name, ref.namespace));
+    const outages = inTime(replicas.then(describeNodeOutages), 5, []);
+    if (!(await inTime(rejection, 5, false))) return outages;
+    return [
+      ...(await outages),
+      `OpenNebula on ${ref.name} rejects this password because it was changed in OpenNebula. ` +
+        'See "Reset a lost oneadmin password" in docs/security/key-rotation.md.',
+    ];
   });
-  return (await Promise.all(asked)).flat();
+  return (await Promise.all(checks)).flat();
 }
 
-async function listNodeOutages(api: Asked, { name, namespace }: Address): Promise<string[]> {
-  return (await findReplicas(api, name, namespace))
-    .filter(({ outage }) => outage?.cause === "nodeDown")
-    .map((replica) => inOneLine(describeOutage(replica) ?? ""));
-}
-
-function sentence({ name }: Address): string {
-  return (
-    `OpenNebula on ${name} refuses this password: somebody has changed it there. ` +
-    'The page docs/security/key-rotation.md says how to set it back, under "Reset a lost oneadmin password".'
-  );
-}
-
-async function isRefused(api: Asked, address: Address): Promise<boolean> {
+async function isPasswordRejected(api: Asked, ref: Address): Promise<boolean> {
   try {
-    const statefulSet = await api.find(address);
+    const statefulSet = await api.find(ref);
     if (statefulSet === undefined) return false;
     const pod = await commandingPod(api, statefulSet);
     if (!isReady((await api.find(pod)) ?? {})) return false;

@@ -6,13 +6,13 @@ import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../lib
 export interface ServiceStatus {
   readonly name: string;
   readonly type: string;
-  /** External addresses; the cluster IP of a Service that has none by its type. */
+  /** External addresses, or the cluster IP of a ClusterIP Service without external addresses. */
   readonly addresses: readonly string[];
-  /** Such as "oned 2633/TCP", with the node port for the type NodePort. */
+  /** Ports such as "oned 2633/TCP". A NodePort Service lists its node ports. */
   readonly ports: readonly string[];
 }
 
-/** The status of a Service; undefined for a headless one. */
+/** Returns the status of a Service, or undefined for a headless Service. */
 export function serviceStatus(service: JsonObject): ServiceStatus | undefined {
   const spec = objectAt(service, "spec");
   const clusterIp = textAt(spec, "clusterIP") ?? "None";

@@ -4,30 +4,30 @@ import type { Api } from "../../lib/kubernetes/client";
 import { namespaceOf } from "../../lib/kubernetes/objectMeta";
 import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
 
-/** The end of the certificate on a front-end's ports, ISO 8601 in UTC; undefined without one, or if nobody may read it. */
+/** Returns when a front-end's TLS certificate expires (ISO 8601, UTC), or undefined if it can't be read. */
 export async function certificateEnd(
   api: Pick<Api, "find">,
   statefulSet: JsonObject | undefined,
 ): Promise<string | undefined> {
   const volumes = objectsAt(statefulSet, "spec", "template", "spec", "volumes");
-  const volume = volumes.find((one) => one["name"] === "certificate");
+  const volume = volumes.find(({ name }) => name === "certificate");
   const name = textAt(volume, "secret", "secretName");
   if (name === undefined) return undefined;
   const namespace = statefulSet && namespaceOf(statefulSet);
   try {
     const secret = await api.find({ apiVersion: "v1", kind: "Secret", name, namespace });
-    const text = Buffer.from(textAt(secret, "data", "tls.crt") ?? "", "base64");
-    return new Date(new X509Certificate(text).validTo).toISOString();
+    const pem = Buffer.from(textAt(secret, "data", "tls.crt") ?? "", "base64");
+    return new Date(new X509Certificate(pem).validTo).toISOString();
   } catch {
     return undefined;
   }
 }
 
-const day = 24 * 3600 * 1000;
+const dayMs = 24 * 3600 * 1000;
 
-/** What there is to do about a certificate; undefined if it is good for two weeks more, which is when the alert begins. */
-export function certificateLine(end: string | undefined, now: number): string | undefined {
-  if (end === undefined || Date.parse(end) > now + 14 * day) return undefined;
-  const verb = Date.parse(end) > now ? "expires" : "expired";
-  return `${verb} on ${end.slice(0, 10)}: ${commandName} up --refresh renews a self-signed one; replace your own`;
+/** Formats a warning if the certificate expires within 14 days, which is also the threshold of the alert. */
+export function certificateLine(expiry: string | undefined, now: number): string | undefined {
+  if (expiry === undefined || Date.parse(expiry) > now + 14 * dayMs) return undefined;
+  const verb = Date.parse(expiry) > now ? "expires" : "expired";
+  return `${verb} on ${expiry.slice(0, 10)}: run ${commandName} up --refresh to renew a self-signed certificate, or replace your custom certificate`;
 }

@@ -8,25 +8,25 @@ import { statusTable } from "./table";
 
 const declaration = {
   verb: "status",
-  does: "Shows the deployed front-end, and where it differs from the stack's file. Changes nothing.",
+  does: "Show the state of the deployed front-end and any drift from the stack configuration. Changes nothing.",
   example: "--stack live",
   options: { stack: stackOption, json: jsonOption },
-  notes: "Exit code: 0 the status is shown, 1 the cluster doesn't answer, 2 wrong options.",
+  notes: "Exit codes: 0 success, 1 the cluster is unreachable, 2 invalid options.",
 } as const;
 
-/** Runs the verb `status`. */
+/** Runs the `status` command. */
 export async function status(args: readonly string[], tools: Tools): Promise<Answer> {
   const options = await readOptions(declaration, args, tools);
   if (options === undefined) return { text: usageOf(declaration), code: 0 };
   const { stack, backend, cluster } = await openStack(options, tools);
-  const record = backend.then((one) => one && readRecord(one)).catch(() => undefined);
-  const found = await stackStatus(cluster.api, stack);
-  if (options.json) return { text: `${JSON.stringify(found, null, 2)}\n`, code: 0 };
+  const record = backend.then((opened) => opened && readRecord(opened)).catch(() => undefined);
+  const result = await stackStatus(cluster.api, stack);
+  if (options.json) return { text: `${JSON.stringify(result, null, 2)}\n`, code: 0 };
   const plans = await record;
-  const sum =
+  const accuracy =
     plans === undefined
       ? ""
-      : `\n\`up\` predicted ${plans.announced} changes; ${plans.right} were right.\n`;
-  const table = statusTable(found, Date.now()) + sum;
+      : `\nPlan accuracy: ${plans.right} of ${plans.announced} changes predicted by \`up\` matched.\n`;
+  const table = statusTable(result, Date.now()) + accuracy;
   return { text: `Stack ${options.stack}, ${cluster.name}\n\n${table}`, code: 0 };
 }

@@ -1,63 +1,58 @@
 import { commandName } from "../../lib/args/parse";
 import { countsOf, type Findings, findingsIn } from "../../lib/frontend/checkFindings";
 import type { Address, Api } from "../../lib/kubernetes/client";
-import { isObject, textAt } from "../../lib/util/json";
+import { truncateLines } from "../../lib/terminal/truncateLines";
+import { isObject, jsonIn, textAt } from "../../lib/util/json";
 import { enumeratedBriefly } from "../../lib/util/text";
 import { agoText } from "../../lib/util/time";
 
-/** The last comparison of OpenNebula with its hypervisors, which the front-end makes by itself. */
+/** Result of the last periodic consistency check that the front-end ran. */
 export interface Agreement extends Findings {
-  /** Time of the comparison, ISO 8601 in UTC; undefined before the first one. */
+  /** Time of the check (ISO 8601, UTC). Undefined before the first check. */
   readonly time: string | undefined;
-  /** Reason why a later one failed. */
+  /** Why a later check failed. */
   readonly error: string | undefined;
-  /** After a restore: why nothing starts or moves by itself, and what is missing. */
+  /** Set after a restore: why automatic VM starts and migrations are suspended. */
   readonly unknown?: string | undefined;
 }
 
-/** Reads the last result in the front-end's pod; undefined before the first one, and with an image of a former release. */
+/** Reads the last result from the front-end's pod. Returns undefined before the first check and with older images. */
 export async function lastAgreement(
   api: Pick<Api, "exec">,
   pod: Address,
 ): Promise<Agreement | undefined> {
-  try {
-    const said: unknown = JSON.parse(await api.exec(pod, "sshd", ["cat", "/run/one/check.json"]));
-    if (!isObject(said)) return undefined;
-    const text = (key: string) => textAt(said, key);
-    return {
-      ...findingsIn(said),
-      time: text("time"),
-      error: text("error"),
-      unknown: text("unknown"),
-    };
-  } catch {
-    return undefined;
-  }
+  const output = await api.exec(pod, "sshd", ["cat", "/run/one/check.json"]).catch(() => "");
+  const result = jsonIn(output);
+  if (!isObject(result)) return undefined;
+  const [time, error, unknown] = ["time", "error", "unknown"].map((key) => textAt(result, key));
+  return { ...findingsIn(result), time, error, unknown };
 }
 
-const most = 5;
+const maxLines = 5;
 
-/** The comparison in words, with each danger in a line of its own. */
+/** Formats the result for the status table, with one line per critical finding. */
 export function agreementLines(
   { time, error, unknown, findings, notCompared }: Agreement,
   now: number,
 ): (string | undefined)[] {
-  const dangers = findings.filter(({ severity }) => severity === "danger");
-  const leftOff = findings.filter(({ id }) => id.startsWith("left-off-"));
+  const dangers = findings
+    .filter(({ severity }) => severity === "danger")
+    .map(({ sentence }) => `danger: ${sentence}`);
+  const leftOff = findings
+    .filter(({ id }) => id.startsWith("left-off-"))
+    .map(({ sentence, advice }) => `${sentence} ${advice ?? ""}`);
   const counts = countsOf(findings);
   const result =
     counts === ""
-      ? "OpenNebula and its hypervisors agree"
-      : `${counts}; ${commandName} check says what to do`;
+      ? "OpenNebula is consistent with its hosts"
+      : `${counts} (run ${commandName} check for details)`;
   const hosts = enumeratedBriefly(notCompared.map(({ host }) => host));
   return [
-    unknown && `nothing starts or moves by itself, since ${unknown}`,
-    time === undefined ? "never compared" : `${result}, ${agoText(time, now)}`,
-    ...dangers.slice(0, most).map(({ sentence }) => `danger: ${sentence}`),
-    dangers.length > most ? `and ${dangers.length - most} more dangers` : undefined,
-    ...leftOff.slice(0, most).map(({ sentence, advice }) => `${sentence} ${advice ?? ""}`),
-    leftOff.length > most ? `and ${leftOff.length - most} more that stay off` : undefined,
-    hosts === "" ? undefined : `not compared: ${hosts}`,
-    error && `the last comparison failed: ${error}`,
+    unknown && `automatic VM starts and migrations are suspended because ${unknown}`,
+    time === undefined ? "never checked" : `${result}, ${agoText(time, now)}`,
+    ...truncateLines(dangers, maxLines, (count) => `and ${count} more critical findings`),
+    ...truncateLines(leftOff, maxLines, (count) => `and ${count} more VMs that remain off`),
+    hosts === "" ? undefined : `not checked: ${hosts}`,
+    error && `the last check failed: ${error}`,
   ];
 }

@@ -1,19 +1,19 @@
-import { asObject, type JsonObject, textAt } from "../../lib/util/json";
+import { type JsonObject, textAt } from "../../lib/util/json";
 import { agoText } from "../../lib/util/time";
 
-/** The second copy of backups. */
+/** Status of backup replication to a secondary repository. */
 export interface CopyStatus {
-  /** Argument that declares the copied backups. */
+  /** The component input whose backups are replicated. */
   readonly copied: "backup" | "vmBackup";
-  /** Time of the last copy, ISO 8601 in UTC; undefined before the first one. */
+  /** Time of the last copy (ISO 8601, UTC). Undefined before the first copy. */
   readonly time: string | undefined;
-  /** Time until which nobody can delete the copy, ISO 8601 in UTC; undefined if it isn't locked. */
+  /** Time until which the copy is immutable (ISO 8601, UTC). Undefined without Object Lock. */
   readonly lockedUntil: string | undefined;
-  /** Reason why a later copy failed. */
+  /** Why a later copy failed. */
   readonly error: string | undefined;
 }
 
-/** Reads what the Jobs have written. RESOURCES are the names of what the stack declares. */
+/** Parses the result ConfigMap of the copy Jobs. `resources` lists the names of the stack's resources. */
 export function copyStatuses(
   frontEnd: string,
   resources: readonly string[],
@@ -23,27 +23,21 @@ export function copyStatuses(
   return (["backup", "vmBackup"] as const)
     .filter((copied) => resources.includes(`${frontEnd}-${jobs[copied]}`))
     .map((copied) => {
-      const text = textAt(result, "data", copied) ?? "{}";
-      const written = asObject(JSON.parse(text) as JsonObject);
-      const [time, lockedUntil, error] = ["time", "lockedUntil", "error"].map((key) =>
-        textAt(written, key),
-      );
-      return { copied, time, lockedUntil, error };
+      const entry = JSON.parse(textAt(result, "data", copied) ?? "{}") as JsonObject;
+      const get = (key: string) => textAt(entry, key);
+      return { copied, time: get("time"), lockedUntil: get("lockedUntil"), error: get("error") };
     });
 }
 
-/** A copy in words. */
-export function copyLines(
-  { copied, time, lockedUntil, error }: CopyStatus,
-  now: number,
-): (string | undefined)[] {
-  const name = copied === "backup" ? "front-end" : "virtual machines";
+export function copyLines(status: CopyStatus, now: number): (string | undefined)[] {
+  const { copied, time, lockedUntil, error } = status;
+  const name = copied === "backup" ? "front-end" : "VMs";
   const lock =
     lockedUntil === undefined
-      ? "not locked: anybody with its key can delete it"
-      : `nobody can delete it before ${lockedUntil}`;
+      ? "not immutable: anyone with the access key can delete it"
+      : `immutable until ${lockedUntil}`;
   return [
     time === undefined ? `${name}: none yet` : `${name}: ${agoText(time, now)}, ${lock}`,
-    error && `${name}: the last one failed: ${error}`,
+    error && `${name}: the last copy failed: ${error}`,
   ];
 }

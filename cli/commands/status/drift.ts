@@ -17,121 +17,121 @@ import {
   objectAt,
 } from "../../lib/util/json";
 
-/** Difference between an object in the cluster and the stack's file. */
+/** Drift between a live object and its desired state. */
 export interface Difference {
   /** Such as "StatefulSet one". */
   readonly object: string;
-  /** Each field with its value in the cluster and the declared one, or one sentence. */
+  /** One entry per field, with the live and the desired value, or a single message about the whole object. */
   readonly fields: readonly string[];
 }
 
-/** What is said of an object that isn't there. */
+/** Drift message for an object that is missing from the cluster. */
 export const absent = "doesn't exist";
 
-/** Facts about the whole stack that a comparison needs. */
-interface Context {
+interface DriftContext {
   readonly api: Api;
-  /** Tags of images that are built: the cluster has their digests. */
+  /** Tags of the images that the stack builds. Live objects refer to these images by digest. */
   readonly built: readonly string[];
-  /** The stack has values that only a deployment knows, which digests in it depend on. */
+  /** True if the stack has values that are unknown until deployment, which makes configuration digests unreliable. */
   readonly hasUnknowns: boolean;
 }
 
-/** Compares the cluster with the stack's file, except for values that only a deployment knows. */
+/** Compares the live objects with the desired state, ignoring values that are unknown until deployment. */
 export async function differencesOf(
   api: Api,
   { pairs, leftOver }: LiveStack,
   built: readonly string[],
 ): Promise<Difference[]> {
   const hasUnknowns = pairs.some(({ declared }) => isMade(declared));
-  const found = pairs.map((pair) => differencesIn({ api, built, hasUnknowns }, pair));
-  const changed = (await Promise.all(found)).filter(({ fields }) => fields.length > 0);
+  const pending = pairs.map((pair) => detectObjectDrift({ api, built, hasUnknowns }, pair));
+  const changed = (await Promise.all(pending)).filter(({ fields }) => fields.length > 0);
   const extra = leftOver.map((object) => ({
-    object: titleOf(object),
-    fields: ["is there, and the stack doesn't declare it"],
+    object: formatTitle(object),
+    fields: ["exists but isn't declared in the stack"],
   }));
   return [...changed, ...extra];
 }
 
-function titleOf(object: JsonObject): string {
+function formatTitle(object: JsonObject): string {
   return `${kindOf(object)} ${nameOf(object) ?? ""}`;
 }
 
-async function differencesIn(
-  context: Context,
-  { resource, declared, live }: Pair,
-): Promise<Difference> {
-  const object = titleOf(declared);
+async function detectObjectDrift(context: DriftContext, pair: Pair): Promise<Difference> {
+  const { resource, declared, live } = pair;
+  const object = formatTitle(declared);
   if (live === undefined) return { object, fields: [absent] };
-  const updated = withIgnored(declared, comparable(live), resource.ignored);
-  const changes = await changesOf(context.api, updated, live);
-  return { object, fields: changes.filter((one) => isKnown(context, one)).map(fieldLine) };
+  const updated = withIgnored(declared, omitServerFields(live), resource.ignored);
+  const changes = await listChanges(context.api, updated, live);
+  const drifted = changes.filter((change) => isRealDrift(context, change));
+  return { object, fields: drifted.map(fieldLine) };
 }
 
-/** Changes that an update would make, by a dry run. If that is refused, the declared fields are compared. */
-async function changesOf(api: Api, declared: JsonObject, live: JsonObject): Promise<FieldChange[]> {
+/** Returns the changes of a dry-run apply or, if the dry run is rejected, the differences in the declared fields. */
+async function listChanges(api: Api, declared: JsonObject, live: JsonObject) {
   const isSecret = kindOf(declared) === "Secret";
-  // The content of a Secret is unknown here. Our own field manager doesn't remove what it leaves out.
+  // Secret data is unknown here. Applying as a separate field manager keeps the omitted data from showing as removed.
   const { data: _, stringData: __, ...visible } = declared;
   const applied = isSecret ? visible : declared;
   try {
-    const result = await api.dryRunApply(applied, isSecret ? ownManager : managerOf(live));
-    return fieldChanges(comparable(live), comparable(result));
+    const manager = isSecret ? statusManager : findFieldManager(live);
+    const result = await api.dryRunApply(applied, manager);
+    return fieldChanges(omitServerFields(live), omitServerFields(result));
   } catch (error) {
     if (!(error instanceof ApiError) || ![403, 422].includes(error.code)) throw error;
-    const compared = comparable(asObject(declaredPart(live, applied)));
-    return fieldChanges(compared, comparable(applied)).filter(isOtherQuantity);
+    const compared = omitServerFields(asObject(pickDeclared(live, applied)));
+    return fieldChanges(compared, omitServerFields(applied)).filter(differsInValue);
   }
 }
 
-const ownManager = "opennebula-status";
+const statusManager = "opennebula-status";
 
-/** The field manager that applied the object. Only a dry run as this one removes fields that aren't declared any more. */
-function managerOf(live: JsonObject): string {
-  // Jobs store their results under names that begin with ours.
+/** Returns the manager that applied the object. Only a dry run as that manager shows fields that would be removed. */
+function findFieldManager(live: JsonObject): string {
+  // Skip the "opennebula-" managers, which Jobs use to store their results.
   const other = listApplyManagers(live).find((name) => !name.startsWith("opennebula-"));
-  return findPulumiManager(live) ?? other ?? ownManager;
+  return findPulumiManager(live) ?? other ?? statusManager;
 }
 
 const serverFields =
   /^(creationTimestamp|generation|managedFields|resourceVersion|selfLink|uid)$|^(pulumi\.com|deployment\.kubernetes\.io|pv\.kubernetes\.io|volume\.(beta\.)?kubernetes\.io)\//;
 
-/** The object without the fields that the API server and Pulumi's provider write for themselves. */
-function comparable(object: JsonObject): JsonObject {
+/** Removes the status and the metadata that the API server and the Pulumi provider maintain. */
+function omitServerFields(object: JsonObject): JsonObject {
   const { status: _, ...rest } = object;
-  const own = (value: JsonObject): JsonObject =>
+  const filterFields = (value: JsonObject): JsonObject =>
     Object.fromEntries(Object.entries(value).filter(([key]) => !serverFields.test(key)));
-  const { annotations, ...metadata } = own(objectAt(object, "metadata"));
-  const kept = own(asObject(annotations));
+  const { annotations, ...metadata } = filterFields(objectAt(object, "metadata"));
+  const kept = filterFields(asObject(annotations));
   const isAnnotated = Object.keys(kept).length > 0;
   return { ...rest, metadata: { ...metadata, ...(isAnnotated && { annotations: kept }) } };
 }
 
-/** The parts of a live value that are declared. */
-function declaredPart(live: Json | undefined, declared: Json | undefined): Json | undefined {
+/** Reduces a live value to the fields that the desired value declares. */
+function pickDeclared(live: Json | undefined, declared: Json | undefined): Json | undefined {
   if (isObject(live) && isObject(declared)) {
-    const parts = mapObject(declared, (value, key) => declaredPart(live[key], value) ?? null);
+    const parts = mapObject(declared, (value, key) => pickDeclared(live[key], value) ?? null);
     return Object.fromEntries(Object.entries(parts).filter(([key]) => live[key] !== undefined));
   }
   if (!Array.isArray(live) || !Array.isArray(declared)) return live;
   return live.map((item, i) => {
     const name = asObject(item)["name"];
     const other =
-      name === undefined ? declared[i] : declared.find((one) => asObject(one)["name"] === name);
-    return other === undefined ? item : (declaredPart(item, other) ?? null);
+      name === undefined ? declared[i] : declared.find((entry) => asObject(entry)["name"] === name);
+    return other === undefined ? item : (pickDeclared(item, other) ?? null);
   });
 }
 
-// The API server stores "1000m" as "1".
-function isOtherQuantity({ before, after }: FieldChange): boolean {
+// Compare quantities by value, because the API server normalizes "1000m" to "1".
+function differsInValue({ before, after }: FieldChange): boolean {
   const [old, now] = [before, after].map((value) =>
     amountOf(typeof value === "object" ? "" : String(value)),
   );
   return Number.isNaN(old) || old !== now;
 }
 
-function isKnown({ built, hasUnknowns }: Context, { path, before, after }: FieldChange): boolean {
-  // The rollout's hash includes the StatefulSet's uid, which only the cluster knows.
+function isRealDrift({ built, hasUnknowns }: DriftContext, change: FieldChange): boolean {
+  const { path, before, after } = change;
+  // The rollout hash includes the StatefulSet's UID, which only the cluster knows.
   if (isMade(after) || path.includes("[OPENNEBULA_ROLLOUT]")) return false;
   if (hasUnknowns && /\[OPENNEBULA_[A-Z_]*DIGEST\]/.test(path)) return false;
   const isBuilt = typeof after === "string" && built.includes(after) && typeof before === "string";

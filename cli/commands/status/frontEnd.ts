@@ -4,14 +4,14 @@ import type { Replica } from "../../../components/replicas";
 import { type HypervisorStatus, hypervisorStatus } from "../../lib/frontend/hostStatus";
 import { backupStatus, type JobStatus, jobStatus } from "../../lib/frontend/jobResults";
 import { readReplicasOf } from "../../lib/frontend/replicas";
-import type { Address, Api } from "../../lib/kubernetes/client";
+import type { Api } from "../../lib/kubernetes/client";
 import {
   commandingPod,
   instanceOf,
   isFrontEnd,
   releaseOf,
 } from "../../lib/kubernetes/frontEndLabels";
-import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { getObjectKey, kindOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import { type LiveStack, liveStack, type Pair } from "../../lib/pulumi/liveObjects";
 import { type JsonObject, valueAt } from "../../lib/util/json";
@@ -29,81 +29,85 @@ import { type VmBackupStatus, vmBackupStatus } from "./vmBackups";
 export interface FrontEndStatus extends LeavingClaims {
   readonly name: string;
   readonly namespace: string;
-  /** OpenNebula's version; undefined if the front-end isn't deployed. */
+  /** OpenNebula version. Undefined if the front-end isn't deployed. */
   readonly version: string | undefined;
   readonly image: string | undefined;
   /** The first pod. */
   readonly pod: PodStatus | undefined;
-  /** The other pods, if it has several. */
+  /** The remaining pods, if there are several replicas. */
   readonly further?: readonly (PodStatus | undefined)[];
   /** Whether the front-end can write, and which failures it would survive. */
   readonly availability?: Availability;
   readonly services: readonly ServiceStatus[];
-  /** When the certificate on its ports ends, if it has one: ISO 8601 in UTC. */
+  /** Expiration time of the TLS certificate, if there is one (ISO 8601, UTC). */
   readonly certificateEnd?: string | undefined;
   readonly hypervisors: HypervisorStatus;
   readonly enrolment: JobStatus | undefined;
   readonly backup: LastBackup | undefined;
-  /** Backups of virtual machines, where the stack declares them. */
+  /** Status of VM backups, if they are configured. */
   readonly vmBackup?: VmBackupStatus;
-  /** Second copies of backups, where the stack declares them. */
+  /** Status of backup replication, if it is configured. */
   readonly copies?: readonly CopyStatus[];
-  /** The last comparison with the hypervisors, if there was one. */
+  /** Result of the last consistency check, if one has run. */
   readonly agreement?: Agreement;
 }
 
-/** The status of a stack. */
 export interface StackStatus {
   readonly frontEnds: readonly FrontEndStatus[];
-  /** Differences between the cluster and the stack's file. */
+  /** Drift between the cluster and the desired state. */
   readonly differences: readonly Difference[];
 }
 
-/** Reads the status of a stack from the cluster. Changes nothing. */
+/** Reads the status of a stack from the cluster, without modifying anything. */
 export async function stackStatus(api: Api, stack: RehearsedStack): Promise<StackStatus> {
   const live = await liveStack(api, stack.resources);
   const statefulSets = live.pairs.filter(({ declared }) => isFrontEnd(declared));
   const built = stack.images.map(({ name }) => name);
   const [frontEnds, differences] = await Promise.all([
-    Promise.all(statefulSets.map((one) => frontEndStatus(api, one, live))),
+    Promise.all(statefulSets.map((pair) => readFrontEndStatus(api, pair, live))),
     differencesOf(api, omitFinishedPods(live), built),
   ]);
   return { frontEnds, differences };
 }
 
-async function frontEndStatus(
+async function readFrontEndStatus(
   api: Api,
-  { declared, live }: Pair,
+  frontEnd: Pair,
   { pairs }: LiveStack,
 ): Promise<FrontEndStatus> {
-  const [name, namespace] = [nameOf(declared) ?? "", namespaceOf(declared) ?? "default"];
-  const own = pairs.filter(
+  const { declared, live } = frontEnd;
+  const { name, namespace } = getObjectKey(declared);
+  const members = pairs.filter(
     (pair) => instanceOf(pair.declared) === name && namespaceOf(pair.declared) === namespace,
   );
-  const liveOf = (kind: string, resource: string): JsonObject | undefined =>
-    own.find((pair) => kindOf(pair.declared) === kind && pair.resource.name === resource)?.live;
-  const job = liveOf("Job", `${name}-hypervisors`);
-  const resultOf = (what: string) => liveOf("ConfigMap", `${name}-${what}-result`);
-  const resources = own.map(({ resource }) => resource.name);
-  const copies = copyStatuses(name, resources, resultOf("copy"));
+  const findLive = (kind: string, resource: string): JsonObject | undefined =>
+    members.find((pair) => kindOf(pair.declared) === kind && pair.resource.name === resource)?.live;
+  const job = findLive("Job", `${name}-hypervisors`);
+  const findResult = (job: string) => findLive("ConfigMap", `${name}-${job}-result`);
+  const resources = members.map(({ resource }) => resource.name);
+  const copies = copyStatuses(name, resources, findResult("copy"));
   const replicas = live === undefined ? [] : await readReplicasOf(api, live);
   const leader = await findReadyPod(api, live ?? declared, replicas);
   const [[pod, ...further], availability, hypervisors, vmBackup, agreement] = await Promise.all([
     readPods(api, declared, replicas),
     live && readAvailability(api, live, replicas, leader, resources.includes(`${name}-database`)),
-    hypervisorStatus(api, leader, resultOf("hypervisors")),
+    hypervisorStatus(api, leader, findResult("hypervisors")),
     resources.includes(`${name}-vm-backup`) ? vmBackupStatus(api, leader) : undefined,
     leader && lastAgreement(api, leader),
   ]);
   return {
-    ...{ name, namespace, ...releaseOf(live), pod },
+    name,
+    namespace,
+    ...releaseOf(live),
+    pod,
     ...(further.length === 0 ? {} : { further }),
     ...(availability && { availability }),
-    ...leavingClaims(own),
-    ...{ services: own.flatMap(servicesIn), certificateEnd: await certificateEnd(api, live) },
+    ...leavingClaims(members),
+    services: members.flatMap(listServices),
+    certificateEnd: await certificateEnd(api, live),
     hypervisors,
     enrolment: job && jobStatus(job),
-    backup: backupStatus(resultOf("backup")),
+    backup: backupStatus(findResult("backup")),
     ...(vmBackup && { vmBackup }),
     ...(copies.length > 0 && { copies }),
     ...(agreement && { agreement }),
@@ -111,41 +115,27 @@ async function frontEndStatus(
 }
 
 /** Returns the pod that takes commands, unless it is unavailable. A leader responds even while it is unready. */
-async function findReadyPod(
-  api: Api,
-  statefulSet: JsonObject,
-  replicas: readonly Replica[],
-): Promise<Address | undefined> {
+async function findReadyPod(api: Api, statefulSet: JsonObject, replicas: readonly Replica[]) {
   const pod = await commandingPod(api, statefulSet);
   const replica = replicas.find(({ name }) => name === pod.name);
   if (replica === undefined) return undefined;
-  return replica.outage === undefined || (replicas.length > 1 && replica.isLeader)
-    ? pod
-    : undefined;
+  const isLeader = replicas.length > 1 && replica.isLeader;
+  return replica.outage === undefined || isLeader ? pod : undefined;
 }
 
-function readPods(
-  api: Api,
-  declared: JsonObject,
-  replicas: readonly Replica[],
-): Promise<(PodStatus | undefined)[]> {
+function readPods(api: Api, declared: JsonObject, replicas: readonly Replica[]) {
   const length = Math.max(Number(valueAt(declared, "spec", "replicas") ?? 1), 1);
-  const namespace = namespaceOf(declared) ?? "default";
+  const { name, namespace } = getObjectKey(declared);
   const pods = Array.from({ length }, (_, ordinal) => {
-    const name = podName(nameOf(declared) ?? "", ordinal);
-    return podStatusAt(
-      api,
-      { apiVersion: "v1", kind: "Pod", name, namespace },
-      length > 1,
-      replicas[ordinal],
-    );
+    const ref = { apiVersion: "v1", kind: "Pod", name: podName(name, ordinal), namespace };
+    return podStatusAt(api, ref, length > 1, replicas[ordinal]);
   });
   return Promise.all(pods);
 }
 
 /**
- * Omits the helper pods that have done their work and are gone, as after a drain or garbage collection. Before the first
- * deployment they count as missing like everything else.
+ * Omits completed helper pods that were since deleted, as by a drain or garbage collection. Before the first
+ * deployment, they count as missing like every other object.
  */
 function omitFinishedPods({ pairs, leftOver }: LiveStack): LiveStack {
   const deployed = new Set(
@@ -156,7 +146,7 @@ function omitFinishedPods({ pairs, leftOver }: LiveStack): LiveStack {
   return { pairs: pairs.filter((pair) => !isFinished(pair)), leftOver };
 }
 
-function servicesIn({ declared, live }: Pair): ServiceStatus[] {
+function listServices({ declared, live }: Pair): ServiceStatus[] {
   const status = kindOf(declared) === "Service" && live ? serviceStatus(live) : undefined;
   return status ? [status] : [];
 }

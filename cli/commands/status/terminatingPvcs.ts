@@ -3,13 +3,12 @@ import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
 import { leavingText } from "../../lib/kubernetes/terminatingPvc";
 import type { Pair } from "../../lib/pulumi/liveObjects";
 
-/** Claims of a front-end that somebody has deleted. They go as soon as their pods stop. */
+/** A front-end's terminating PVCs, which are deleted as soon as their pods stop. */
 export interface LeavingClaims {
-  /** Their names; undefined if there is none. */
+  /** Names of the PVCs. Omitted if there are none. */
   readonly leavingClaims?: readonly string[];
 }
 
-/** Finds the deleted claims among a front-end's objects. */
 export function leavingClaims(pairs: readonly Pick<Pair, "live">[]): LeavingClaims {
   const names = pairs.flatMap(({ live = {} }) =>
     kindOf(live) === "PersistentVolumeClaim" && leavingText(live) !== undefined
@@ -19,7 +18,6 @@ export function leavingClaims(pairs: readonly Pick<Pair, "live">[]): LeavingClai
   return names.length > 0 ? { leavingClaims: names } : {};
 }
 
-/** Such a claim in words. */
-export function leavingLine(claim: string): string {
-  return `somebody has deleted the claim ${claim}: it goes, with all that is on it, as soon as its pod stops; ${commandName} preview names the commands that keep the data`;
+export function leavingLine(name: string): string {
+  return `PersistentVolumeClaim ${name} is terminating. Its data will be lost when the pod stops. Run ${commandName} preview for the commands that preserve it.`;
 }

@@ -1,62 +1,62 @@
+import { entrypoint } from "../../lib/frontend/execRole";
 import type { Address, Api } from "../../lib/kubernetes/client";
+import { truncateLines } from "../../lib/terminal/truncateLines";
 import { errorText } from "../../lib/util/errors";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../lib/util/json";
 import { agoText } from "../../lib/util/time";
 
-/** State of a virtual machine's backups. */
+/** Backup status of one VM. */
 export interface SavedMachine {
   readonly id: number;
   readonly name: string;
-  /** Time of its newest backup, ISO 8601 in UTC; undefined if there is none. */
+  /** Time of the newest backup (ISO 8601, UTC), if any. */
   readonly backup: string | undefined;
-  /** True if its last backup failed. */
+  /** True if the last backup failed. */
   readonly failed: boolean;
-  /** Reason why it isn't backed up; undefined if it is. */
+  /** Why the VM is excluded from backups, if it is. */
   readonly leftOut: string | undefined;
 }
 
-/** The last trial of a backup. */
+/** Result of the last restore test. */
 export interface VmTrial {
   readonly time: string;
-  /** Number of the machine that was restored. */
+  /** ID of the restored VM. */
   readonly machine: number | undefined;
-  /** Reason of the failure; undefined if the machine answered. */
+  /** Why the test failed. Undefined if the restored VM responded. */
   readonly error: string | undefined;
 }
 
-/** Status of the backups of virtual machines. */
 export interface VmBackupStatus {
   readonly machines: readonly SavedMachine[];
   readonly trial: VmTrial | undefined;
-  /** Reason why OpenNebula gave no list; undefined if it did. */
+  /** Why the status couldn't be read from OpenNebula. */
   readonly unknown: string | undefined;
 }
 
-/** Asks the front-end in its pod. */
 export async function vmBackupStatus(api: Api, pod: Address | undefined): Promise<VmBackupStatus> {
-  const nothing = { machines: [], trial: undefined };
-  if (pod === undefined) return { ...nothing, unknown: "the pod isn't ready" };
+  const empty = { machines: [], trial: undefined };
+  if (pod === undefined) return { ...empty, unknown: "the pod isn't ready" };
   try {
-    const command = ["/usr/local/bin/entrypoint", "vm-backup", "status"];
+    const command = [entrypoint, "vm-backup", "status"];
     return vmBackupsOf(JSON.parse(await api.exec(pod, "oned", command)) as JsonObject);
   } catch (error) {
-    return { ...nothing, unknown: errorText(error) };
+    return { ...empty, unknown: errorText(error) };
   }
 }
 
-/** Reads the answer of the role vm-backup. */
-export function vmBackupsOf(said: JsonObject): VmBackupStatus {
-  const trial = valueAt(said, "trial") ? objectAt(said, "trial") : undefined;
+/** Parses the output of the `vm-backup status` entrypoint command. */
+export function vmBackupsOf(response: JsonObject): VmBackupStatus {
+  const trial = valueAt(response, "trial") ? objectAt(response, "trial") : undefined;
   return {
-    machines: objectsAt(said, "machines").map((machine) => ({
-      id: Number(machine["id"]),
-      name: textAt(machine, "name") ?? "",
-      backup: timeOf(machine["backup"]),
-      failed: machine["failed"] === true,
-      leftOut: textAt(machine, "left_out"),
+    machines: objectsAt(response, "machines").map((vm) => ({
+      id: Number(vm["id"]),
+      name: textAt(vm, "name") ?? "",
+      backup: toTimestamp(vm["backup"]),
+      failed: vm["failed"] === true,
+      leftOut: textAt(vm, "left_out"),
     })),
     trial: trial && {
-      time: timeOf(trial["time"]) ?? "",
+      time: toTimestamp(trial["time"]) ?? "",
       machine: typeof trial["machine"] === "number" ? trial["machine"] : undefined,
       error: textAt(trial, "error"),
     },
@@ -64,44 +64,39 @@ export function vmBackupsOf(said: JsonObject): VmBackupStatus {
   };
 }
 
-function timeOf(seconds: unknown): string | undefined {
+function toTimestamp(seconds: unknown): string | undefined {
   return typeof seconds === "number"
     ? new Date(seconds * 1000).toISOString().replace(".000", "")
     : undefined;
 }
 
-// Longer lists hide the rest of the status; `--json` has all.
-const most = 20;
+// Longer lists would bury the rest of the status. `--json` is never truncated.
+const maxLines = 20;
 
-/** Summary of the backups of virtual machines: their number, and each machine that needs attention. */
-export function vmBackupLines(
-  { machines, trial, unknown }: VmBackupStatus,
-  now: number,
-): (string | undefined)[] {
+/** Formats the VM backup status: a count, then one line for each VM that needs attention. */
+export function vmBackupLines(status: VmBackupStatus, now: number): (string | undefined)[] {
+  const { machines, trial, unknown } = status;
   if (unknown !== undefined) return [`unknown: ${unknown}`];
-  const wanted = machines.filter(({ leftOut }) => leftOut === undefined);
-  const saved = wanted.filter(({ backup }) => backup !== undefined);
+  const included = machines.filter(({ leftOut }) => leftOut === undefined);
+  const saved = included.filter(({ backup }) => backup !== undefined);
   const oldest = saved.map(({ backup = "" }) => backup).sort()[0];
-  const bad = wanted.filter(({ backup, failed }) => backup === undefined || failed);
-  const others = machines.filter(({ leftOut }) => leftOut !== undefined);
+  const unprotected = included.filter(({ backup, failed }) => backup === undefined || failed);
+  const excluded = machines
+    .filter(({ leftOut }) => leftOut !== undefined)
+    .map(({ id, name, leftOut }) => `${name} (${id}) is excluded: ${leftOut}`);
+  const problems = unprotected.map((vm) => formatUnprotectedVm(vm, now));
   return [
-    `${saved.length} of ${wanted.length} have one${oldest === undefined ? "" : `, the oldest made ${agoText(oldest, now)}`}`,
-    ...shortened(bad.map((machine) => badLine(machine, now))),
-    ...shortened(others.map(({ id, name, leftOut }) => `${name} (${id}) is left out: ${leftOut}`)),
+    `${saved.length} of ${included.length} VMs backed up${oldest === undefined ? "" : `, oldest backup ${agoText(oldest, now)}`}`,
+    ...truncateLines(problems, maxLines),
+    ...truncateLines(excluded, maxLines),
     trial &&
       (trial.error === undefined
-        ? `virtual machine ${trial.machine} was restored on trial ${agoText(trial.time, now)}, and answered`
-        : `the trial ${agoText(trial.time, now)} failed: ${trial.error}`),
+        ? `restore test of VM ${trial.machine} passed ${agoText(trial.time, now)}`
+        : `restore test failed ${agoText(trial.time, now)}: ${trial.error}`),
   ];
 }
 
-function badLine({ id, name, backup, failed }: SavedMachine, now: number): string {
+function formatUnprotectedVm({ id, name, backup, failed }: SavedMachine, now: number): string {
   const last = backup === undefined ? "none yet" : `last ${agoText(backup, now)}`;
-  return `${name} (${id}): ${last}${failed ? ", the last one failed" : ""}`;
-}
-
-function shortened(lines: readonly string[]): string[] {
-  return lines.length <= most
-    ? [...lines]
-    : [...lines.slice(0, most), `and ${lines.length - most} more`];
+  return `${name} (${id}): ${last}${failed ? ", the last backup failed" : ""}`;
 }

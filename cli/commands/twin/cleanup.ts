@@ -1,35 +1,33 @@
 import type { Address, Api } from "../../lib/kubernetes/client";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
 import { type JsonObject, textAt } from "../../lib/util/json";
 
-const policy = "persistentVolumeReclaimPolicy";
+const reclaimPolicy = "persistentVolumeReclaimPolicy";
 
 /**
- * Deletes the namespace of a copy, with its volumes: each has a whole database, and many storage classes keep the volumes of
- * deleted claims. Answers with a sentence for each volume that stays.
+ * Deletes a clone's namespace and its volumes. Each volume holds a full database, and many StorageClasses retain the
+ * volumes of deleted PVCs. Returns a message for each volume that remains.
  */
-export async function removeNamespace(api: Api, place: Address): Promise<string[]> {
-  const claims = await api.list("v1", "PersistentVolumeClaim", place.name).catch(() => []);
-  const stay = await Promise.all(claims.map((claim) => release(api, claim)));
-  await api.remove(place);
-  return stay
-    .filter((name) => name !== undefined)
-    .map((name) => `The volume ${name} stays, with a copy of the database: delete it.`);
+export async function removeNamespace(api: Api, namespace: Address): Promise<string[]> {
+  const pvcs = await api.list("v1", "PersistentVolumeClaim", namespace.name).catch(() => []);
+  const results = await Promise.all(pvcs.map((pvc) => releaseVolume(api, pvc)));
+  await api.remove(namespace);
+  const warning = "remains and contains a copy of the database. Delete it manually.";
+  return results.flatMap((name) => (name ? [`PersistentVolume ${name} ${warning}`] : []));
 }
 
-/** Has a volume go with its claim. The name of a volume that stays. */
-async function release(api: Api, claim: JsonObject): Promise<string | undefined> {
-  const name = textAt(claim, "spec", "volumeName") ?? "";
-  const address = { apiVersion: "v1", kind: "PersistentVolume", name };
-  const volume = name === "" ? undefined : await api.find(address).catch(() => undefined);
-  if (volume === undefined || textAt(volume, "spec", policy) !== "Retain") return undefined;
-  // Somebody has made it by hand, and it may be for others next.
-  const wasMade = textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by");
+/** Sets the reclaim policy of a PVC's volume to `Delete`. Returns the volume's name if the volume will remain. */
+async function releaseVolume(api: Api, pvc: JsonObject): Promise<string | undefined> {
+  const name = textAt(pvc, "spec", "volumeName") ?? "";
+  const ref = { apiVersion: "v1", kind: "PersistentVolume", name };
+  const volume = name === "" ? undefined : await api.find(ref).catch(() => undefined);
+  if (volume === undefined || textAt(volume, "spec", reclaimPolicy) !== "Retain") return undefined;
+  // Leave statically provisioned volumes alone: an administrator may want to reuse them.
+  const provisioner = textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by");
   const uid = textAt(volume, "spec", "claimRef", "uid");
-  if (wasMade === undefined || uid !== textAt(claim, "metadata", "uid")) return nameOf(volume);
-  const { apiVersion, kind } = address;
-  const changed = { apiVersion, kind, metadata: { name }, spec: { [policy]: "Delete" } };
-  return api.apply(changed).then(
+  if (provisioner === undefined || uid !== textAt(pvc, "metadata", "uid")) return name;
+  const { apiVersion, kind } = ref;
+  const patch = { apiVersion, kind, metadata: { name }, spec: { [reclaimPolicy]: "Delete" } };
+  return api.apply(patch).then(
     () => undefined,
     () => name,
   );

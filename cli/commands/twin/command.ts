@@ -19,98 +19,100 @@ import { attemptFor, type Means } from "./upgrade";
 
 const declaration = {
   verb: "twin",
-  does: `Tries an upgrade before \`up\` makes it: on a copy of the front-end from its newest backup, whose hypervisors and
-virtual machines are simulated. The front-end itself isn't touched, and the copy reaches nothing.`,
+  does: `Test an upgrade before \`up\` applies it, on a clone of the front-end that is restored from the newest backup. Hosts and VMs
+are simulated. The clone has no network access, and the front-end itself isn't modified.`,
   example: "--stack live",
   options: {
     stack: stackOption,
-    keep: flag("keep the upgraded copy, and open a connection to its Sunstone"),
-    delete: flag("delete the copies of this stack, also those of others who run this command now"),
+    keep: flag("keep the upgraded clone and forward a port to its Sunstone"),
+    delete: flag("delete all clones of this stack, including those that other users are running"),
     json: jsonOption,
   },
-  notes: "Exit code: 0 the upgrade works, 1 it fails or can't be tried, 2 wrong options.",
+  notes:
+    "Exit codes: 0 the upgrade works, 1 the upgrade fails or can't be tested, 2 invalid options.",
 } as const;
 
-type Forecasts = Readonly<Record<string, Forecast>>;
+type Results = Readonly<Record<string, Forecast>>;
 
-/** Runs the verb `twin`. */
+/** Runs the `twin` command. */
 export async function twin(args: readonly string[], tools: Tools): Promise<Answer> {
   const options = await readOptions(declaration, args, tools);
   if (options === undefined) return { text: usageOf(declaration), code: 0 };
   const { stack, backend, cluster } = await openStack(options, tools);
   const { api } = cluster;
   if (options.delete) return { text: await removeCopies(api, stack), code: 0 };
-  const subjects = await subjectsOf(api, stack);
-  // An account may make namespaces, and not list them.
+  const targets = await subjectsOf(api, stack);
+  // The user may be allowed to create namespaces but not to list them.
   const [other] = await findCopies(api, stack).catch(() => []);
   if (other !== undefined) {
-    tools.say(`${other.name} belongs to another run, which was interrupted or still goes on.`);
+    tools.say(`${other.name} belongs to another run, which was interrupted or is still running.`);
   }
-  const place = { folder: options.cwd, env: tools.place.env };
-  await attended(tools.say, (user) => provideImages(stack, subjects, place, user, cluster));
-  tools.say(`Stack "${options.stack}": makes a copy in ${cluster.name}.`);
+  const place: Parameters<typeof provideImages>[2] = { folder: options.cwd, env: tools.place.env };
+  await attended(tools.say, (session) => provideImages(stack, targets, place, session, cluster));
+  tools.say(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
   const forecasts: Record<string, Forecast> = {};
-  const copies: Twin[] = [];
-  for (const subject of subjects) {
-    const means: Means = {
-      ...{ api, keeps: options.keep },
-      readerFor: (namespace) => readerFor(subject, namespace, options, backend),
+  const clones: Twin[] = [];
+  for (const target of targets) {
+    const testOptions: Means = {
+      api,
+      keeps: options.keep,
+      readerFor: (namespace) => readerFor(target, namespace, options, backend),
     };
-    const { forecast, kept } = await attended(tools.say, (user) =>
-      attemptFor(subject, means, user),
+    const { forecast, kept } = await attended(tools.say, (session) =>
+      attemptFor(target, testOptions, session),
     );
-    forecasts[subject.name] = forecast;
-    if (kept !== undefined) copies.push(kept);
+    forecasts[target.name] = forecast;
+    if (kept !== undefined) clones.push(kept);
   }
-  await note(forecasts, backend);
-  return answerWith(forecasts, copies, options, tools.say);
+  await storeDowntimes(forecasts, backend);
+  return reportResults(forecasts, clones, options, tools.say);
 }
 
-async function answerWith(
-  forecasts: Forecasts,
-  copies: readonly Twin[],
+async function reportResults(
+  forecasts: Results,
+  clones: readonly Twin[],
   { json }: Options,
-  say: User["say"],
+  log: User["say"],
 ): Promise<Answer> {
   const all = Object.entries(forecasts);
-  const titled = ([name, one]: (typeof all)[number]): string =>
-    `${all.length > 1 ? `${name}: ` : ""}${forecastText(one)}\n`;
-  const text = all.map(titled).join("");
-  const code = all.some(([, one]) => "failure" in one) ? 1 : 0;
-  if (copies.length > 0) {
-    say(`\n${text}`);
-    await attended(say, (user) => show(copies, user));
+  const format = ([name, forecast]: (typeof all)[number]): string =>
+    `${all.length > 1 ? `${name}: ` : ""}${forecastText(forecast)}\n`;
+  const text = all.map(format).join("");
+  const code = all.some(([, forecast]) => "failure" in forecast) ? 1 : 0;
+  if (clones.length > 0) {
+    log(`\n${text}`);
+    await attended(log, (session) => forwardPorts(clones, session));
   }
   if (json) return { text: `${JSON.stringify(forecasts, null, 2)}\n`, code };
-  const end = `\nThe copy keeps running; ${commandName} twin --delete removes it.\n`;
-  return { text: copies.length > 0 ? end : text, code };
+  const hint = `\nThe clone keeps running. Run ${commandName} twin --delete to remove it.\n`;
+  return { text: clones.length > 0 ? hint : text, code };
 }
 
 /**
- * Notes the outages for `up`, which compares them with the real ones. That of several replicas isn't measured, and a stack
- * without a backend has no `up` yet.
+ * Stores the predicted downtime so that `up` can compare it with the actual downtime. Skips front-ends with several
+ * replicas, whose downtime isn't measured, and stacks without a backend.
  */
-async function note(forecasts: Forecasts, found: Promise<Backend | undefined>): Promise<void> {
+async function storeDowntimes(forecasts: Results, pending: Promise<Backend | undefined>) {
   const outages = Object.entries(forecasts).flatMap(([name, forecast]) =>
     "outage" in forecast && forecast.replicas === undefined
       ? [[name, forecast.outage ?? 0] as const]
       : [],
   );
-  const backend = await found.catch(() => undefined);
+  const backend = await pending.catch(() => undefined);
   if (backend === undefined || outages.length === 0) return;
   await writeForecasts(backend, Object.fromEntries(outages));
 }
 
-/** Opens the ways to the copies' Sunstones until the user ends it. */
-async function show(copies: readonly Twin[], user: User): Promise<void> {
-  const opened = [];
-  for (const { api, namespace, password, pod } of copies) {
+/** Forwards a port to each clone's Sunstone until the user interrupts the command. */
+async function forwardPorts(clones: readonly Twin[], session: User): Promise<void> {
+  const forwards = [];
+  for (const { api, namespace, password, pod } of clones) {
     const sunstone = await openSunstone(api, pod);
-    opened.push(sunstone);
+    forwards.push(sunstone);
     const command = shell`kubectl exec -n ${namespace} ${pod.name} -c oned -- onevm list`;
-    user.say(`${loginText(sunstone.address, password)}Commands   ${command}\n`);
+    session.say(`${loginText(sunstone.address, password)}Commands   ${command}\n`);
   }
-  user.say("Ctrl+C closes the connection.");
-  await interrupted(user);
-  for (const { close } of opened) close();
+  session.say("Press Ctrl+C to close the connection.");
+  await interrupted(session);
+  for (const { close } of forwards) close();
 }

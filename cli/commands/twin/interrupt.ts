@@ -1,45 +1,41 @@
 import { once } from "node:events";
+import { CodedError } from "../../../components/util";
+import type { Log } from "../../lib/kubernetes/execStreams";
 
-/** The user of the command. */
+/** Progress output and cancellation for an interactive operation. */
 export interface User {
-  /** Tells what goes on. */
-  readonly say: (text: string) => void;
+  readonly say: Log;
   /** Aborted when the user interrupts the command. */
   readonly signal: AbortSignal;
-}
-
-class Interruption extends Error {
-  override readonly message = "Interrupted; the copy is deleted.";
 }
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * Works until the end, or until the user interrupts it. Signals after the first one change nothing: npm repeats those of
- * the terminal, and the copy is being deleted then.
+ * Runs `task` with a signal that aborts on SIGINT, SIGTERM or SIGHUP. Repeated signals are ignored, because npm
+ * forwards the terminal's signals a second time while the clone is being deleted.
  */
-export async function attended<T>(say: User["say"], work: (user: User) => Promise<T>): Promise<T> {
-  const stop = new AbortController();
+export async function attended<T>(log: Log, task: (session: User) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
   const abort = (): void => {
-    stop.abort(new Interruption());
+    controller.abort(new CodedError("Interrupted", "Interrupted. The clone was deleted."));
   };
-  for (const one of signals) process.on(one, abort);
+  for (const signal of signals) process.on(signal, abort);
   try {
-    return await work({ say, signal: stop.signal });
+    return await task({ say: log, signal: controller.signal });
   } finally {
-    for (const one of signals) process.off(one, abort);
+    for (const signal of signals) process.off(signal, abort);
   }
 }
 
-/** Waits until the user interrupts the command. */
 export async function interrupted({ signal }: User): Promise<void> {
   if (!signal.aborted) await once(signal, "abort");
 }
 
-/** The result of a task that nobody can stop, unless the user interrupts it. */
-export function unlessInterrupted<T>(task: Promise<T>, user: User): Promise<T> {
-  const interruption = interrupted(user).then(() => {
-    throw new Interruption();
+/** Awaits a task that can't be canceled, but rejects as soon as the user interrupts the command. */
+export function unlessInterrupted<T>(task: Promise<T>, session: User): Promise<T> {
+  const interruption = interrupted(session).then(() => {
+    throw session.signal.reason;
   });
   return Promise.race([task, interruption]);
 }

@@ -1,4 +1,6 @@
 import { randomBytes } from "node:crypto";
+import { CodedError } from "../../../components/util";
+import { parseStartFailure } from "../../lib/frontend/imageOutput";
 import type { Api } from "../../lib/kubernetes/client";
 import { newKeys, simulatedObjects } from "../../lib/simulation/manifests";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
@@ -13,11 +15,11 @@ import type { User } from "./interrupt";
 import { databaseUpgrade, failedMigrator, migratorSentences } from "./report/databaseLog";
 import type { Compared, Forecast, Start, Success } from "./report/report";
 
-const comparison = "/usr/local/lib/opennebula-kubernetes/twin/comparison.rb";
-const rows = "/var/lib/one/twin/rows";
+const comparisonScript = "/usr/local/lib/opennebula-kubernetes/twin/comparison.rb";
+const rowsPath = "/var/lib/one/twin/rows";
 
-/** An upgrade on a twin, and its rollback. */
-class Upgrade {
+/** Upgrades a clone and rolls it back. */
+class UpgradeTest {
   private readonly databasePassword = randomBytes(16).toString("hex");
   private readonly home: Home;
 
@@ -29,86 +31,84 @@ class Upgrade {
     this.home = { namespace: twin.namespace, credentials };
   }
 
-  /** Tries it, and tells what an upgrade of the front-end itself would do. */
-  async run(source: BackupSource, keeps: boolean): Promise<Forecast> {
-    const { subject, twin } = this;
-    const { say } = twin.user;
-    const drivers = await ownDrivers(this.twin.api, subject);
-    const next = await this.objects(nextArgs(subject, this.home, drivers), "after");
-    if (subject.running === undefined) return this.begin(source, next);
+  /** Runs the test and predicts the outcome of upgrading the real front-end. */
+  async run(source: BackupSource, keep: boolean): Promise<Forecast> {
+    const { subject: target, twin: clone } = this;
+    const { say: log } = clone.user;
+    const drivers = await ownDrivers(this.twin.api, target);
+    const next = await this.objects(nextArgs(target, this.home, drivers), "after");
+    if (target.running === undefined) return this.begin(source, next);
     const paths = drivers.map((file) => textAt(file, "path") ?? "");
-    const former = formerArgs(subject, subject.running, this.home);
-    await twin.apply(await this.objects(former, "before"));
-    say(`Restores the newest backup of ${subject.name}.`);
-    const backup = await twin.receive(source, "before");
-    await twin.ready("before").catch((error: unknown) => {
-      throw error instanceof StartFailure
-        ? new Error(`The copy can't start as it was: ${reasonIn(error.message)}`, { cause: error })
-        : error;
+    const current = formerArgs(target, target.running, this.home);
+    await clone.apply(await this.objects(current, "before"));
+    log(`Restoring the newest backup of ${target.name}.`);
+    const backup = await clone.receive(source, "before");
+    await clone.ready("before").catch((error: unknown) => {
+      if (!(error instanceof StartFailure)) throw error;
+      const message = `The clone can't start before the upgrade: ${describeFailure(error.message)}`;
+      throw new CodedError("CloneStartFailed", message, { cause: error });
     });
-    const before = packagedIn(await twin.run(digestCommand(paths)));
-    say(`OpenNebula ${before.version} runs on the backup of ${backup.time}. Now the upgrade.`);
-    const start = { version: before.version, backup, ...twin.network };
+    const before = packagedIn(await clone.run(digestCommand(paths)));
+    log(`Upgrading OpenNebula ${before.version}, restored from the backup of ${backup.time}.`);
+    const start = { version: before.version, backup, ...clone.network };
     return this.unlessRefused(start, async () => {
-      const outage = await twin.change(next, "after");
-      const after = packagedIn(await twin.run(digestCommand(paths)));
-      const replicas = Number(subject.args["replicas"] ?? 1);
-      const found = {
-        ...(await this.findings()),
-        ...{ next: after.version, outage },
-        ...(replicas > 1 && { replicas }),
-      };
-      say(`OpenNebula ${after.version} answers. Now the rollback.`);
-      const wayBack = await this.goBack(former, source, backup);
-      if (keeps) await twin.change(next, "after", source);
+      const outage = await clone.change(next, "after");
+      const after = packagedIn(await clone.run(digestCommand(paths)));
+      const replicas = Number(target.args["replicas"] ?? 1);
+      const changes = await this.findings();
+      const found = { ...changes, next: after.version, outage, ...(replicas > 1 && { replicas }) };
+      log(`OpenNebula ${after.version} is ready. Testing the rollback.`);
+      const wayBack = await this.goBack(current, source, backup);
+      if (keep) await clone.change(next, "after", source);
       return { ...start, ...found, drivers: driverSentences(drivers, before, after), wayBack };
     });
   }
 
-  /** Tries the first start of a front-end that begins with a backup. */
+  /** Tests the first start of an undeployed front-end from its `restore` source. */
   private async begin(source: BackupSource, next: readonly JsonObject[]): Promise<Forecast> {
-    const { subject, twin } = this;
-    const { say } = twin.user;
-    await twin.apply(next);
-    say(`Restores the backup with which ${subject.name} begins.`);
-    const backup = await twin.receive(source, "after");
-    const start = { version: backup.version, backup, ...twin.network };
+    const { subject: target, twin: clone } = this;
+    const { say: log } = clone.user;
+    await clone.apply(next);
+    log(`Restoring the initial backup of ${target.name}.`);
+    const backup = await clone.receive(source, "after");
+    const start = { version: backup.version, backup, ...clone.network };
     return this.unlessRefused(start, async () => {
-      const begun = performance.now();
-      await twin.ready("after");
-      const firstStart = (performance.now() - begun) / 1000;
-      const { version } = packagedIn(await twin.run(digestCommand([])));
+      const startTime = performance.now();
+      await clone.ready("after");
+      const firstStart = (performance.now() - startTime) / 1000;
+      const { version } = packagedIn(await clone.run(digestCommand([])));
       return { ...start, ...(await this.findings()), next: version, firstStart, drivers: [] };
     });
   }
 
-  /** Result of an upgrade, or why its pod can't start. */
+  /** Runs `upgrade`, and converts a pod that can't start into a failed test result. */
   private async unlessRefused(start: Start, upgrade: () => Promise<Success>): Promise<Forecast> {
     try {
       return await upgrade();
     } catch (error) {
       if (!(error instanceof StartFailure)) throw error;
-      const { message } = error;
-      if (message.includes("a driver didn't start in time")) {
-        throw new Error(`The upgrade can't be tested here: ${message}`, { cause: error });
+      // A driver timeout means that the node is overloaded, not that the upgrade is broken.
+      if (parseStartFailure(error.message).code === "DriverTimeout") {
+        const message = `The upgrade can't be tested on this cluster: ${error.message}`;
+        throw new CodedError("DriverTimeout", message, { cause: error });
       }
-      return { ...start, failure: await this.failure(message) };
+      const migrator = failedMigrator(await this.twin.log().catch(() => ""));
+      const details = migrator ? migratorSentences(migrator) : [];
+      return { ...start, failure: [describeFailure(error.message), ...details] };
     }
   }
 
   private async findings(): Promise<Pick<Success, "database" | "compared">> {
     const database = databaseUpgrade(await this.twin.log());
-    return { database, compared: comparedIn(await this.twin.run(["ruby", comparison, rows])) };
+    const comparison = await this.twin.run(["ruby", comparisonScript, rowsPath]);
+    return { database, compared: parseComparison(comparison) };
   }
 
-  private async goBack(
-    former: JsonObject,
-    source: BackupSource,
-    { seconds }: Backup,
-  ): Promise<number | string> {
+  /** Returns the duration of the rollback in seconds, or the reason why the rollback failed. */
+  private async goBack(current: JsonObject, source: BackupSource, { seconds }: Backup) {
     try {
-      const absence = await this.twin.change(await this.objects(former, "back"), "back", source);
-      return absence + seconds;
+      const downtime = await this.twin.change(await this.objects(current, "back"), "back", source);
+      return downtime + seconds;
     } catch (error) {
       if (!(error instanceof StartFailure)) throw error;
       return error.message;
@@ -117,64 +117,52 @@ class Upgrade {
 
   private async objects(args: JsonObject, stage: Stage): Promise<JsonObject[]> {
     const { name, declared } = this.subject;
-    const shape = { stage, image: declared.image, isCutOff: this.twin.network.isCutOff };
-    const objects = await simulatedObjects(name, args);
-    return twinObjects(objects, shape).map((object) =>
-      withDatabasePassword(object, this.databasePassword),
-    );
-  }
-
-  private async failure(message: string): Promise<string[]> {
-    const migrator = failedMigrator(await this.twin.log().catch(() => ""));
-    return [reasonIn(message), ...(migrator === undefined ? [] : migratorSentences(migrator))];
+    const options = { stage, image: declared.image, isCutOff: this.twin.network.isCutOff };
+    const objects = twinObjects(await simulatedObjects(name, args), options);
+    return objects.map((object) => withDatabasePassword(object, this.databasePassword));
   }
 }
 
-/** How a copy is made. */
 export interface Means {
   readonly api: Api;
-  /** What reads the backup for the copy in a namespace. */
+  /** Builds the backup reader for a clone in the given namespace. */
   readonly readerFor: (namespace: string) => Promise<Reader>;
-  /** The copy keeps running if its upgrade works. */
+  /** Keeps the clone running if the upgrade succeeds. */
   readonly keeps: boolean;
 }
 
-/** Tries the upgrade of a front-end on a copy. Answers with the copy, too, if the user keeps it, and else deletes it. */
+/** Tests a front-end's upgrade on a clone. Returns the clone if it is to be kept, and deletes it otherwise. */
 export async function attemptFor(
-  subject: Subject,
-  { api, readerFor, keeps }: Means,
-  user: User,
+  target: Subject,
+  { api, readerFor, keeps: keep }: Means,
+  session: User,
 ): Promise<{ readonly forecast: Forecast; readonly kept?: Twin }> {
-  const copy = new Twin(api, user, subject.name);
+  const clone = new Twin(api, session, target.name);
   let source: BackupSource | undefined;
   let isKept = false;
   try {
-    await copy.settle(subject);
-    source = await openSource(api, user, await readerFor(copy.namespace));
-    const forecast = await new Upgrade(subject, copy).run(source, keeps);
-    isKept = keeps && !("failure" in forecast);
-    return { forecast, ...(isKept && { kept: copy }) };
+    await clone.settle(target);
+    source = await openSource(api, session, await readerFor(clone.namespace));
+    const forecast = await new UpgradeTest(target, clone).run(source, keep);
+    isKept = keep && !("failure" in forecast);
+    return { forecast, ...(isKept && { kept: clone }) };
   } finally {
-    await Promise.all([source?.close(), isKept ? undefined : copy.remove()]);
+    await Promise.all([source?.close(), isKept ? undefined : clone.remove()]);
   }
 }
 
-/** The cause in what a role says, without the advice for the pod of a real front-end. */
-export function reasonIn(message: string): string {
-  const [text = ""] = message.replace(/^[a-z-]+: /, "").split(" The database is as it was.");
-  const [, cause] = /^the upgrade of the database from \S+ to \S+ failed: (.*)$/s.exec(text) ?? [];
-  if (cause !== undefined) return `The database can't be upgraded: ${cause}`;
-  return text.charAt(0).toUpperCase() + text.slice(1);
+function describeFailure(message: string): string {
+  const { code, reason } = parseStartFailure(message);
+  if (code === "DatabaseUpgradeFailed") return `The database can't be upgraded: ${reason}`;
+  return reason.charAt(0).toUpperCase() + reason.slice(1);
 }
 
-function comparedIn(output: string): Record<string, Compared> {
-  const found = objectAt(JSON.parse(output) as Json);
-  return Object.fromEntries(
-    Object.entries(found).map(([kind, one]) => {
-      const others = objectsAt(one, "others").map(
-        (other) => `${textAt(other, "name") ?? ""} (${textAt(other, "reason") ?? ""})`,
-      );
-      return [kind, { same: Number(objectAt(one)["same"] ?? 0), others }];
-    }),
-  );
+function parseComparison(output: string): Record<string, Compared> {
+  const entries = Object.entries(objectAt(JSON.parse(output) as Json)).map(([kind, entry]) => {
+    const others = objectsAt(entry, "others").map(
+      (other) => `${textAt(other, "name") ?? ""} (${textAt(other, "reason") ?? ""})`,
+    );
+    return [kind, { same: Number(objectAt(entry)["same"] ?? 0), others }] as const;
+  });
+  return Object.fromEntries(entries);
 }

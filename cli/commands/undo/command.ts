@@ -1,4 +1,4 @@
-import { shell } from "../../../components/util";
+import { CodedError, shell } from "../../../components/util";
 import { flag, option } from "../../lib/args/commandSpec";
 import { usageOf } from "../../lib/args/help";
 import { commandName } from "../../lib/args/parse";
@@ -15,166 +15,153 @@ import {
   stackOption,
   withStack,
 } from "../../lib/pulumi/stackOptions";
-import { inOneLine, print } from "../../lib/terminal/output";
-import { isConfirmed } from "../../lib/terminal/prompt";
-import { Failure } from "../../lib/util/errors";
+import { inOneLine } from "../../lib/terminal/output";
+import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompter";
+import { UsageError } from "../../lib/util/errors";
 import { type JsonObject, textAt, textsAt } from "../../lib/util/json";
 import { type Change, changesIn, listText, timeText, titleOf } from "./changes";
 import { everything, type Request, requestIn } from "./options";
 
 const declaration = {
   verb: "undo",
-  does: "Shows what was deleted or changed in OpenNebula, and brings it back, while everybody goes on working.",
+  does: "List objects that were deleted or changed in OpenNebula, and restore them without downtime.",
   example: "user alice",
-  forms: `  undo              what is gone, changed and new
-  undo user alice   brings back this user, or what he was
-  undo all          brings back everything that is gone
+  forms: `  undo              list deleted, changed and new objects
+  undo user alice   restore this user, or revert its changes
+  undo all          restore all deleted objects
 
-It knows users, groups, VDCs, templates, service templates, networks, network templates, virtual routers, security groups,
-images and ACL rules, as they were each minute of the last four weeks. An object gets its old number, and nothing else changes.`,
+Supports users, groups, VDCs, templates, service templates, networks, network templates, virtual routers, security groups,
+images and ACL rules, as of any minute in the last four weeks. A restored object keeps its ID, and nothing else changes.`,
   options: {
     since: option(
       "TIME",
-      'what it was then: 14:00, 2026-12-23 or "2026-12-23 14:00" (default: a day ago)',
+      'point in time to compare with: 14:00, 2026-12-23 or "2026-12-23 14:00" (default: 24 hours ago)',
     ),
-    yes: { ...flag("don't ask"), short: "y" },
+    yes: { ...flag("skip the confirmation prompt"), short: "y" },
     "front-end": frontEndOption,
     stack: stackOption,
     json: jsonOption,
   },
-  notes: "Exit code: 0 it is done, 1 it failed or can't come back, 2 wrong options.",
+  notes: "Exit codes: 0 success, 1 failure or an object can't be restored, 2 invalid options.",
 } as const;
 type Options = Given<typeof declaration>;
 
-/** How the command talks with a person. */
-export interface Dialogue {
-  readonly isTerminal: boolean;
-  readonly isConfirmed: (question: string) => Promise<boolean>;
-  readonly say: (text: string) => void;
-}
-
-/** Runs the verb `undo`. */
+/** Runs the `undo` command. */
 export async function undo(
   args: readonly string[],
   tools: Tools,
-  dialogue: Dialogue = { isTerminal: process.stdin.isTTY, isConfirmed, say: print },
-  asking: typeof askIn = askIn,
+  prompter: Prompter = createTerminalPrompter(),
+  createRunner: typeof askIn = askIn,
 ): Promise<Answer> {
   const line = readLine(declaration, args, tools.place.env);
   if (line.help) return { text: usageOf(declaration), code: 0 };
   const request = requestIn(line);
   const options = await withStack(line, tools);
   const { object } = request;
-  if (object !== undefined && !options.yes && (options.json || !dialogue.isTerminal)) {
-    throw new Failure("undo asks in a terminal; add --yes to do it without a question.");
+  if (object !== undefined && !options.yes && (options.json || !prompter.isTerminal)) {
+    throw new UsageError("ConfirmationRequired", "Can't ask for confirmation here. Add --yes.");
   }
   const { stack, cluster } = await openStack(options, tools);
-  const frontEnd = chosen(await frontEndPods(cluster.api, stack), options);
+  const frontEnd = selectFrontEnd(await frontEndPods(cluster.api, stack), options);
   await checkReplicas(cluster.api, frontEnd, tools.say);
-  const ask = answering(asking(cluster.api, frontEnd), frontEnd.name);
+  const run = wrapRunner(createRunner(cluster.api, frontEnd), frontEnd.name);
   return object === undefined
-    ? await list(ask, request, options)
-    : await bringBack(ask, object, request, options, dialogue);
+    ? await listChanges(run, request, options)
+    : await restore(run, object, request, options, prompter);
 }
 
-function chosen(frontEnds: readonly FrontEndPod[], options: Options): FrontEndPod {
-  const wanted = options["front-end"];
-  const found = frontEnds.filter(({ name }) => wanted === undefined || name === wanted);
-  const [first] = found;
-  const names = frontEnds.map(({ name }) => name).join(", ");
-  if (first === undefined) {
-    throw new Failure(
-      `The stack ${options.stack} has no such front-end; it has ${names || "none"}.`,
-    );
-  }
-  if (found.length > 1) throw new Failure(`Add --front-end with one of ${names}.`);
-  return first;
+function selectFrontEnd(frontEnds: readonly FrontEndPod[], options: Options): FrontEndPod {
+  const requested = options["front-end"];
+  const matches = frontEnds.filter(({ name }) => requested === undefined || name === requested);
+  const [first] = matches;
+  if (first !== undefined && matches.length === 1) return first;
+  const names = frontEnds.map(({ name }) => name).join(", ") || "none";
+  throw first === undefined
+    ? new UsageError("FrontEndNotFound", `No such front-end. Stack ${options.stack} has: ${names}.`)
+    : new UsageError("AmbiguousFrontEnd", `Add --front-end with one of: ${names}.`);
 }
 
-/** The same, but a problem that the front-end names is an error. */
-function answering(ask: Ask, name: string): Ask {
-  return async (words, hear) => {
-    const answer = await ask(["undo", ...words], hear);
-    const problem = textAt(answer, "problem");
-    if (problem !== undefined) throw new Error(`${name}: ${inOneLine(problem)}`);
-    return answer;
+/** Wraps a runner so that it runs `undo` subcommands, and throws if the front-end reports a problem. */
+function wrapRunner(run: Ask, name: string): Ask {
+  return async (args, onOutput) => {
+    const response = await run(["undo", ...args], onOutput);
+    const problem = textAt(response, "problem");
+    if (problem !== undefined) throw new CodedError("UndoFailed", `${name}: ${inOneLine(problem)}`);
+    return response;
   };
 }
 
-const sinceWords = ({ since }: Request): string[] => (since === undefined ? [] : [String(since)]);
+const toSinceArgs = ({ since }: Request): string[] => (since === undefined ? [] : [String(since)]);
 
-async function list(ask: Ask, request: Request, { json, stack }: Options): Promise<Answer> {
-  const answer = await ask(["list", ...sinceWords(request)]);
-  if (json) return { text: `${JSON.stringify(answer, null, 2)}\n`, code: 0 };
-  const changes = changesIn(answer, "changes");
-  const since = sinceText(Number(answer["since"]), request);
+async function listChanges(run: Ask, request: Request, { json, stack }: Options): Promise<Answer> {
+  const response = await run(["list", ...toSinceArgs(request)]);
+  if (json) return { text: `${JSON.stringify(response, null, 2)}\n`, code: 0 };
+  const changes = changesIn(response, "changes");
+  const since = formatSince(Number(response["since"]), request);
   if (changes.length === 0) {
     return { text: `Nothing was deleted or changed since ${since}.\n`, code: 0 };
   }
-  return { text: `Since ${since}:\n\n${listText(changes)}${adviceText(changes, stack)}`, code: 0 };
+  return { text: `Since ${since}:\n\n${listText(changes)}${formatHint(changes, stack)}`, code: 0 };
 }
 
-const day = 86_400;
+const secondsPerDay = 86_400;
 
-/** The time with which the answer begins. It may be later than the one that was asked for. */
-function sinceText(seconds: number, request: Request): string {
-  const asked = request.since ?? Date.now() / 1000 - day;
+/** Formats the start of the reported period, which is later than requested if the history is shorter. */
+function formatSince(seconds: number, request: Request): string {
+  const requested = request.since ?? Date.now() / 1000 - secondsPerDay;
   const text = timeText(new Date(seconds * 1000));
-  return seconds > asked + 600 ? `${text} (what was before is not known)` : text;
+  return seconds > requested + 600 ? `${text} (no earlier history is available)` : text;
 }
 
-/** What to type next: these lines only show what would happen, and ask. */
-function adviceText(changes: readonly Change[], stack: string): string {
+/** Suggests follow-up commands. They are safe to paste, because they ask for confirmation. */
+function formatHint(changes: readonly Change[], stack: string): string {
   const command = `${commandName + shell` undo --stack ${stack}`} `;
   const first = changes.find(({ state }) => state !== "new");
   if (first === undefined) return "";
-  const one = `\nTo bring one back: ${command}${shell`${first.kind} ${first.name}`}\n`;
-  const gone = changes.filter(({ state }) => state === "gone");
-  return gone.length > 1 ? `${one}Or all that is gone: ${command}${everything}\n` : one;
+  const hint = `\nTo restore an object: ${command}${shell`${first.kind} ${first.name}`}\n`;
+  if (changes.filter(({ state }) => state === "gone").length < 2) return hint;
+  return `${hint}To restore all deleted objects: ${command}${everything}\n`;
 }
 
-async function bringBack(
-  ask: Ask,
+async function restore(
+  run: Ask,
   { kind, name }: NonNullable<Request["object"]>,
   request: Request,
   { yes, json }: Options,
-  { isConfirmed: confirm, say }: Dialogue,
+  { confirm, log }: Prompter,
 ): Promise<Answer> {
-  const plan = await ask(["plan", kind, name || kind, ...sinceWords(request)]);
+  const plan = await run(["plan", kind, name || kind, ...toSinceArgs(request)]);
   const planned = changesIn(plan, "steps");
-  const refused = planned.filter(({ reason }) => reason !== undefined);
+  const blocked = planned.filter(({ reason }) => reason !== undefined);
   const steps = planned.filter(({ reason }) => reason === undefined);
-  const [first, ...others] = refused;
-  if (first !== undefined && (kind !== everything || steps.length === 0)) {
-    throw new Error([first, ...others].map(refusalText).join("").trimEnd());
+  if (blocked.length > 0 && (kind !== everything || steps.length === 0)) {
+    throw new CodedError("NotRestorable", blocked.map(formatBlocked).join("").trimEnd());
   }
-  if (!json) say(steps.map(stepText).join("") + refused.map(refusalText).join(""));
-  if (steps.length === 0) return { text: json ? "{}\n" : "Nothing is gone.\n", code: 0 };
-  if (!yes && !(await confirm("Do this?"))) {
-    return { text: "Nothing was changed.\n", code: 0 };
-  }
-  const words = steps.map((step) => `${step.kind}/${step.id}`);
-  const done = await ask(["back", String(Number(plan["since"])), ...words]);
+  if (!json) log(steps.map(formatStep).join("") + blocked.map(formatBlocked).join(""));
+  if (steps.length === 0) return { text: json ? "{}\n" : "No objects were deleted.\n", code: 0 };
+  if (!yes && !(await confirm("Continue?"))) return { text: "Nothing was changed.\n", code: 0 };
+  const args = steps.map((step) => `${step.kind}/${step.id}`);
+  const result = await run(["back", String(Number(plan["since"])), ...args]);
   return {
-    text: json ? `${JSON.stringify(done, null, 2)}\n` : doneText(steps, done),
-    code: refused.length > 0 || textsAt(done, "problems").length > 0 ? 1 : 0,
+    text: json ? `${JSON.stringify(result, null, 2)}\n` : formatResult(steps, result),
+    code: blocked.length > 0 || textsAt(result, "problems").length > 0 ? 1 : 0,
   };
 }
 
-function refusalText(step: Change): string {
-  return `${titleOf(step)} can't come back: ${inOneLine(step.reason ?? "")}.\n`;
+function formatBlocked(step: Change): string {
+  return `${titleOf(step)} can't be restored: ${inOneLine(step.reason ?? "")}.\n`;
 }
 
-function stepText(step: Change): string {
-  if (step.state === "gone") return `${titleOf(step)} comes back.\n`;
-  const lines = step.differences.map((one) => `  ${inOneLine(one)}\n`).join("");
-  return `${titleOf(step)} becomes what it was:\n${lines}`;
+function formatStep(step: Change): string {
+  if (step.state === "gone") return `${titleOf(step)} will be restored.\n`;
+  const lines = step.differences.map((difference) => `  ${inOneLine(difference)}\n`).join("");
+  return `${titleOf(step)} will be reverted:\n${lines}`;
 }
 
-function doneText(steps: readonly Change[], answer: JsonObject): string {
-  const done = textsAt(answer, "done");
-  const back = steps.filter((step) => done.includes(`${step.kind}/${step.id}`)).map(titleOf);
-  const problems = textsAt(answer, "problems").map((one) => `Not done: ${inOneLine(one)}.\n`);
-  const advice = textsAt(answer, "advice").map((one) => `Then ${inOneLine(one)}.\n`);
-  return `Done: ${back.join(", ")}.\n${problems.join("")}${advice.join("")}`;
+function formatResult(steps: readonly Change[], response: JsonObject): string {
+  const done = textsAt(response, "done");
+  const restored = steps.filter((step) => done.includes(`${step.kind}/${step.id}`)).map(titleOf);
+  const problems = textsAt(response, "problems").map((item) => `Failed: ${inOneLine(item)}.\n`);
+  const hints = textsAt(response, "advice").map((item) => `Then ${inOneLine(item)}.\n`);
+  return `Restored: ${restored.join(", ")}.\n${problems.join("")}${hints.join("")}`;
 }

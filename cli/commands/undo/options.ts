@@ -1,36 +1,35 @@
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 
-/** What the words of a command line ask for. */
+/** Parsed arguments of the `undo` command. */
 export interface Request {
-  /** The object that is to come back; without one, everything is listed. */
+  /** The object to restore. If undefined, the changes are only listed. */
   readonly object: { readonly kind: string; readonly name: string } | undefined;
-  /** Seconds since 1970; undefined for a day ago. */
+  /** Point in time in epoch seconds. Default: 24 hours ago. */
   readonly since: number | undefined;
 }
 
-/** Stands for all that is gone, in the place of a kind. */
+/** The `kind` argument that selects all deleted objects. */
 export const everything = "all";
 
-/** What the words and `--since` of a command line ask for. */
 export function requestIn(
   { words, since }: { readonly words: readonly string[]; readonly since?: string | undefined },
   now = new Date(),
 ): Request {
   const [kind, ...rest] = words;
   if (kind !== undefined && kind !== everything && rest.length === 0) {
-    throw new Failure(`Write the name after ${kind}, such as: undo user alice.`);
+    throw new UsageError("MissingName", `Specify a name after ${kind}. Example: undo user alice`);
   }
-  // A name may have blanks.
+  // A name may contain spaces.
   return {
     object: kind === undefined ? undefined : { kind, name: rest.join(" ") },
-    since: since === undefined ? undefined : secondsOf(since, now),
+    since: since === undefined ? undefined : parseTime(since, now),
   };
 }
 
 const timePattern = /^(?:(\d{4})-(\d\d)-(\d\d))?(?:[T ]|(?<!.)|$)(?:(\d\d?):(\d\d))?$/;
 
-/** A time of day, a date, or both, where the person is. A time of day that is still to come was yesterday. */
-function secondsOf(text: string, now: Date): number {
+/** Parses a local time of day, a date, or both, into epoch seconds. A time of day later than now means yesterday. */
+function parseTime(text: string, now: Date): number {
   const [, year, month, day, hour = "0", minute = "0"] = timePattern.exec(text) ?? [];
   const time =
     year === undefined
@@ -38,10 +37,9 @@ function secondsOf(text: string, now: Date): number {
       : new Date(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute));
   if (year === undefined && time > now) time.setDate(time.getDate() - 1);
   if (!timePattern.test(text) || text === "" || Number(hour) > 23 || Number(minute) > 59) {
-    throw new Failure(
-      `--since "${text}" is no time; write 14:00, 2026-12-23, or "2026-12-23 14:00".`,
-    );
+    const hint = 'Use 14:00, 2026-12-23 or "2026-12-23 14:00".';
+    throw new UsageError("InvalidTime", `--since "${text}" isn't a valid time. ${hint}`);
   }
-  if (time > now) throw new Failure(`--since ${text} is in the future.`);
+  if (time > now) throw new UsageError("TimeInFuture", `--since ${text} is in the future.`);
   return time.getTime() / 1000;
 }

@@ -4,68 +4,68 @@ import { stackOption } from "../../lib/pulumi/stackOptions";
 
 const actions = {
   list: {
-    form: "[MACHINE]",
-    does: "Lists the newest backup of each virtual machine, or all backups of one.",
+    form: "[VM]",
+    does: "List the newest backup of each VM, or all backups of one VM.",
     example: "list web",
     also: ["get", "ls", "show", "status"],
   },
   restore: {
-    form: "MACHINE [TIME] [--in-place] [--disk NUMBER]",
+    form: "VM [TIME] [--in-place] [--disk ID]",
     does:
-      "Makes a copy beside the machine, or brings it back if it is gone. With --in-place, the machine itself gets the disks of\n" +
-      "the backup, and its present ones are lost. With --disk, only that disk is restored.",
+      "Restore a backup as a new VM, or recreate a deleted VM. With --in-place, overwrite the disks of the existing VM, which\n" +
+      "loses their current content. With --disk, restore only that disk.",
     example: "restore web 2026-01-31T12:00",
     own: ["in-place", "disk"],
     also: ["recover", "revert", "undelete"],
   },
   file: {
-    form: "MACHINE PATH [TIME] > FILE",
-    does: "Brings back one file of a machine's disks.",
+    form: "VM PATH [TIME] > FILE",
+    does: "Restore a single file from a VM's disks.",
     example: "file web /etc/fstab > fstab",
     also: ["cat", "download"],
   },
   export: {
-    form: "MACHINE [TIME] [--out FOLDER] [--bridge NAME]",
-    does: "Writes disks and a definition for libvirt to a folder of this computer, by default one with the machine's name.",
+    form: "VM [TIME] [--out DIR] [--bridge NAME]",
+    does: "Write the disks and a libvirt domain definition to a local directory, named after the VM by default.",
     example: "export web --out web",
     own: ["out", "bridge"],
     also: ["save", "move"],
   },
 } as const;
 
-/** What people look for here and find elsewhere. */
+/** Hints for subcommands that users may expect here, but that are covered elsewhere. */
 const elsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
-    ["backup", "create", "make", "now", "run", "start"].map((word) => [
-      word,
-      "kubectl -n one create job --from=cronjob/one-vm-backup machines-now backs up all machines now",
+    ["backup", "create", "make", "now", "run", "start"].map((name) => [
+      name,
+      "to back up all VMs now, run kubectl -n one create job --from=cronjob/one-vm-backup machines-now",
     ]),
   ),
   ...Object.fromEntries(
-    ["delete", "prune", "remove"].map((word) => [
-      word,
-      "`vmBackup.keepLast` says how many stay, and one oneimage delete deletes one",
+    ["delete", "prune", "remove"].map((name) => [
+      name,
+      "`vmBackup.keepLast` sets the retention; to delete a single backup, run one oneimage delete",
     ]),
   ),
 };
 
-/** The verb `vm-backup`. */
+/** Specification of the `vm-backup` command. */
 export const declaration = {
   verb: "vm-backup",
-  does: "Restores virtual machines from their backups, or exports them to plain libvirt.",
+  does: "Restore VMs from their backups, or export them to plain libvirt.",
   example: "restore web",
   forms: actionList(actions),
   actions,
   elsewhere,
   options: {
-    "in-place": flag("replace the disks of the machine itself"),
-    disk: option("NUMBER", "only this disk"),
-    out: option("FOLDER", "the folder (default: the machine's name)"),
-    bridge: option("NAME", "bridge of the machine's network on the other host"),
-    "from-copy": flag("read the second copy of the backups"),
-    "as-of": option("TIME", "the same, as the copy was before somebody deleted or changed it"),
+    "in-place": flag("overwrite the disks of the existing VM"),
+    disk: option("ID", "restore only this disk"),
+    out: option("DIR", "output directory (default: the VM's name)"),
+    bridge: option("NAME", "network bridge for the VM on the target host"),
+    "from-copy": flag("read from the secondary backup repository"),
+    "as-of": option("TIME", "read from the secondary repository as it was at this time"),
     stack: stackOption,
   },
-  notes: `MACHINE is a name or number. Without TIME, such as 2026-01-31T12:00 (UTC), it is the newest backup.
-Exit code: 0 done, 1 failed, 2 wrong options.`,
+  notes: `VM is a name or an ID. TIME is in UTC, such as 2026-01-31T12:00, and defaults to the newest backup.
+Exit codes: 0 success, 1 failure, 2 invalid options.`,
 } as const satisfies ActiveVerb<keyof typeof actions>;

@@ -7,25 +7,14 @@ import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import { readLine, withStack } from "../../lib/pulumi/stackOptions";
 import { outputOf, visible } from "../../lib/terminal/output";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import { declaration } from "./actions";
 import { type Outputs, Role } from "./execRole";
 import { exportMachine } from "./export";
 import { fetchFile } from "./file";
-import { requestIn, type VmBackupRequest } from "./options";
+import { requestIn } from "./options";
 
-/** Has the role write its answer to the output. Answers with the role's exit code. */
-function pass(
-  role: Role,
-  { action, words }: VmBackupRequest,
-  outputs: Outputs,
-  pause: () => Promise<void>,
-): Promise<number> {
-  if (action === "file") return fetchFile(role, words, outputs, pause);
-  return role.run([action, ...words], outputs.output, outputs.errors);
-}
-
-/** Runs the verb `vm-backup`. */
+/** Runs the `vm-backup` command. */
 export async function vmBackup(
   args: readonly string[],
   tools: Tools,
@@ -39,24 +28,30 @@ export async function vmBackup(
   if (line.help || line.words.length === 0) {
     return { text: actionUsage(declaration, args), code: 0 };
   }
-  const request = requestIn(line);
+  const { action, args: remoteArgs } = requestIn(line);
   const options = await withStack(line, tools);
   const { stack, cluster } = await openStack(options, tools);
   const [frontEnd, second] = await frontEndPods(cluster.api, stack);
-  if (frontEnd === undefined) throw new Failure(`The stack ${options.stack} has no front-end.`);
+  if (frontEnd === undefined) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
   if (second !== undefined) {
     const { name, namespace } = frontEnd;
     const command = shell`kubectl -n ${namespace} exec svc/${name} -c sshd -- entrypoint vm-backup`;
-    throw new Failure(`The stack ${options.stack} has several front-ends; ask one by ${command}.`);
+    throw new UsageError(
+      "AmbiguousFrontEnd",
+      `Stack ${options.stack} has several front-ends. Run the command in one of them: ${command}`,
+    );
   }
   await checkReplicas(cluster.api, frontEnd, tools.say);
-  const { action, words } = request;
-  const role = new Role(cluster.api, frontEnd);
-  if (words.some((word) => /^--(from-copy|as-of)\b/.test(word))) await role.readCopy();
-  if (action !== "export") {
-    return { text: "", code: await pass(role, request, { output, errors }, pause) };
+  const client = new Role(cluster.api, frontEnd);
+  if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg))) await client.readCopy();
+  let code = 0;
+  if (action === "export") {
+    const log = (text: string): void => void output.write(visible(text));
+    await exportMachine(client, remoteArgs, options.out, log, pause);
+  } else if (action === "file") {
+    code = await fetchFile(client, remoteArgs, { output, errors }, pause);
+  } else {
+    code = await client.run([action, ...remoteArgs], output, errors);
   }
-  const hear = (text: string): void => void output.write(visible(text));
-  await exportMachine(role, words, options.out, hear, pause);
-  return { text: "", code: 0 };
+  return { text: "", code };
 }

@@ -1,27 +1,25 @@
 import { PassThrough, type Writable } from "node:stream";
 import { keptPasswordsName } from "../../../components/backup";
+import { CodedError } from "../../../components/util";
+import { entrypoint } from "../../lib/frontend/execRole";
 import type { FrontEndPod } from "../../lib/frontend/pods";
 import type { Api } from "../../lib/kubernetes/client";
 import { Text } from "../../lib/kubernetes/execStreams";
-import { Failure } from "../../lib/util/errors";
-import { asObject, jsonIn, type JsonObject, objectAt, textAt } from "../../lib/util/json";
+import { isLabelled, newestFirst } from "../../lib/kubernetes/objectMeta";
+import { UsageError } from "../../lib/util/errors";
+import { asObject, jsonIn, objectAt, textAt } from "../../lib/util/json";
 
-const entrypoint = "/usr/local/bin/entrypoint";
-
-/** Output and errors of a command in the pod. */
+/** Destinations for the stdout and stderr of a command in the pod. */
 export interface Outputs {
   readonly output: Writable;
   readonly errors: Writable;
 }
 
-/** The role has failed, and says why. */
-export class RoleFailure extends Error {}
+const decodeBase64 = (text: string): string => Buffer.from(text, "base64").toString();
 
-const plain = (text: string): string => Buffer.from(text, "base64").toString();
-
-/** The role vm-backup in the pod of a front-end. */
+/** Runs the `vm-backup` entrypoint command in a front-end's pod. */
 export class Role {
-  /** Standard input of the role: settings of the copy, or nothing to read the first backups. */
+  /** The secondary repository's settings, sent on stdin. Undefined for the primary repository. */
   private input: string | undefined;
 
   constructor(
@@ -29,56 +27,47 @@ export class Role {
     private readonly frontEnd: FrontEndPod,
   ) {}
 
-  /** Makes it read the second copy of the backups. Its key is in a Secret that no container of the pod has. */
+  /** Switches to the secondary repository. Its credentials are in a Secret that the pod doesn't mount. */
   async readCopy(): Promise<void> {
     const { name, namespace } = this.frontEnd;
-    const wanted = {
+    const selector = {
       "app.kubernetes.io/instance": name,
       "app.kubernetes.io/component": "vm-backup-copy",
     };
-    const secrets = (await this.api.list("v1", "Secret", namespace)).filter((secret) => {
-      const labels = objectAt(secret, "metadata", "labels");
-      return Object.entries(wanted).every(([key, value]) => labels[key] === value);
-    });
-    const made = (secret: JsonObject): string =>
-      textAt(secret, "metadata", "creationTimestamp") ?? "";
-    const [newest] = secrets.sort((one, other) => made(other).localeCompare(made(one)));
-    const settings = newest && textAt(newest, "data", "settings.json");
-    // As the copy was before a change of its password, only the former one opens it.
-    const place = {
-      apiVersion: "v1",
-      kind: "Secret",
-      name: keptPasswordsName({ name }),
-      namespace,
-    };
-    const passwords = objectAt(await this.api.find(place), "data");
+    const secrets = await this.api.list("v1", "Secret", namespace);
+    const [newest] = newestFirst(secrets.filter((secret) => isLabelled(secret, selector)));
+    const settings = textAt(newest, "data", "settings.json");
+    // A version of the repository from before a password rotation only opens with a previous password.
+    const ref = { apiVersion: "v1", kind: "Secret", name: keptPasswordsName({ name }), namespace };
+    const passwords = objectAt(await this.api.find(ref), "data");
     if (settings === undefined) {
-      throw new Failure(
-        `${name} has no copy of its backups; set vmBackup.copy, or leave out --from-copy.`,
+      throw new UsageError(
+        "BackupCopyNotConfigured",
+        `Front-end ${name} has no secondary repository for VM backups. Set vmBackup.copy, or omit --from-copy.`,
       );
     }
-    const kept = Object.keys(passwords).map((key) => plain(textAt(passwords, key) ?? ""));
-    this.input = JSON.stringify({ ...asObject(jsonIn(plain(settings))), kept });
+    const kept = Object.keys(passwords).map((key) => decodeBase64(textAt(passwords, key) ?? ""));
+    this.input = JSON.stringify({ ...asObject(jsonIn(decodeBase64(settings))), kept });
   }
 
-  /** Runs it with these words, writes its output to a stream, and answers with its messages. */
-  async ask(words: readonly string[], stdout: Writable): Promise<string> {
-    const said = new Text();
-    if ((await this.run(words, stdout, said)) !== 0) throw new RoleFailure(said.text.trim());
-    return said.text;
+  /** Like `run`, but returns stderr, and throws `EntrypointFailed` if the exit code isn't 0. */
+  async ask(args: readonly string[], stdout: Writable): Promise<string> {
+    const stderr = new Text();
+    if ((await this.run(args, stdout, stderr)) === 0) return stderr.text;
+    throw new CodedError("EntrypointFailed", stderr.text.trim());
   }
 
-  /** Runs it with these words; answers with its exit code. */
-  run(words: readonly string[], stdout: Writable, stderr: Writable): Promise<number> {
+  /** Runs the command with the given arguments and returns its exit code. */
+  run(args: readonly string[], stdout: Writable, stderr: Writable): Promise<number> {
     const { pod } = this.frontEnd;
     if (this.input === undefined) {
-      return this.api.run(pod, "sshd", [entrypoint, "vm-backup", ...words], { stdout, stderr });
+      return this.api.run(pod, "sshd", [entrypoint, "vm-backup", ...args], { stdout, stderr });
     }
-    // API servers before Kubernetes 1.30 can't pass on the end of an input, so its length has to say it.
+    // Before Kubernetes 1.30, the exec API can't signal the end of stdin, so `head` reads an exact length.
     const script = `head -c ${Buffer.byteLength(this.input)} | ${entrypoint} vm-backup "$@"`;
     const stdin = new PassThrough();
     stdin.write(this.input);
-    const command = ["/bin/bash", "-c", script, "-", ...words];
+    const command = ["/bin/bash", "-c", script, "-", ...args];
     return this.api.run(pod, "sshd", command, { stdin, stdout, stderr });
   }
 }

@@ -1,108 +1,107 @@
 import { existsSync, mkdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { shell } from "../../../components/util";
+import { CodedError, hasErrorCode, shell } from "../../../components/util";
 import { Text } from "../../lib/kubernetes/execStreams";
-import { Failure, UsageError } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import { sizeText } from "../../lib/util/text";
-import { type Role, RoleFailure } from "./execRole";
+import type { Role } from "./execRole";
 import { Progress } from "./progress";
 import { fill, hasArrived } from "./verifyDownload";
 
-/** Asks the role. If the connection breaks, it throws another error than a RoleFailure. */
-type Asked = Pick<Role, "ask">;
+type ExportClient = Pick<Role, "ask">;
 
 interface Disk {
   readonly number: number;
   readonly file: string;
-  /** Bytes to read; those of the file if it is whole. */
+  /** Number of bytes to read. If `whole` is true, this is the exact file size. */
   readonly bytes: number;
-  /** True if the backup has the disk in one piece. Then a broken download can go on. */
+  /** True if the backup stores the disk as a single file, which makes the download resumable. */
   readonly whole: boolean;
 }
 
-/** Content of a backup, as the role describes it. */
-interface Machine {
+/** Description of a VM backup, as printed by `vm-backup export`. */
+interface ExportedVm {
   readonly name: string;
-  /** Time of the backup, in seconds since 1970. */
+  /** Time of the backup, in epoch seconds. */
   readonly time: number;
-  /** The definition for libvirt, with paths in the folder. */
+  /** The libvirt domain XML, with disk paths in the output directory. */
   readonly definition: string;
   readonly disks: readonly Disk[];
-  /** Disks that no backup has. */
+  /** Disks that aren't in the backup. */
   readonly missing: readonly string[];
 }
 
-/** Number of times that a download may break without any progress. */
-const patience = 5;
+/** Maximum number of attempts that make no progress. */
+const maxAttempts = 5;
 
-const elsewhere = "name another folder with --out.";
+const outHint = "Choose another directory with --out.";
 
-/** Writes the disks of a virtual machine, and a definition that plain libvirt starts, into a folder of this computer. */
+/** Exports a VM's disks and a libvirt domain definition to a local directory. */
 export async function exportMachine(
-  role: Asked,
-  words: readonly string[],
+  client: ExportClient,
+  args: readonly string[],
   out: string | undefined,
-  hear: (text: string) => void,
+  onOutput: (text: string) => void,
   pause: () => Promise<void>,
 ): Promise<void> {
-  const folder = resolve(out ?? words[0] ?? "");
-  const machine = await describe(role, [...words, `--folder=${folder}`], pause);
-  const { name, time, disks } = machine;
+  const directory = resolve(out ?? args[0] ?? "");
+  const vm = await describeBackup(client, [...args, `--folder=${directory}`], pause);
+  const { name, time, disks } = vm;
   const definition = `${name}.xml`;
   const files = [...disks.map(({ file }) => file), definition];
-  refuseFormer(folder, files);
-  mkdirSync(folder, { recursive: true });
+  rejectExistingFiles(directory, files);
+  mkdirSync(directory, { recursive: true });
   const saved = new Date(time * 1000).toISOString().replace(".000", "");
-  hear(
-    `writing ${name} of ${saved} to ${folder}; if this is interrupted, run the same command again: it goes on from there\n`,
-  );
-  // Several machines may be backed up in the same second.
-  const whole = (file: string): string => join(folder, `${file}.${name}.${time}`);
-  const downloads = disks.map((disk) => new Download(disk, whole(disk.file)));
-  await checkRoom(folder, downloads);
-  const progress = new Progress(downloads, hear);
-  for (const download of downloads) await download.run(role, words, progress, pause);
-  // That took its time, and another export may have gone there.
-  refuseFormer(folder, files);
-  for (const { disk, done } of downloads) renameSync(done, join(folder, disk.file));
-  writeFileSync(join(folder, definition), machine.definition);
-  for (const disk of machine.missing) {
-    hear(`note: the backup lacks ${disk}, and so does the copy\n`);
+  onOutput(`Exporting the ${saved} backup of ${name} to ${directory}.\n`);
+  onOutput("If the export is interrupted, run the same command to resume it.\n");
+  // Include the VM name in temporary files, because several VMs may have a backup from the same second.
+  const getTemporaryPath = (file: string): string => join(directory, `${file}.${name}.${time}`);
+  const downloads = disks.map((disk) => new Download(disk, getTemporaryPath(disk.file)));
+  await checkFreeSpace(directory, downloads);
+  const progress = new Progress(downloads, onOutput);
+  for (const download of downloads) await download.run(client, args, progress, pause);
+  // Check again, because another export may have written to the directory during the download.
+  rejectExistingFiles(directory, files);
+  for (const { disk, done } of downloads) renameSync(done, join(directory, disk.file));
+  writeFileSync(join(directory, definition), vm.definition);
+  for (const disk of vm.missing) {
+    onOutput(`Warning: The backup doesn't contain ${disk}, so the export omits it.\n`);
   }
-  const start = shell`virsh define ${join(folder, definition)} && virsh start --domain ${name}`;
-  hear(`done. To start it: ${start}\n`);
+  const start = shell`virsh define ${join(directory, definition)} && virsh start --domain ${name}`;
+  onOutput(`Export complete. To start the VM, run: ${start}\n`);
 }
 
-/** A virtual machine may run from files that are there. */
-function refuseFormer(folder: string, files: readonly string[]): void {
-  const old = files.find((file) => existsSync(join(folder, file)));
-  if (old !== undefined) throw new Failure(`${folder} has a ${old} already; ${elsewhere}`);
+/** Rejects existing files, because a VM may be running from them. */
+function rejectExistingFiles(directory: string, files: readonly string[]): void {
+  const existing = files.find((file) => existsSync(join(directory, file)));
+  if (existing === undefined) return;
+  throw new UsageError("FileExists", `${directory} already contains ${existing}. ${outHint}`);
 }
 
-/** Asks what the backup has. A connection may lose the end of the answer without an error. */
-async function describe(
-  role: Asked,
-  words: readonly string[],
+/** Fetches the backup's description. Retries on invalid JSON, because a connection can truncate output silently. */
+async function describeBackup(
+  client: ExportClient,
+  args: readonly string[],
   pause: () => Promise<void>,
-): Promise<Machine> {
-  for (let broken = 1; ; broken += 1) {
-    const answer = new Text();
-    await role.ask(["export", ...words], answer);
+): Promise<ExportedVm> {
+  for (let failures = 1; ; failures += 1) {
+    const stdout = new Text();
+    await client.ask(["export", ...args], stdout);
     try {
-      return JSON.parse(answer.text) as Machine;
+      return JSON.parse(stdout.text) as ExportedVm;
     } catch (error) {
-      if (broken >= patience) throw error;
+      if (failures >= maxAttempts) throw error;
       await pause();
     }
   }
 }
 
-/** A disk on its way to a file. */
+/** The download of one disk to a local file. */
 export class Download {
   constructor(
     readonly disk: Disk,
-    /** The file, once it is complete. */
+    /** Path of the file once the download is complete. */
     readonly done: string,
   ) {}
 
@@ -110,49 +109,50 @@ export class Download {
     return `${this.done}.part`;
   }
 
-  /** Bytes that have arrived. */
+  /** Number of bytes received so far. */
   get size(): number {
     if (existsSync(this.done)) return this.disk.bytes;
     return existsSync(this.part) ? statSync(this.part).size : 0;
   }
 
   async run(
-    role: Asked,
-    words: readonly string[],
+    client: ExportClient,
+    args: readonly string[],
     progress: Progress,
     pause: () => Promise<void>,
   ): Promise<void> {
-    for (let broken = 0; !existsSync(this.done);) {
-      const begun = this.disk.whole && this.size <= this.disk.bytes ? this.size : 0;
-      const what = [`--disk=${this.disk.number}`, `--skip=${begun}`];
-      const arriving = fill(this.part, begun > 0 ? "a" : "w", elsewhere, (file) =>
-        role.ask(["export", ...words, ...what], file),
+    for (let failures = 0; !existsSync(this.done);) {
+      const offset = this.disk.whole && this.size <= this.disk.bytes ? this.size : 0;
+      const range = [`--disk=${this.disk.number}`, `--skip=${offset}`];
+      const transfer = fill(this.part, offset > 0 ? "a" : "w", outHint, (file) =>
+        client.ask(["export", ...args, ...range], file),
       );
       try {
-        if (await this.isComplete(await progress.during(arriving))) {
+        if (await this.isComplete(await progress.during(transfer))) {
           renameSync(this.part, this.done);
           return;
         }
-        throw new Error(`${this.disk.file} didn't arrive completely.`);
+        throw new CodedError("DownloadIncomplete", `${this.disk.file} wasn't received completely.`);
       } catch (error) {
-        broken = this.disk.whole && this.size > begun ? 1 : broken + 1;
-        const isFinal = error instanceof UsageError || error instanceof RoleFailure;
-        if (isFinal || broken >= patience) throw error;
+        failures = this.disk.whole && this.size > offset ? 1 : failures + 1;
+        const isFinal = error instanceof UsageError || hasErrorCode(error, "EntrypointFailed");
+        if (isFinal || failures >= maxAttempts) throw error;
       }
       await pause();
     }
   }
 
-  private async isComplete(told: string): Promise<boolean> {
-    return this.disk.whole ? this.size === this.disk.bytes : hasArrived(this.part, told);
+  private async isComplete(stderr: string): Promise<boolean> {
+    return this.disk.whole ? this.size === this.disk.bytes : hasArrived(this.part, stderr);
   }
 }
 
-async function checkRoom(folder: string, downloads: readonly Download[]): Promise<void> {
-  const { bavail, bsize } = await statfs(folder);
+async function checkFreeSpace(directory: string, downloads: readonly Download[]): Promise<void> {
+  const { bavail, bsize } = await statfs(directory);
   const needed = downloads.reduce((sum, { disk, size }) => sum + disk.bytes - size, 0);
   if (needed <= bavail * bsize) return;
-  throw new Failure(
-    `${folder} has ${sizeText(bavail * bsize)} free, and the disks need ${sizeText(needed)}; ${elsewhere}`,
+  throw new UsageError(
+    "InsufficientSpace",
+    `${directory} has ${sizeText(bavail * bsize)} free, but the disks need ${sizeText(needed)}. ${outHint}`,
   );
 }

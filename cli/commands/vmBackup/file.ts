@@ -3,38 +3,37 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { Text } from "../../lib/kubernetes/execStreams";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import type { Outputs, Role } from "./execRole";
 import { fill, hasArrived } from "./verifyDownload";
 
-/** Number of times that a file may arrive without its end. */
-const patience = 5;
+const maxAttempts = 5;
 
-/** Writes a file of a virtual machine to the output once all of it is here. Answers with the exit code of the role. */
+/** Restores a file from a VM backup, and writes it to stdout only once it is verified. Returns the exit code. */
 export async function fetchFile(
-  role: Pick<Role, "run">,
-  words: readonly string[],
+  client: Pick<Role, "run">,
+  args: readonly string[],
   { output, errors }: Outputs,
   pause: () => Promise<void>,
 ): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), "vm-backup-"));
-  const file = join(folder, "file");
+  const directory = mkdtempSync(join(tmpdir(), "vm-backup-"));
+  const file = join(directory, "file");
   try {
-    for (let tries = 1; tries <= patience; tries += 1) {
-      const told = new Text((text) => void errors.write(text));
-      const code = await fill(file, "w", "name another folder in TMPDIR.", (stream) =>
-        role.run(["file", ...words], stream, told),
+    for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
+      const stderr = new Text((text) => void errors.write(text));
+      const code = await fill(file, "w", "Set TMPDIR to another directory.", (stream) =>
+        client.run(["file", ...args], stream, stderr),
       );
       if (code !== 0) return code;
-      if (await hasArrived(file, told.text)) {
+      if (await hasArrived(file, stderr.text)) {
         await pipeline(createReadStream(file), output, { end: false });
         return 0;
       }
-      errors.write("the connection broke before the end of the file: trying again\n");
+      errors.write("The connection was lost before the end of the file. Retrying.\n");
       await pause();
     }
-    throw new Failure("The file didn't arrive completely; run the command again.");
+    throw new UsageError("DownloadIncomplete", "The file is incomplete. Run the command again.");
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

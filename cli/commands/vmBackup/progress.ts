@@ -1,45 +1,45 @@
 import { sizeText } from "../../lib/util/text";
 
-/** Disk that is being downloaded. */
-interface Part {
+/** Total and received bytes of one disk. */
+interface Transfer {
   readonly disk: { readonly bytes: number };
   readonly size: number;
 }
 
-const seconds = 10;
+const intervalSeconds = 10;
 
-/** Prints from time to time how far downloads are. */
+/** Periodically prints the combined progress of several downloads. */
 export class Progress {
   private readonly started = performance.now();
   private readonly begun: number;
 
   constructor(
-    private readonly parts: readonly Part[],
-    private readonly hear: (text: string) => void,
+    private readonly parts: readonly Transfer[],
+    private readonly onOutput: (text: string) => void,
   ) {
     this.begun = this.here();
   }
 
-  /** Goes on until the work is done. */
-  async during<Result>(work: Promise<Result>): Promise<Result> {
+  /** Prints progress until `task` settles. */
+  async during<Result>(task: Promise<Result>): Promise<Result> {
     const timer = setInterval(() => {
-      this.hear(this.line(performance.now()));
-    }, seconds * 1000);
+      this.onOutput(this.line(performance.now()));
+    }, intervalSeconds * 1000);
     try {
-      return await work;
+      return await task;
     } finally {
       clearInterval(timer);
     }
   }
 
-  /** The line at a moment, in milliseconds. */
+  /** Formats the progress at `now`, in milliseconds. */
   line(now: number): string {
     const total = this.parts.reduce((sum, { disk }) => sum + disk.bytes, 0);
-    const here = Math.min(this.here(), total);
-    const share = `${Math.floor((100 * here) / Math.max(total, 1))} % of ${sizeText(total)}`;
-    const speed = (here - this.begun) / (now - this.started);
+    const received = Math.min(this.here(), total);
+    const share = `${Math.floor((100 * received) / Math.max(total, 1))}% of ${sizeText(total)}`;
+    const speed = (received - this.begun) / (now - this.started);
     if (speed <= 0) return `${share}\n`;
-    const minutes = Math.ceil((total - here) / speed / 60_000);
+    const minutes = Math.ceil((total - received) / speed / 60_000);
     return `${share}, about ${minutes} min left\n`;
   }
 

@@ -2,39 +2,38 @@ import { createHash } from "node:crypto";
 import { createReadStream, createWriteStream, statSync } from "node:fs";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { Failure } from "../../lib/util/errors";
+import { parseChecksum } from "../../lib/frontend/imageOutput";
+import { UsageError } from "../../lib/util/errors";
 
-const announcement = /^sending (?<bytes>\d+) bytes with the SHA-256 (?<sum>[0-9a-f]{64})$/m;
-
-/** True if a file has arrived as the front-end has announced it on stderr. Images of former releases announce nothing. */
-export async function hasArrived(file: string, told: string): Promise<boolean> {
-  const { bytes, sum } = announcement.exec(told)?.groups ?? {};
-  if (sum === undefined) return true;
-  if (statSync(file).size !== Number(bytes)) return false;
+/** Verifies a file against the size and checksum on the sender's stderr. Passes if an older image printed neither. */
+export async function hasArrived(file: string, stderr: string): Promise<boolean> {
+  const expected = parseChecksum(stderr);
+  if (expected === undefined) return true;
+  if (statSync(file).size !== expected.bytes) return false;
   const hash = createHash("sha256");
   await pipeline(createReadStream(file), hash);
-  return hash.digest("hex") === sum;
+  return hash.digest("hex") === expected.sha256;
 }
 
-/** Bytes that may wait for the disk before the network has to. */
-const buffer = 16 << 20;
+/** Bytes to buffer before a slow disk pauses the download. */
+const bufferBytes = 16 << 20;
 
-/** Has a file written, from its beginning or its end on. If the disk is full, `advice` says what to do. */
+/** Opens a file and passes its stream to `write`. If writing fails, as on a full disk, the error includes `hint`. */
 export async function fill<T>(
   path: string,
   flags: "a" | "w",
-  advice: string,
+  hint: string,
   write: (file: Writable) => Promise<T>,
 ): Promise<T> {
-  const file = createWriteStream(path, { flags, highWaterMark: buffer });
-  let full: Failure | undefined;
-  file.on("error", ({ message }) => (full = new Failure(`${message}; ${advice}`)));
+  const file = createWriteStream(path, { flags, highWaterMark: bufferBytes });
+  let writeError: Error | undefined;
+  file.on("error", (error) => (writeError = error));
   const closed = new Promise<void>((resolve) => file.on("close", resolve));
   const written = write(file);
-  // A front-end goes on sending to a full disk.
+  // Don't wait for `write` after a write error: the front-end keeps sending.
   await Promise.race([written.catch(() => undefined), closed]);
   file.end();
   await closed;
-  if (full) throw full;
+  if (writeError) throw new UsageError("WriteFailed", `${writeError.message}. ${hint}`);
   return written;
 }

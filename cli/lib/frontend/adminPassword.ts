@@ -1,28 +1,31 @@
 import { credentialsMount } from "../../../components/configuration";
+import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { type Api, ApiError } from "../kubernetes/client";
 import { namespaceOf } from "../kubernetes/objectMeta";
 import { errorText } from "../util/errors";
 import { type JsonObject, objectsAt, textAt } from "../util/json";
 
-/** oneadmin's password, from the Secret that a front-end's pods use. */
+/** Reads oneadmin's password from the credentials Secret that the front-end's pods mount. */
 export async function passwordOf(api: Api, statefulSet: JsonObject): Promise<string> {
   const namespace = namespaceOf(statefulSet) ?? "default";
   const volumes = objectsAt(statefulSet, "spec", "template", "spec", "volumes");
-  const used = volumes.find((one) => one["name"] === credentialsMount.name);
-  const name = textAt(used, "secret", "secretName") ?? "";
-  const address = { apiVersion: "v1", kind: "Secret", name, namespace };
-  const secret = await api.find(address).catch((error: unknown) => {
+  const credentials = volumes.find(({ name }) => name === credentialsMount.name);
+  const name = textAt(credentials, "secret", "secretName") ?? "";
+  const ref = { apiVersion: "v1", kind: "Secret", name, namespace };
+  const secret = await api.find(ref).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== 403) throw error;
-    throw new Error(
-      `oneadmin's password is in the Secret ${name} of namespace ${namespace}, which you may not read (${errorText(error)}); ` +
-        "ask somebody who may, or have the right given to you.",
+    throw new CodedError(
+      "AdminPasswordForbidden",
+      `You don't have permission to read oneadmin's password from Secret ${name} in namespace ${namespace} (${errorText(error)}). ` +
+        "Ask a cluster administrator for the password or for access.",
       { cause: error },
     );
   });
   const password = textAt(secret, "data", "oneadmin-password");
   if (password !== undefined) return Buffer.from(password, "base64").toString();
-  throw new Error(
-    `oneadmin's password was in the Secret ${name} of namespace ${namespace}, which is gone; ${commandName} up --refresh makes it again.`,
+  throw new CodedError(
+    "AdminSecretNotFound",
+    `Secret ${name} in namespace ${namespace}, which holds oneadmin's password, doesn't exist. Run ${commandName} up --refresh to recreate it.`,
   );
 }

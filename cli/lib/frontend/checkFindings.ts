@@ -1,69 +1,61 @@
 import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
 
-/** How bad a finding is, the gravest first. */
+/** Severities of consistency check findings, most severe first. */
 export const severities = ["danger", "wrong", "lost", "waste"] as const;
 export type Severity = (typeof severities)[number];
 
-/** A point in which OpenNebula and its hypervisors disagree. */
+/** An inconsistency between OpenNebula's database and its hosts. */
 export interface Finding {
   readonly id: string;
   readonly severity: Severity;
   readonly sentence: string;
   readonly advice: string | undefined;
-  /** Steps that would repair it; none if only a person can. */
+  /** Automatic repair steps. Empty if the finding must be resolved manually. */
   readonly repair: readonly string[];
 }
 
-/** A hypervisor that wasn't compared. */
-export interface NotCompared {
-  readonly host: string;
-  readonly reason: string;
-}
-
-/** Answer of the role check, with the gravest finding first. */
+/** Result of the `check` entrypoint command, with the most severe finding first. */
 export interface Findings {
   readonly machines: number;
   readonly hypervisors: number;
   readonly seconds: number;
   readonly findings: readonly Finding[];
-  readonly notCompared: readonly NotCompared[];
+  /** Hosts that the check skipped. */
+  readonly notCompared: readonly { readonly host: string; readonly reason: string }[];
 }
 
-/** Reads the answer of the role check. */
-export function findingsIn(answer: JsonObject): Findings {
-  const number = (key: string): number => Number(answer[key] ?? 0);
-  const rank = ({ severity }: Finding): number => severities.indexOf(severity);
+export function findingsIn(response: JsonObject): Findings {
+  const getRank = ({ severity }: Finding): number => severities.indexOf(severity);
+  const findings = objectsAt(response, "findings").map(parseFinding);
   return {
-    machines: number("machines"),
-    hypervisors: number("hypervisors"),
-    seconds: number("seconds"),
-    findings: objectsAt(answer, "findings")
-      .map(findingIn)
-      .sort((one, other) => rank(one) - rank(other)),
-    notCompared: objectsAt(answer, "notCompared").map((one) => ({
-      host: textAt(one, "host") ?? "",
-      reason: textAt(one, "reason") ?? "",
+    machines: Number(response["machines"] ?? 0),
+    hypervisors: Number(response["hypervisors"] ?? 0),
+    seconds: Number(response["seconds"] ?? 0),
+    findings: findings.sort((a, b) => getRank(a) - getRank(b)),
+    notCompared: objectsAt(response, "notCompared").map((host) => ({
+      host: textAt(host, "host") ?? "",
+      reason: textAt(host, "reason") ?? "",
     })),
   };
 }
 
-function findingIn(one: JsonObject): Finding {
+function parseFinding(finding: JsonObject): Finding {
   return {
-    id: textAt(one, "id") ?? "",
-    // A newer image may know more of them.
-    severity: severities.find((each) => each === one["severity"]) ?? "wrong",
-    sentence: textAt(one, "sentence") ?? "",
-    advice: textAt(one, "advice"),
-    repair: textsAt(one, "repair"),
+    id: textAt(finding, "id") ?? "",
+    // A newer image may report a severity that this CLI doesn't know.
+    severity: severities.find((severity) => severity === finding["severity"]) ?? "wrong",
+    sentence: textAt(finding, "sentence") ?? "",
+    advice: textAt(finding, "advice"),
+    repair: textsAt(finding, "repair"),
   };
 }
 
-/** Numbers of findings in words, such as "2 dangers, 1 wrong"; empty without any. */
+/** Formats the number of findings per severity, such as "2 dangers, 1 wrong". Empty if there are no findings. */
 export function countsOf(findings: readonly Finding[]): string {
   const counts = severities.flatMap((severity) => {
-    const count = findings.filter((one) => one.severity === severity).length;
-    const ending = severity === "danger" && count > 1 ? "s" : "";
-    return count === 0 ? [] : [`${count} ${severity}${ending}`];
+    const count = findings.filter((finding) => finding.severity === severity).length;
+    const plural = severity === "danger" && count > 1 ? "s" : "";
+    return count === 0 ? [] : [`${count} ${severity}${plural}`];
   });
   return counts.join(", ");
 }

@@ -1,79 +1,79 @@
 import { setTimeout } from "node:timers/promises";
 import type { Api } from "../kubernetes/client";
 import { instanceOf, isFrontEnd, leads } from "../kubernetes/frontEndLabels";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { getObjectKey, isTerminating, nameOf } from "../kubernetes/objectMeta";
 import { isReady } from "../kubernetes/podStatus";
 import { type JsonObject, objectAt, textAt } from "../util/json";
 
-/** What an update did to the pods of a front-end. */
+/** The effect of an update on a front-end's availability. */
 export interface Absence {
   /** Name of the front-end. */
   readonly name: string;
-  /** Its first pod is another one, or all of them were away for a while. */
+  /** True if the first pod was replaced. */
   readonly restarted: boolean;
-  /** The longest time without a pod that is ready and leads. */
+  /** Longest period without a ready leader. */
   readonly seconds: number;
 }
 
 /**
- * Looks at the front-ends among a state's resources while an update goes on. The function that it returns ends that, and
- * tells what it saw. One that didn't answer before can't go away.
+ * Starts polling the front-ends among the given state resources. Returns a function that stops polling and reports the
+ * downtime. Front-ends that are unavailable from the start are skipped.
  */
 export async function watchFrontEnds(
   api: Api,
   resources: readonly JsonObject[],
 ): Promise<() => Promise<Absence[]>> {
-  const stopping = new AbortController();
-  const sets = resources.map((one) => objectAt(one, "inputs")).filter(isFrontEnd);
-  const watched = sets.map(async (set) => {
-    const pods = await podsOf(api, set);
-    if (!isAnswered(pods)) return [];
-    return [{ set, first: uidOfFirst(pods), away: longestAbsence(api, set, stopping.signal) }];
+  const controller = new AbortController();
+  const statefulSets = resources.map((resource) => objectAt(resource, "inputs")).filter(isFrontEnd);
+  const started = statefulSets.map(async (statefulSet) => {
+    const { name, namespace } = getObjectKey(statefulSet);
+    const readPods = () => listReplicaPods(api, name, namespace);
+    const pods = await readPods();
+    if (!isServing(pods)) return [];
+    const downtime = measureDowntime(readPods, controller.signal);
+    return async (): Promise<Absence> => {
+      const seconds = await downtime;
+      const restarted = getFirstPodUid(await readPods()) !== getFirstPodUid(pods);
+      return { name, restarted, seconds };
+    };
   });
-  const begun = (await Promise.all(watched)).flat();
+  const reporters = (await Promise.all(started)).flat();
   return () => {
-    stopping.abort();
-    const ended = begun.map(async ({ set, first, away }) => {
-      const seconds = await away;
-      const restarted = uidOfFirst(await podsOf(api, set)) !== first;
-      return { name: nameOf(set) ?? "", restarted, seconds };
-    });
-    return Promise.all(ended);
+    controller.abort();
+    return Promise.all(reporters.map((report) => report()));
   };
 }
 
-async function longestAbsence(api: Api, set: JsonObject, signal: AbortSignal): Promise<number> {
+async function measureDowntime(readPods: () => Promise<JsonObject[]>, signal: AbortSignal) {
   let [lastReady, longest] = [performance.now(), 0];
   while (!signal.aborted) {
     try {
-      const pods = await podsOf(api, set);
+      const pods = await readPods();
       const now = performance.now();
-      if (isAnswered(pods)) lastReady = now;
+      if (isServing(pods)) lastReady = now;
       longest = Math.max(longest, now - lastReady);
     } catch {
-      // The cluster doesn't answer for a moment, which says nothing about the front-end.
+      // A transient API server error doesn't mean that the front-end is down.
     }
     await setTimeout(500, undefined, { signal }).catch(() => undefined);
   }
   return longest / 1000;
 }
 
-/** True if a pod answers to clients. Of several, those that only stand by are ready, too. */
-function isAnswered(pods: readonly JsonObject[]): boolean {
-  // One that ends counts as ready until Kubernetes asks it again. Of several, it goes on until it has handed the lead over.
-  const isEnding = (pod: JsonObject): boolean =>
-    pods.length === 1 && textAt(pod, "metadata", "deletionTimestamp") !== undefined;
-  return pods.some((pod) => isReady(pod) && leads(pod) && !isEnding(pod));
+/** Returns true if a pod serves clients. Readiness isn't enough, because followers are ready too. */
+function isServing(pods: readonly JsonObject[]): boolean {
+  // A terminating pod stays ready until its next probe, but only serves while it hands over to another replica.
+  const serving = pods.length === 1 ? pods.filter((pod) => !isTerminating(pod)) : pods;
+  return serving.some((pod) => isReady(pod) && leads(pod));
 }
 
-async function podsOf(api: Api, set: JsonObject): Promise<JsonObject[]> {
-  const name = nameOf(set) ?? "";
-  const pods = await api.list("v1", "Pod", namespaceOf(set) ?? "default");
-  const isMember = new RegExp(`^${name}-\\d+$`);
-  return pods.filter((pod) => instanceOf(pod) === name && isMember.test(nameOf(pod) ?? ""));
+async function listReplicaPods(api: Api, name: string, namespace: string): Promise<JsonObject[]> {
+  const pods = await api.list("v1", "Pod", namespace);
+  const replicaName = new RegExp(`^${name}-\\d+$`);
+  return pods.filter((pod) => instanceOf(pod) === name && replicaName.test(nameOf(pod) ?? ""));
 }
 
-function uidOfFirst(pods: readonly JsonObject[]): string | undefined {
+function getFirstPodUid(pods: readonly JsonObject[]): string | undefined {
   const first = pods.find((pod) => nameOf(pod)?.endsWith("-0"));
   return textAt(first, "metadata", "uid");
 }

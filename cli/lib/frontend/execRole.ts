@@ -1,47 +1,34 @@
+import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
 import type { Api } from "../kubernetes/client";
-import { Text } from "../kubernetes/execStreams";
-import { Failure } from "../util/errors";
-import { isObject, type JsonObject } from "../util/json";
+import { type Log, Text } from "../kubernetes/execStreams";
+import { UsageError } from "../util/errors";
+import type { JsonObject } from "../util/json";
+import { parseFailureReason, parseJsonResult, unknownCommandExitCode } from "./imageOutput";
 import type { FrontEndPod } from "./pods";
 
-/** Answers to a role's words with its JSON. */
-export type Ask = (words: readonly string[], hear?: (text: string) => void) => Promise<JsonObject>;
+/** Path of the image's entrypoint, which takes a command as its first argument. */
+export const entrypoint = "/usr/local/bin/entrypoint";
 
-/** Asks the front-end in its pod. `hear` gets what the role says meanwhile. */
-export function askIn(
-  api: Pick<Api, "run">,
-  { name, pod }: Pick<FrontEndPod, "name" | "pod">,
-): Ask {
-  return async (words, hear) => {
-    const [stdout, stderr] = [new Text(), new Text(hear)];
-    const command = ["/usr/local/bin/entrypoint", ...words];
-    // In the container where backups work too: oned needs the memory of its own.
-    await api.run(pod, "sshd", command, { stdout, stderr });
-    const answer = objectIn(stdout.text);
-    if (answer !== undefined) return answer;
-    const errors = stderr.text.trim();
-    if (errors.includes("isn't a role of this image")) {
-      throw new Failure(
-        `${name} runs an image of an earlier release, which can't do this; build one with this release, or leave out image.reference, and run ${commandName} up.`,
+/** Runs an entrypoint command and returns its JSON result. `onOutput` receives stderr while the command runs. */
+export type Ask = (args: readonly string[], onOutput?: Log) => Promise<JsonObject>;
+
+export function askIn(api: Pick<Api, "run">, frontEnd: Pick<FrontEndPod, "name" | "pod">): Ask {
+  const { name, pod } = frontEnd;
+  return async (args, onOutput) => {
+    const [stdout, stderr] = [new Text(), new Text(onOutput)];
+    // Use the sshd container, as backups do, so that the command doesn't count against oned's memory limit.
+    const code = await api.run(pod, "sshd", [entrypoint, ...args], { stdout, stderr });
+    const result = parseJsonResult(stdout.text);
+    if (result !== undefined) return result;
+    if (code === unknownCommandExitCode) {
+      throw new UsageError(
+        "ImageTooOld",
+        `Front-end ${name} runs an image of an earlier release that doesn't support this command. Build an image with this release or remove image.reference, then run ${commandName} up.`,
       );
     }
-    const reason = errors.split("\n").at(-1) ?? "";
-    throw new Error(`${name} couldn't be checked: ${reason.replace(/^(failed|\w+): /, "")}`);
+    const [command = ""] = args;
+    const reason = parseFailureReason(stderr.text, command);
+    throw new CodedError("EntrypointFailed", `${command} failed on front-end ${name}: ${reason}`);
   };
-}
-
-/** The object in the last line that has one. */
-function objectIn(text: string): JsonObject | undefined {
-  const line = text
-    .trim()
-    .split("\n")
-    .filter((one) => one.startsWith("{"))
-    .at(-1);
-  try {
-    const found: unknown = JSON.parse(line ?? "");
-    return isObject(found) ? found : undefined;
-  } catch {
-    return undefined;
-  }
 }

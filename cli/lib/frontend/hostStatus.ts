@@ -4,51 +4,48 @@ import { errorText } from "../util/errors";
 import { type JsonObject, textAt } from "../util/json";
 import { program } from "./inlineScript";
 
-/** A hypervisor, with what it reports of its packages. */
+/** A host's state in OpenNebula, including pending package updates. */
 export interface HostStatus extends HypervisorState {
-  /** "drain" or "patch", where `npm run hypervisors` has taken it out of service. */
+  /** "drain" or "patch" if the `hypervisors` command has put the host in maintenance mode. */
   readonly maintenance?: string;
-  /** Number of packages of its system that have newer versions. */
+  /** Number of system packages with pending updates. */
   readonly waitingPatches?: number;
-  /** The host has patches that need a restart. */
+  /** True if installed patches require a reboot. */
   readonly waitsForRestart?: boolean;
-  /** Result for its virtual machines when the host died last. */
+  /** Outcome of the last VM failover from this host. */
   readonly recovered?: string;
-  /** Forecast for its virtual machines if the host died now; only with `recovery`. */
+  /** Predicted VM failover if the host failed now. Only set if `recovery` is configured. */
   readonly forecast?: string;
 }
 
-/** The status of the hypervisors. */
 export interface HypervisorStatus {
   readonly hosts: readonly HostStatus[];
-  /** Reason why OpenNebula didn't answer; the hosts are then those of the last enrolment. */
+  /** Why OpenNebula couldn't be queried. If set, `hosts` comes from the last enrollment. */
   readonly outdated: string | undefined;
 }
 
-/** Prints OpenNebula's hosts as JSON, in the container oned. */
+/** Builds the command that prints OpenNebula's hosts as JSON. Run it in the oned container. */
 export const showHosts = (): string[] =>
   program("library/runtime/states.rb", "caretaker/enrolment/host.rb", "library/status/hosts.rb");
 
-/** Asks OpenNebula in the front-end's pod; without one, reads the result of the last enrolment. */
+/** Queries OpenNebula for its hosts. Falls back to the result of the last enrollment if the pod is unavailable. */
 export async function hypervisorStatus(
   api: Api,
   pod: Address | undefined,
-  enrolment: JsonObject | undefined,
+  enrollment: JsonObject | undefined,
 ): Promise<HypervisorStatus> {
   let outdated = "the pod isn't ready";
   try {
-    if (pod !== undefined) {
-      const output = await api.exec(pod, "oned", showHosts());
-      return { hosts: hostsOf(output), outdated: undefined };
+    if (pod) {
+      return { hosts: hostsOf(await api.exec(pod, "oned", showHosts())), outdated: undefined };
     }
   } catch (error) {
     outdated = errorText(error);
   }
-  const hypervisors = textAt(enrolment, "data", "hypervisors");
+  const hypervisors = textAt(enrollment, "data", "hypervisors");
   return { hosts: hypervisors === undefined ? [] : statesOf({ hypervisors }), outdated };
 }
 
-/** Reads the hosts that OpenNebula's pod has printed. */
 export function hostsOf(output: string): HostStatus[] {
   return JSON.parse(output) as HostStatus[];
 }

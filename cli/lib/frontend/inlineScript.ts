@@ -2,13 +2,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../../components/util";
 
-/** Ruby's option for a file that each former image has, too. */
+/** Ruby options that load the oned client library, which every released image contains. */
 const client = ["-r", "/usr/local/lib/opennebula-kubernetes/runtime/oned.rb"];
 
-/** The command that runs programs below `docker` as one. They go along, since images of former releases lack them. */
+/** Builds a command that runs Ruby files from `docker/` as one inline script, because older images lack those files. */
 export function program(...files: readonly string[]): string[] {
-  const folder = join(packageRoot(), "docker");
-  const text = files.map((file) => readFileSync(join(folder, file), "utf8")).join("\n");
-  // Kubernetes takes commands in an address, and proxies refuse long ones.
-  return ["ruby", ...client, "-e", text.replace(/^require_relative .*\n|^ *#.*\n|^ +/gm, "")];
+  const directory = join(packageRoot(), "docker");
+  const script = files.map((file) => readFileSync(join(directory, file), "utf8")).join("\n");
+  // The exec API passes the command in the URL, and proxies reject long URLs, so strip comments and indentation.
+  return ["ruby", ...client, "-e", script.replace(/^require_relative .*\n|^ *#.*\n|^ +/gm, "")];
 }

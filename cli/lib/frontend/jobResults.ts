@@ -1,21 +1,19 @@
 import { type LastBackup, lastBackupOf } from "../../../components/backup";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
 
-/** The result of a Job. */
 export interface JobStatus {
   readonly state: "done" | "failed" | "running";
-  /** Time when it ended, or started if it still runs; ISO 8601 in UTC. */
+  /** Completion time, or start time if the Job is still running (ISO 8601, UTC). */
   readonly time: string | undefined;
-  /** Reason of the failure. */
+  /** Why the Job failed. */
   readonly reason: string | undefined;
 }
 
-/** Reads the result of a Job. */
 export function jobStatus(job: JsonObject): JobStatus {
   const status = objectAt(job, "status");
-  const [complete, failed] = ["Complete", "Failed"].map((type) =>
-    objectsAt(status, "conditions").find((one) => one["type"] === type && one["status"] === "True"),
-  );
+  const conditions = objectsAt(status, "conditions").filter((entry) => entry["status"] === "True");
+  const complete = conditions.find(({ type }) => type === "Complete");
+  const failed = conditions.find(({ type }) => type === "Failed");
   const changed = textAt(complete ?? failed, "lastTransitionTime");
   if (complete) {
     return { state: "done", time: textAt(status, "completionTime") ?? changed, reason: undefined };
@@ -25,7 +23,7 @@ export function jobStatus(job: JsonObject): JobStatus {
   return { state: "failed", time: changed, reason };
 }
 
-/** Reads the ConfigMap in which Jobs store the result of a backup. */
+/** Parses the ConfigMap in which backup Jobs store their result. */
 export function backupStatus(result: JsonObject | undefined): LastBackup | undefined {
   return result && lastBackupOf(objectAt(result, "data") as Record<string, string>);
 }

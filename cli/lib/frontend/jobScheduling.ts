@@ -2,6 +2,7 @@ import { findStrandedVolume } from "../../../components/replicas";
 import type { Address, Api } from "../kubernetes/client";
 import { isReady, obstacleOf, problemOf } from "../kubernetes/podStatus";
 import { type JsonObject, textAt } from "../util/json";
+import { findJobPod } from "./jobs";
 
 // Enough for a volume to be provisioned. The watchdog of the CronJob waits as long.
 const schedulingSeconds = 60;
@@ -13,35 +14,34 @@ export class SchedulingCheck {
   constructor(
     private readonly api: Pick<Api, "find" | "list">,
     private readonly job: Address,
-    private readonly say: (text: string) => void,
+    private readonly log: (text: string) => void,
   ) {}
 
   /** Returns why the pod can't run, or undefined if it runs or may still start. `now` is in seconds. */
   async findFailure(now = performance.now() / 1000): Promise<string | undefined> {
     const { name, namespace = "default" } = this.job;
-    const pods = await this.api.list("v1", "Pod", namespace);
-    const pod = pods.find((each) => textAt(each, "metadata", "labels", "job-name") === name);
+    const pod = await findJobPod(this.api, this.job);
     if (pod === undefined) return undefined;
-    const down = await this.findFailedNode(pod);
-    if (down !== undefined) return `node ${down} of the pod is NotReady. Run the command again.`;
+    const node = await this.findFailedNode(pod);
+    if (node !== undefined) return `node ${node} of the pod is NotReady. Run the command again.`;
     const problem = problemOf(pod);
     const volume =
       problem?.state === "unplaced" && (await findStrandedVolume(this.api, namespace, pod));
     if (volume) {
-      const remedy = volume.isCordoned
+      const hint = volume.isCordoned
         ? "Uncordon the node"
         : "Bring the node back, or change backup.repository";
-      return `the pod can't be scheduled, because ${volume.reason}. ${remedy}.`;
+      return `the pod can't be scheduled, because ${volume.reason}. ${hint}.`;
     }
-    const obstacle = obstacleOf(problem);
-    if (obstacle === undefined) {
+    const blocker = obstacleOf(problem);
+    if (blocker === undefined) {
       this.blockedSince = undefined;
       return undefined;
     }
-    if (this.blockedSince === undefined) this.say(`Job ${name} waits for its pod: ${obstacle}`);
+    if (this.blockedSince === undefined) this.log(`Job ${name} is waiting for its pod: ${blocker}`);
     this.blockedSince ??= now;
     if (now - this.blockedSince < schedulingSeconds) return undefined;
-    return `the pod hasn't started within ${schedulingSeconds} s: ${obstacle}`;
+    return `the pod hasn't started within ${schedulingSeconds} s: ${blocker}`;
   }
 
   private async findFailedNode(pod: JsonObject): Promise<string | undefined> {
@@ -49,9 +49,8 @@ export class SchedulingCheck {
     const isActive = ["Pending", "Running"].includes(textAt(pod, "status", "phase") ?? "");
     if (name === undefined || !isActive || isReady(pod)) return undefined;
     // Users who may not read Nodes get the reason from the watchdog.
-    const node = await this.api
-      .find({ apiVersion: "v1", kind: "Node", name })
-      .catch(() => undefined);
+    const ref = { apiVersion: "v1", kind: "Node", name };
+    const node = await this.api.find(ref).catch(() => undefined);
     return node === undefined || isReady(node) ? undefined : name;
   }
 }

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { type Address, type Api, ApiError } from "../kubernetes/client";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { getLabel, nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import { asObject, type JsonObject, objectAt, textAt } from "../util/json";
 
-const day = 24 * 3600;
+const secondsPerDay = 24 * 3600;
 
-/** The Job that a CronJob would make now. Its log stays for a day. */
+/** Builds a Job from a CronJob's template, like `kubectl create job --from`. The Job and its log are kept for a day. */
 export function jobOf(cronJob: JsonObject): JsonObject {
   const { metadata, spec } = objectAt(cronJob, "spec", "jobTemplate");
   const [name = "", uid = ""] = [nameOf(cronJob), textAt(cronJob, "metadata", "uid")];
@@ -17,37 +17,42 @@ export function jobOf(cronJob: JsonObject): JsonObject {
       name: `${name}-${randomBytes(4).toString("hex")}`,
       namespace: namespaceOf(cronJob) ?? "default",
       annotations: { "cronjob.kubernetes.io/instantiate": "manual" },
-      // Kubernetes deletes it with the CronJob. With `controller`, the CronJob would delete it as soon as a newer Job has ended.
+      // Not `controller: true`, or the CronJob's history limit would delete the Job once a newer one finishes.
       ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name, uid }],
     },
-    spec: { ttlSecondsAfterFinished: day, ...asObject(spec) },
+    spec: { ttlSecondsAfterFinished: secondsPerDay, ...asObject(spec) },
   };
 }
 
-/** Number of times that the API server may fail to answer. */
-const patience = 60;
+export async function findJobPod(api: Pick<Api, "list">, { name, namespace = "default" }: Address) {
+  const pods = await api.list("v1", "Pod", namespace);
+  return pods.find((pod) => getLabel(pod, "job-name") === name);
+}
 
-/** Asks for a Job until `ended` has an answer. It is given undefined if the Job is gone. */
+/** Maximum number of consecutive transient API server errors. */
+const maxAttempts = 60;
+
+/** Polls a Job until `getResult` returns a value. `getResult` receives undefined if the Job no longer exists. */
 export async function awaitJob<T>(
   api: Api,
-  address: Address,
-  ended: (job: JsonObject | undefined) => Promise<T | undefined>,
+  ref: Address,
+  getResult: (job: JsonObject | undefined) => Promise<T | undefined>,
   pause: () => Promise<unknown>,
 ): Promise<T> {
-  for (let missed = 0; ;) {
+  for (let failures = 0; ;) {
     try {
-      const answer = await ended(await api.find(address));
-      if (answer !== undefined) return answer;
-      missed = 0;
+      const result = await getResult(await api.find(ref));
+      if (result !== undefined) return result;
+      failures = 0;
     } catch (error) {
-      missed += 1;
-      if (!isPassing(error) || missed >= patience) throw error;
+      failures += 1;
+      if (!isTransient(error) || failures >= maxAttempts) throw error;
     }
     await pause();
   }
 }
 
-/** True if the same request may succeed a moment later: the Job goes on while the API server restarts. */
-function isPassing(error: unknown): boolean {
+/** Returns true for errors that are worth a retry. A Job keeps running while the API server restarts. */
+function isTransient(error: unknown): boolean {
   return error instanceof ApiError && (error.code === 0 || error.code === 429 || error.code >= 500);
 }

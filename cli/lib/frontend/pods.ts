@@ -1,22 +1,18 @@
 import type { Address, Api } from "../kubernetes/client";
 import { commandingPod } from "../kubernetes/frontEndLabels";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { getObjectKey } from "../kubernetes/objectMeta";
 import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
 
-/** A front-end with the pod that commands OpenNebula: the leader, if there are several. */
+/** A front-end and the pod in which to run OpenNebula commands: the leader, if there are several replicas. */
 export interface FrontEndPod {
   readonly name: string;
   readonly namespace: string;
   readonly pod: Address;
 }
 
-/** Pods of a stack's front-ends. */
 export function frontEndPods(api: Api, stack: RehearsedStack): Promise<FrontEndPod[]> {
-  return Promise.all(
-    frontEndsOf(stack).map(async (statefulSet) => {
-      const name = nameOf(statefulSet) ?? "";
-      const namespace = namespaceOf(statefulSet) ?? "default";
-      return { name, namespace, pod: await commandingPod(api, statefulSet) };
-    }),
-  );
+  const frontEnds = frontEndsOf(stack).map(async (statefulSet) => {
+    return { ...getObjectKey(statefulSet), pod: await commandingPod(api, statefulSet) };
+  });
+  return Promise.all(frontEnds);
 }

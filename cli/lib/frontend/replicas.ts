@@ -1,6 +1,7 @@
 import { describeOutage, readReplicas, type Replica } from "../../../components/replicas";
+import { CodedError } from "../../../components/util";
 import { type Address, type Api, ApiError } from "../kubernetes/client";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { getObjectKey } from "../kubernetes/objectMeta";
 import { inOneLine } from "../terminal/output";
 import { type JsonObject, valueAt } from "../util/json";
 
@@ -8,11 +9,8 @@ type Reader = Pick<Api, "find" | "list">;
 
 /** Reads the live state of the replicas of a front-end's StatefulSet. */
 export function readReplicasOf(api: Reader, statefulSet: JsonObject): Promise<Replica[]> {
-  return readReplicas(api, {
-    name: nameOf(statefulSet) ?? "",
-    namespace: namespaceOf(statefulSet) ?? "default",
-    replicas: Number(valueAt(statefulSet, "spec", "replicas") ?? 1),
-  });
+  const replicas = Number(valueAt(statefulSet, "spec", "replicas") ?? 1);
+  return readReplicas(api, { ...getObjectKey(statefulSet), replicas });
 }
 
 /**
@@ -26,17 +24,20 @@ export async function checkReplicas(
   warn: (text: string) => void,
 ): Promise<void> {
   const replicas = await findReplicas(api, name, pod.namespace);
-  const describe = (replica: Replica): string => inOneLine(describeOutage(replica) ?? "");
-  const unavailable = replicas.filter(({ outage }) => outage !== undefined);
-  if (
-    unavailable.some((replica) => replica.name === pod.name && replica.outage?.cause === "nodeDown")
-  ) {
-    throw new Error(
-      [`Front-end ${name} can't be reached.`, ...unavailable.map(describe)].join("\n"),
-    );
+  const outages = replicas.filter(({ outage }) => outage !== undefined).map(formatOutage);
+  if (replicas.some((replica) => replica.name === pod.name && isOnFailedNode(replica))) {
+    const lines = [`Front-end ${name} can't be reached.`, ...outages];
+    throw new CodedError("FrontEndUnreachable", lines.join("\n"));
   }
-  if (replicas.length < 2) return;
-  for (const replica of unavailable) warn(`Warning: ${describe(replica)}`);
+  if (replicas.length > 1) for (const outage of outages) warn(`Warning: ${outage}`);
+}
+
+const formatOutage = (replica: Replica): string => inOneLine(describeOutage(replica) ?? "");
+const isOnFailedNode = ({ outage }: Replica): boolean => outage?.cause === "nodeDown";
+
+/** Returns a one-line message for each replica whose node is down. */
+export function describeNodeOutages(replicas: readonly Replica[]): string[] {
+  return replicas.filter(isOnFailedNode).map(formatOutage);
 }
 
 /** Reads the replicas of a front-end by its name. Returns none if it isn't deployed, or if the user may only run commands. */

@@ -4,29 +4,19 @@ import type { Address, Api } from "../kubernetes/client";
 
 const port = 2616;
 
-/**
- * A connection to a pod's port, with the members that are used here: the client's own type needs the types of another
- * package.
- */
+/** The WebSocket members used here. The client's WebSocket type would require the typings of another package. */
 interface Tunnel {
   onclose: unknown;
   close(): void;
 }
 
-/** Sunstone of a front-end, at an address of this machine. */
-export interface Opened {
-  readonly address: string;
-  readonly close: () => void;
-}
-
-/** Leads a port of this machine to Sunstone in a pod: the usual one, unless that is in use. */
-export async function openSunstone(api: Api, pod: Address): Promise<Opened> {
-  const { name, namespace = "default" } = pod;
-  const way = api.portForward;
+/** Forwards Sunstone's default port, or a random local port if the default is taken, to Sunstone in a pod. */
+export async function openSunstone(api: Api, { name, namespace = "default" }: Address) {
+  const forwarder = api.portForward;
   const server = createServer((socket) => {
-    // A browser breaks connections off, and opens others.
+    // Browsers routinely reset connections and open new ones.
     socket.on("error", () => socket.destroy());
-    way.portForward(namespace, name, [port], socket, null, socket).then(
+    forwarder.portForward(namespace, name, [port], socket, null, socket).then(
       (opened: Tunnel | (() => Tunnel | null)) => {
         const tunnel = typeof opened === "function" ? opened() : opened;
         if (tunnel === null) return;
@@ -38,13 +28,13 @@ export async function openSunstone(api: Api, pod: Address): Promise<Opened> {
       () => socket.destroy(),
     );
   });
-  const listening = (wanted: number) => once(server.listen(wanted, "127.0.0.1"), "listening");
-  await listening(port).catch(() => listening(0));
-  const { port: own } = server.address() as AddressInfo;
-  return { address: `http://localhost:${own}/fireedge/sunstone`, close: () => server.close() };
+  const listen = (localPort: number) => once(server.listen(localPort, "127.0.0.1"), "listening");
+  await listen(port).catch(() => listen(0));
+  const address = `http://localhost:${(server.address() as AddressInfo).port}/fireedge/sunstone`;
+  return { address, close: (): void => void server.close() };
 }
 
-/** How the first user logs in to Sunstone. */
+/** Formats Sunstone's URL and the oneadmin credentials for the terminal. */
 export function loginText(address: string, password: string): string {
   return `Sunstone   ${address}\nUser       oneadmin\nPassword   ${password}\n`;
 }

@@ -10,7 +10,6 @@ import {
   allPages,
   ApiError,
   codeOf,
-  headerOf,
   inTime,
   messageOf,
   orNoLog,
@@ -21,7 +20,7 @@ import {
 
 export { ApiError } from "./responses";
 
-/** Identity of an object. */
+/** Reference to a Kubernetes object. */
 export interface Address {
   readonly apiVersion: string;
   readonly kind: string;
@@ -29,7 +28,7 @@ export interface Address {
   readonly namespace?: string | undefined;
 }
 
-/** A right to do something in the cluster. */
+/** An operation to check with a SelfSubjectAccessReview. */
 export interface Access {
   readonly verb: string;
   readonly group: string;
@@ -38,7 +37,6 @@ export interface Access {
   readonly namespace: string | undefined;
 }
 
-/** The address of a declared object. */
 export function addressOf(object: JsonObject): Address {
   return {
     apiVersion: textAt(object, "apiVersion") ?? "",
@@ -48,12 +46,16 @@ export function addressOf(object: JsonObject): Address {
   };
 }
 
-type LogChoice = Partial<Parameters<kubernetes.CoreV1Api["readNamespacedPodLog"]>[0]>;
+function toObjectHeader({ apiVersion, kind, name, namespace }: Address) {
+  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }) } };
+}
 
-/** Field manager of what commands make. */
-const own = "opennebula-kubernetes";
+type LogOptions = Partial<Parameters<kubernetes.CoreV1Api["readNamespacedPodLog"]>[0]>;
 
-/** A client of a cluster's API server, for plain objects. Only `create`, `apply` and `remove` change the cluster. */
+/** Field manager for objects that CLI commands apply. */
+const fieldManager = "opennebula-kubernetes";
+
+/** Kubernetes API client for plain JSON objects. Only `create`, `apply` and `remove` modify objects. */
 export class Api {
   private readonly objects: kubernetes.KubernetesObjectApi;
 
@@ -68,72 +70,67 @@ export class Api {
   static async open({ kubeconfig }: Login): Promise<Api> {
     const client = await import("./clientNode.mjs");
     const config = new client.KubeConfig();
-    if (kubeconfig === undefined) {
-      config.loadFromCluster();
-      return new Api(client, config, undefined);
-    }
-    const login = await logIn(config, kubeconfig);
-    return new Api(client, config, login);
+    if (kubeconfig !== undefined) return new Api(client, config, await logIn(config, kubeconfig));
+    config.loadFromCluster();
+    return new Api(client, config, undefined);
   }
 
-  /** The same cluster with the rights of another user, if this one may take them on. */
+  /** Returns a client that impersonates another user. Requires the `impersonate` permission. */
   as(user: string): Api {
     return new Api(this.client, actingAs(this.kubeconfig, user), this.login);
   }
 
-  /** The server's version, such as "v1.34.1". */
+  /** Returns the server version, such as "v1.34.1". */
   async version(): Promise<string> {
     const versions = this.kubeconfig.makeApiClient(this.client.VersionApi);
     return (await inTime(this.answer(() => versions.getCode()))).gitVersion;
   }
 
-  /** An object, or undefined if it doesn't exist. */
-  async find(address: Address): Promise<JsonObject | undefined> {
-    const found = await orUndefined(this.answer(() => this.objects.read(headerOf(address))));
+  /** Returns an object, or undefined if it doesn't exist. */
+  async find(ref: Address): Promise<JsonObject | undefined> {
+    const found = await orUndefined(this.answer(() => this.objects.read(toObjectHeader(ref))));
     return found && plain(found);
   }
 
-  /** Objects of a kind, in one namespace or in all; none if the server doesn't know the kind. */
+  /** Lists objects in one or all namespaces. Returns an empty list if the server doesn't serve the kind. */
   async list(apiVersion: string, kind: string, namespace?: string): Promise<JsonObject[]> {
     const all = await allPages(kind, (next) => {
       const [none, size] = [undefined, limits.page];
-      const choice = [none, none, none, none, none, size, next] as const;
+      const options = [none, none, none, none, none, size, next] as const;
       return orUndefined(
-        this.answer(() => this.objects.list(apiVersion, kind, namespace, ...choice)),
+        this.answer(() => this.objects.list(apiVersion, kind, namespace, ...options)),
       );
     });
     return all.map((item) => plain({ ...item, apiVersion, kind }));
   }
 
-  /** The result of applying an object as a field manager. It is a dry run. */
+  /** Returns the result of a server-side apply by `manager`, without persisting it. */
   async dryRunApply(object: JsonObject, manager: string): Promise<JsonObject> {
     return plain(await this.patch(object, manager, "All"));
   }
 
-  /** The result of creating an object. It is a dry run. */
+  /** Returns the result of creating an object, without persisting it. */
   async dryRunCreate(object: JsonObject): Promise<JsonObject> {
-    return plain(
-      await this.answer(() => this.objects.create(this.typed(object), undefined, "All")),
-    );
+    const create = () => this.objects.create(this.typed(object), undefined, "All");
+    return plain(await this.answer(create));
   }
 
-  /** Creates an object. */
   async create(object: JsonObject): Promise<JsonObject> {
     return plain(await this.answer(() => this.objects.create(this.typed(object))));
   }
 
-  /** Creates an object, or gives it the declared fields. */
+  /** Creates or updates an object with server-side apply. */
   async apply(object: JsonObject): Promise<void> {
-    await this.patch(object, own);
+    await this.patch(object, fieldManager);
   }
 
-  /** Deletes an object. A missing object is no error. The pods of a Job stay unless a propagation policy is given. */
-  async remove(address: Address, propagation?: "Background"): Promise<void> {
+  /** Deletes an object if it exists. The pods of a Job are orphaned unless a propagation policy is given. */
+  async remove(ref: Address, propagation?: "Background"): Promise<void> {
     const options = [undefined, undefined, undefined, undefined, propagation] as const;
-    await orUndefined(this.answer(() => this.objects.delete(headerOf(address), ...options)));
+    await orUndefined(this.answer(() => this.objects.delete(toObjectHeader(ref), ...options)));
   }
 
-  /** The server's description of a kind; undefined if it doesn't know the kind. */
+  /** Returns the discovery information for a kind, or undefined if the server doesn't serve the kind. */
   async resource(apiVersion: string, kind: string): Promise<kubernetes.V1APIResource | undefined> {
     const { CoreV1Api, CustomObjectsApi } = this.client;
     const [group = "", version] = apiVersion.split("/");
@@ -142,34 +139,34 @@ export class Api {
         ? this.kubeconfig.makeApiClient(CoreV1Api).getAPIResources()
         : this.kubeconfig.makeApiClient(CustomObjectsApi).getAPIResources({ group, version });
     const { resources = [] } = (await orUndefined(this.answer(request))) ?? {};
-    return resources.find((one) => one.kind === kind && !one.name.includes("/"));
+    return resources.find((resource) => resource.kind === kind && !resource.name.includes("/"));
   }
 
-  /** True if the user has a right. */
+  /** Returns true if the current user is authorized to perform the operation. */
   async isAllowed({ verb, group, resource, name, namespace }: Access): Promise<boolean> {
     const review = {
       apiVersion: "authorization.k8s.io/v1",
       kind: "SelfSubjectAccessReview",
       spec: { resourceAttributes: { verb, group, resource, name, namespace } },
     };
-    const answer = plain(await this.answer(() => this.objects.create(review)));
-    return valueAt(answer, "status", "allowed") === true;
+    const response = plain(await this.answer(() => this.objects.create(review)));
+    return valueAt(response, "status", "allowed") === true;
   }
 
-  /** The output of a command in a container that ends at once. */
+  /** Runs a short command in a container and returns its stdout. Throws on failure or timeout. */
   exec(pod: Address, container: string, command: readonly string[]): Promise<string> {
     return inTime(this.output(pod, container, command));
   }
 
-  /** The output of a command in a container, however long it takes. */
+  /** Runs a command in a container without a timeout and returns its stdout. Throws on failure. */
   async output(pod: Address, container: string, command: readonly string[]): Promise<string> {
     const [stdout, stderr] = [new Text(), new Text()];
     const code = await this.run(pod, container, command, { stdout, stderr });
     if (code === 0) return stdout.text;
-    throw new ApiError(0, stderr.text.trim() || `the command ended with code ${code}`);
+    throw new ApiError(0, stderr.text.trim() || `the command exited with code ${code}`);
   }
 
-  /** Runs a command in a container, however long it takes and whatever it prints. Answers with its exit code. */
+  /** Runs a command in a container without a timeout, streams its I/O, and returns its exit code. */
   async run(
     pod: Address,
     container: string,
@@ -178,70 +175,56 @@ export class Api {
   ): Promise<number> {
     const { name, namespace = "default" } = pod;
     const exec = new this.client.Exec(this.kubeconfig);
-    const errors = isTerminal ? null : stderr;
-    const words = [...command];
-    const ended = () =>
+    const target = [namespace, name, container, [...command] as string[]] as const;
+    const streams = [stdout, isTerminal ? null : stderr, stdin ?? null, isTerminal] as const;
+    const execute = () =>
       new Promise<kubernetes.V1Status>((resolve, reject) => {
-        exec
-          .exec(
-            namespace,
-            name,
-            container,
-            words,
-            stdout,
-            errors,
-            stdin ?? null,
-            isTerminal,
-            resolve,
-          )
-          .then((socket: Socket) => {
-            socket.onclose = () => {
-              reject(new Error("the connection to the pod broke; run the same command again"));
-            };
-            inStep(socket, stdout);
-          }, reject);
+        exec.exec(...target, ...streams, resolve).then((socket: Socket) => {
+          socket.onclose = () => {
+            reject(new Error("the connection to the pod was lost. Run the command again."));
+          };
+          inStep(socket, stdout);
+        }, reject);
       });
-    const { status, message = "the command failed", details } = await this.answer(ended);
+    const { status, message = "the command failed", details } = await this.answer(execute);
     if (status === "Success") return 0;
     const code = Number(details?.causes?.find(({ reason }) => reason === "ExitCode")?.message);
     if (Number.isNaN(code)) throw new ApiError(0, message);
     return code;
   }
 
-  /** Log of a pod's first container or of another; empty before it has started. */
-  async log({ name, namespace = "default" }: Address, choice: LogChoice = {}): Promise<string> {
+  /** Returns a container's log, or an empty string if the container hasn't started. */
+  async log({ name, namespace = "default" }: Address, options: LogOptions = {}): Promise<string> {
     const core = this.kubeconfig.makeApiClient(this.client.CoreV1Api);
-    return this.answer(() => core.readNamespacedPodLog({ name, namespace, ...choice })).catch(
-      orNoLog,
-    );
+    const read = () => core.readNamespacedPodLog({ name, namespace, ...options });
+    return this.answer(read).catch(orNoLog);
   }
 
-  /** Connections to ports of pods. */
   get portForward(): kubernetes.PortForward {
     return new this.client.PortForward(this.kubeconfig);
   }
 
   private patch(object: JsonObject, manager: string, dryRun?: "All"): Promise<object> {
     const { ServerSideApply } = this.client.PatchStrategy;
-    const choice = [undefined, dryRun, manager, true, ServerSideApply] as const;
-    return this.answer(() => this.objects.patch(this.typed(object), ...choice));
+    const options = [undefined, dryRun, manager, true, ServerSideApply] as const;
+    return this.answer(() => this.objects.patch(this.typed(object), ...options));
   }
 
-  /** A copy in the client's form, which has other names for a few fields and leaves out what it doesn't know by them. */
+  /** Converts an object to the client's model, which renames some fields and drops them under their API names. */
   private typed(object: JsonObject): kubernetes.KubernetesObject {
     return this.client.loadYaml(JSON.stringify(object));
   }
 
   private async answer<T>(request: () => Promise<T>): Promise<T> {
-    const begun = performance.now();
+    const startTime = performance.now();
     try {
-      const answer = await request();
-      this.login?.accept();
-      return answer;
+      const response = await request();
+      this.login?.accept?.();
+      return response;
     } catch (error) {
       const { ApiException } = this.client;
-      const refusal = error instanceof ApiException ? error.code : codeOf(error);
-      if (refusal === 401 && this.login?.renew(begun) === true) return this.answer(request);
+      const status = error instanceof ApiException ? error.code : codeOf(error);
+      if (status === 401 && this.login?.renew?.(startTime) === true) return this.answer(request);
       if (error instanceof ApiException) throw new ApiError(error.code, messageOf(error));
       throw new ApiError(0, reasonOf(error));
     }

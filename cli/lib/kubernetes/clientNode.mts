@@ -1,5 +1,5 @@
-// Parts of the Kubernetes client that the commands use. The npm package has them as one small file, without the
-// client's other 50 MB.
+// The parts of @kubernetes/client-node that the CLI uses. The npm package bundles them into one small file, which
+// avoids the client's other 50 MB.
 export {
   ApiException,
   CoreV1Api,

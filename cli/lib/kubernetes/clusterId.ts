@@ -1,10 +1,11 @@
+import { CodedError } from "../../../components/util";
 import { textAt } from "../util/json";
 import type { Api } from "./client";
 
-/** A number that no other cluster has. */
+/** Returns the UID of the `kube-system` namespace, which serves as the cluster ID. */
 export async function numberOf(api: Pick<Api, "find">): Promise<string> {
-  const found = await api.find({ apiVersion: "v1", kind: "Namespace", name: "kube-system" });
-  const number = textAt(found, "metadata", "uid");
-  if (number === undefined) throw new Error("This user may not read the namespace kube-system.");
-  return number;
+  const namespace = await api.find({ apiVersion: "v1", kind: "Namespace", name: "kube-system" });
+  const uid = textAt(namespace, "metadata", "uid");
+  if (uid !== undefined) return uid;
+  throw new CodedError("ClusterIdUnreadable", "The current user can't read namespace kube-system.");
 }

@@ -1,16 +1,15 @@
 import { type Readable, Writable } from "node:stream";
 
-/** Input and output of a command in a container. */
+/** Standard streams of a command that runs in a container. */
 export interface Streams {
-  /** Undefined if it reads nothing. */
   readonly stdin?: Readable | undefined;
   readonly stdout: Writable;
   readonly stderr: Writable;
-  /** The command has a terminal, on which stdout and stderr are one. Default: false. */
+  /** Allocates a TTY, which merges stderr into stdout. Default: false. */
   readonly isTerminal?: boolean;
 }
 
-/** Connection that the client opens for a command in a container. */
+/** The WebSocket of an exec session. */
 export interface Socket {
   onclose: unknown;
   on(event: "message", listener: () => void): unknown;
@@ -18,7 +17,7 @@ export interface Socket {
   resume(): void;
 }
 
-/** Makes a socket wait for a slow disk: the client writes whatever arrives. */
+/** Pauses the socket while `output` is full. The client ignores backpressure and would buffer everything in memory. */
 export function inStep(socket: Socket, output: Writable): void {
   socket.on("message", () => {
     if (output.writableNeedDrain) socket.pause();
@@ -28,11 +27,14 @@ export function inStep(socket: Socket, output: Writable): void {
   });
 }
 
-/** A stream that keeps its text, and passes it on. */
+/** Receives progress messages or chunks of output. */
+export type Log = (text: string) => void;
+
+/** A writable stream that collects its input as a string, and passes each chunk to an optional callback. */
 export class Text extends Writable {
   private readonly chunks: Buffer[] = [];
 
-  constructor(private readonly hear: (text: string) => void = () => undefined) {
+  constructor(private readonly onOutput: Log = () => undefined) {
     super();
   }
 
@@ -42,7 +44,7 @@ export class Text extends Writable {
 
   override _write(chunk: Buffer, _: BufferEncoding, done: () => void): void {
     this.chunks.push(chunk);
-    this.hear(chunk.toString());
+    this.onOutput(chunk.toString());
     done();
   }
 }

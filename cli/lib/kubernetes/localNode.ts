@@ -1,26 +1,26 @@
 import { networkInterfaces } from "node:os";
 import { type JsonObject, objectsAt, textAt } from "../util/json";
 
-/** The address of a node in its cluster; undefined if it has none. */
+/** Returns a node's InternalIP address, if it has one. */
 export function nodeAddress(node: JsonObject): string | undefined {
-  const found = objectsAt(node, "status", "addresses").find((one) => one["type"] === "InternalIP");
+  const found = objectsAt(node, "status", "addresses").find(({ type }) => type === "InternalIP");
   return textAt(found, "address");
 }
 
-/** The node that this machine is; undefined if it is none. */
+/** Returns the node whose InternalIP address is assigned to this host, if any. */
 export function ownNode(nodes: readonly JsonObject[]): JsonObject | undefined {
-  const own = Object.values(networkInterfaces()).flatMap((all = []) =>
+  const localAddresses = Object.values(networkInterfaces()).flatMap((all = []) =>
     all.flatMap(({ address, internal }) => (internal ? [] : [address])),
   );
-  return nodes.find((node) => own.includes(nodeAddress(node) ?? ""));
+  return nodes.find((node) => localAddresses.includes(nodeAddress(node) ?? ""));
 }
 
-/** The address by which others reach this machine; undefined if it is in no network. */
+/** Returns this host's first external IPv4 address, or undefined if the host has no network. */
 export function ownAddress(): string | undefined {
-  const links = Object.entries(networkInterfaces()).filter(
-    // Bridges and links of containers and virtual machines.
+  const interfaces = Object.entries(networkInterfaces()).filter(
+    // Skip the bridges and virtual interfaces of containers and VMs.
     ([name]) => !/^(br-|cni|cali|docker|flannel|tap|veth|virbr|vnet)/.test(name),
   );
-  const all = links.flatMap(([, addresses = []]) => addresses);
+  const all = interfaces.flatMap(([, addresses = []]) => addresses);
   return all.find(({ family, internal }) => family === "IPv4" && !internal)?.address;
 }

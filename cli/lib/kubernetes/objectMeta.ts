@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
+import { type JsonObject, objectsAt, textAt } from "../util/json";
 
 export function kindOf(object: JsonObject): string {
   return textAt(object, "kind") ?? "";
@@ -12,19 +12,30 @@ export function namespaceOf(object: JsonObject): string | undefined {
   return textAt(object, "metadata", "namespace");
 }
 
-/** True if an object has all of these labels. */
-export function isLabelled(object: JsonObject, wanted: object): boolean {
-  const labels = objectAt(object, "metadata", "labels");
-  return Object.entries(wanted).every(([key, value]) => labels[key] === value);
+/** Returns an object's name and namespace, where the namespace defaults to "default". */
+export function getObjectKey(object: JsonObject): { name: string; namespace: string } {
+  return { name: nameOf(object) ?? "", namespace: namespaceOf(object) ?? "default" };
 }
 
-/** The condition of a type in an object's status. */
+export function getLabel(object: JsonObject | undefined, key: string): string | undefined {
+  return textAt(object, "metadata", "labels", key);
+}
+
+export function isTerminating(object: JsonObject): boolean {
+  return textAt(object, "metadata", "deletionTimestamp") !== undefined;
+}
+
+/** Returns true if the object has all of the given labels. */
+export function isLabelled(object: JsonObject, selector: object): boolean {
+  return Object.entries(selector).every(([key, value]) => getLabel(object, key) === value);
+}
+
 export function conditionOf(object: JsonObject | undefined, type: string): JsonObject | undefined {
-  return objectsAt(object, "status", "conditions").find((one) => one["type"] === type);
+  return objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
 }
 
-/** Objects by the time of their creation. */
+/** Returns a copy sorted by creation time, newest first. */
 export function newestFirst(objects: readonly JsonObject[]): JsonObject[] {
-  const created = (one: JsonObject): string => textAt(one, "metadata", "creationTimestamp") ?? "";
-  return [...objects].sort((a, b) => (created(a) < created(b) ? 1 : -1));
+  const getTime = (object: JsonObject) => textAt(object, "metadata", "creationTimestamp") ?? "";
+  return [...objects].sort((a, b) => (getTime(a) < getTime(b) ? 1 : -1));
 }

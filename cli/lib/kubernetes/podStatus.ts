@@ -2,111 +2,110 @@ import { imageTable } from "../../../components/util";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
 import { conditionOf } from "./objectMeta";
 
-/** Statuses of a pod's containers, in the order in which they start. */
+/** Returns the statuses of a pod's init containers and containers, in start order. */
 export function containersOf(pod: JsonObject | undefined): JsonObject[] {
-  return ["initContainerStatuses", "containerStatuses"].flatMap((key) =>
-    objectsAt(pod, "status", key),
-  );
+  const initContainers = objectsAt(pod, "status", "initContainerStatuses");
+  return [...initContainers, ...objectsAt(pod, "status", "containerStatuses")];
 }
 
-/** True if a container runs now. */
 export function runs(pod: JsonObject, container: string): boolean {
-  const found = containersOf(pod).find((one) => one["name"] === container);
+  const found = containersOf(pod).find((status) => status["name"] === container);
   return valueAt(found, "state", "running") !== undefined;
 }
 
-/** True if all of the pod works. */
+/** Returns true if the `Ready` condition of a pod or node is true. */
 export function isReady(pod: JsonObject): boolean {
   return conditionOf(pod, "Ready")?.["status"] === "True";
 }
 
-/** Time when a container began first, in milliseconds; undefined before that. */
+/** Returns a container's start time in epoch milliseconds, or undefined if it hasn't started. */
 export function begunAt(pod: JsonObject, container: string): number | undefined {
-  const found = containersOf(pod).find((one) => one["name"] === container);
-  const time = ["running", "terminated"]
-    .map((state) => textAt(found, "state", state, "startedAt"))
-    .find((one) => one !== undefined);
+  const status = containersOf(pod).find(({ name }) => name === container);
+  const getTime = (state: string) => textAt(status, "state", state, "startedAt");
+  const time = getTime("running") ?? getTime("terminated");
   return time === undefined ? undefined : Date.parse(time);
 }
 
 /** Why a pod isn't ready. */
 export interface PodProblem {
   /**
-   * "failed": another try can't help. "stuck": somebody has to remove an obstacle first. "unplaced": no node takes the pod, until one has room.
-   * "starting": it takes its time, or tries again.
+   * - "failed": a retry can't succeed.
+   * - "stuck": the user must fix something first, such as an image reference.
+   * - "unplaced": the pod is unschedulable until a node has capacity.
+   * - "starting": the pod is still starting or retrying.
    */
   readonly state: "failed" | "stuck" | "unplaced" | "starting";
-  /** The container whose problem it is. */
+  /** Name of the affected container. */
   readonly container?: string;
   readonly text: string;
 }
 
-/** A row of the table that says why a container doesn't start: all that it has must be so. */
-interface Rule {
+/** A rule that classifies an unready container. All of the given conditions must match. */
+interface UnreadyRule {
   readonly state: "failed" | "stuck";
-  /** It is oned's, or one that runs before it. These fail at once, and the others get some more tries. */
+  /** Matches only oned and the init containers, which get fewer retries than the other containers. */
   readonly first?: true;
-  /** Roles of the image end with these if no other try can help. */
+  /** Exit codes by which the image signals a permanent failure. */
   readonly codes?: readonly number[];
-  /** It didn't end with these, after which another try may help. */
+  /** Exit codes of transient failures, which never match. */
   readonly passing?: readonly number[];
-  /** It has started again so often. */
+  /** Minimum restart count. */
   readonly restarts?: number;
-  /** What Kubernetes says while the container waits. */
+  /** Reasons of the container's `waiting` state. */
   readonly waiting?: readonly string[];
 }
 
-// docker/library/start/pod.rb reads it too, for the Job that waits for a front-end.
-const rules = imageTable("library/start/unready.json") as readonly Rule[];
+// Shared with docker/library/start/pod.rb, which the Job that waits for a front-end runs.
+const rules = imageTable("library/start/unready.json") as readonly UnreadyRule[];
 
-/** Why a pod isn't ready, the gravest first; undefined if it is. */
+/** Returns the most severe reason why a pod isn't ready, or undefined if the pod is ready. */
 export function problemOf(pod: JsonObject | undefined): PodProblem | undefined {
   if (pod !== undefined && isReady(pod)) return undefined;
-  const unready = containersOf(pod).filter((one) => one["ready"] !== true);
-  const first = objectsAt(pod, "status", "initContainerStatuses");
-  const found = (state: Rule["state"]): JsonObject | undefined =>
-    unready.find((one) => rules.some((rule) => rule.state === state && fits(rule, one, first)));
-  const failed = found("failed");
-  if (failed) return { state: "failed", ...ended(failed) };
-  const stuck = found("stuck");
+  const unready = containersOf(pod).filter((status) => status["ready"] !== true);
+  const initContainers = objectsAt(pod, "status", "initContainerStatuses");
+  const findMatch = (state: UnreadyRule["state"]): JsonObject | undefined =>
+    unready.find((status) => {
+      const isCritical = initContainers.includes(status) || status["name"] === "oned";
+      return rules.some((rule) => rule.state === state && matchesRule(rule, status, isCritical));
+    });
+  const failed = findMatch("failed");
+  if (failed) return { state: "failed", ...describeExit(failed) };
+  const stuck = findMatch("stuck");
   if (stuck) {
-    const text = `${waiting(stuck, "reason")}: ${waiting(stuck, "message") || "the node says no more"}`;
-    return { state: "stuck", container: nameOf(stuck), text };
+    const text = `${getWaitingField(stuck, "reason")}: ${getWaitingField(stuck, "message") || "the node says no more"}`;
+    return { state: "stuck", container: getContainerName(stuck), text };
   }
-  const refusal = refusalOfNodes(pod);
-  if (refusal !== undefined) return { state: "unplaced", text: `no node takes it: ${refusal}` };
-  const again = unready.find((one) => codeOf(one) !== 0);
-  return { state: "starting", ...(again ? ended(again) : { text: startingNow(unready) }) };
+  const scheduled = conditionOf(pod, "PodScheduled");
+  if (scheduled?.["status"] === "False") {
+    const message = textAt(scheduled, "message") ?? textAt(scheduled, "reason") ?? "";
+    return { state: "unplaced", text: `unschedulable: ${message}` };
+  }
+  const retrying = unready.find((status) => getExitCode(status) !== 0);
+  if (retrying) return { state: "starting", ...describeExit(retrying) };
+  return { state: "starting", text: describeStarting(unready) };
 }
 
-/** What somebody has to remove before the pod can start; undefined if it only takes its time. */
+/** Returns the problem's message if the pod is stuck or unschedulable, otherwise undefined. */
 export function obstacleOf(problem: PodProblem | undefined): string | undefined {
   return problem?.state === "stuck" || problem?.state === "unplaced" ? problem.text : undefined;
 }
 
-/** Message of the scheduler if no node takes the pod; undefined if one does, or may. */
-function refusalOfNodes(pod: JsonObject | undefined): string | undefined {
-  const placed = conditionOf(pod, "PodScheduled");
-  if (placed?.["status"] !== "False") return undefined;
-  return textAt(placed, "message") ?? textAt(placed, "reason") ?? "";
-}
+const getContainerName = (container: JsonObject): string => textAt(container, "name") ?? "";
 
-const nameOf = (container: JsonObject): string => textAt(container, "name") ?? "";
-
-const waiting = (container: JsonObject, key: string): string =>
+const getWaitingField = (container: JsonObject, key: string): string =>
   textAt(container, "state", "waiting", key) ?? "";
 
-function lastEnd(container: JsonObject): Json | undefined {
+function getLastTermination(container: JsonObject): Json | undefined {
   return valueAt(container, "state", "terminated") ?? valueAt(container, "lastState", "terminated");
 }
 
-const codeOf = (container: JsonObject): number =>
-  Number(valueAt(lastEnd(container), "exitCode") ?? 0);
+const getExitCode = (container: JsonObject): number =>
+  Number(valueAt(getLastTermination(container), "exitCode") ?? 0);
 
-function fits(rule: Rule, container: JsonObject, first: readonly JsonObject[]): boolean {
-  const [code, reason] = [codeOf(container), waiting(container, "reason")];
+function matchesRule(rule: UnreadyRule, container: JsonObject, isCritical: boolean): boolean {
+  const [code, reason] = [getExitCode(container), getWaitingField(container, "reason")];
   return (
-    (rule.first !== true || first.includes(container) || nameOf(container) === "oned") &&
+    (rule.first !== true || isCritical) &&
     (rule.codes ?? [code]).includes(code) &&
     rule.passing?.includes(code) !== true &&
     Number(container["restartCount"] ?? 0) >= (rule.restarts ?? 0) &&
@@ -114,20 +113,21 @@ function fits(rule: Rule, container: JsonObject, first: readonly JsonObject[]): 
   );
 }
 
-function startingNow(containers: readonly JsonObject[]): string {
-  const names = containers.map(nameOf);
-  if (names.length === 0) return "it was created a moment ago";
+function describeStarting(containers: readonly JsonObject[]): string {
+  const names = containers.map(getContainerName);
+  if (names.length === 0) return "the pod was just created";
   return `${names.join(", ")} ${names.length === 1 ? "isn't" : "aren't"} ready yet`;
 }
 
-/** Its last words; all of them may be its whole log. */
-function ended(container: JsonObject): { container: string; text: string } {
-  const name = nameOf(container);
-  if (textAt(lastEnd(container), "reason") === "OOMKilled") {
+/** Describes a container's exit by the last line of its termination message, which may be the whole log. */
+function describeExit(container: JsonObject): { container: string; text: string } {
+  const name = getContainerName(container);
+  if (textAt(getLastTermination(container), "reason") === "OOMKilled") {
     return { container: name, text: `${name} was killed for lack of memory` };
   }
-  const lines = textAt(lastEnd(container), "message")?.trim().split("\n") ?? [];
-  // Below the error of a program in Ruby are the calls that led there.
-  const words = lines.filter((line) => !/^\s+from /.test(line)).at(-1);
-  return { container: name, text: words || `${name} ended with code ${codeOf(container)}` };
+  const lines = textAt(getLastTermination(container), "message")?.trim().split("\n") ?? [];
+  // Skip the Ruby backtrace that follows an error message.
+  const lastLine = lines.filter((line) => !/^\s+from /.test(line)).at(-1);
+  const text = lastLine || `${name} exited with code ${getExitCode(container)}`;
+  return { container: name, text };
 }

@@ -1,15 +1,15 @@
 import { asObject, type Json, type JsonObject } from "../util/json";
 import { clusterIn, ownConfig } from "./auth/kubeconfig";
 
-/** Type of the resource that manages Kubernetes objects. */
+/** Pulumi type token of the Kubernetes provider. */
 export const kubernetesProvider = "pulumi:providers:kubernetes";
 
-/** The cluster that a Kubernetes provider with these inputs connects to; undefined if they don't name one. */
-export function activeCluster(inputs: JsonObject, folder: string): Json | undefined {
-  const given = inputs["kubeconfig"];
+/** Returns the kubeconfig cluster entry that a Kubernetes provider's inputs select, if any. */
+export function activeCluster(inputs: JsonObject, cwd: string): Json | undefined {
+  const { kubeconfig } = inputs;
   try {
-    const config = typeof given === "string" ? ownConfig(given, folder) : asObject(given);
-    return clusterIn(config, inputs);
+    const config = typeof kubeconfig === "string" ? ownConfig(kubeconfig, cwd) : kubeconfig;
+    return clusterIn(asObject(config), inputs);
   } catch {
     return undefined;
   }

@@ -1,11 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import type * as client from "@kubernetes/client-node" with { "resolution-mode": "import" };
+import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { errorText } from "../util/errors";
 import { limits } from "../util/inputLimits";
-import { type JsonObject, textAt } from "../util/json";
+import { jsonIn, type JsonObject, textAt } from "../util/json";
 
-/** An error of the API server, with its HTTP status; 0 if it can't be reached. */
+/** A failed API request. `code` is the HTTP status, or 0 if there is none, as after a connection error. */
 export class ApiError extends Error {
   constructor(
     readonly code: number,
@@ -15,103 +16,86 @@ export class ApiError extends Error {
   }
 }
 
-/** Message of a refusal by the API server. */
+/** Extracts the message from an API server error response. */
 export function messageOf({ code, body }: client.ApiException<unknown>): string {
-  let status = body;
-  try {
-    if (typeof body === "string") status = JSON.parse(body);
-  } catch {
-    return String(body);
-  }
-  return textAt(status as JsonObject, "message") ?? `HTTP status ${code}`;
+  const status = typeof body === "string" ? jsonIn(body) : (body as JsonObject);
+  if (typeof body === "string" && status === undefined) return body;
+  return textAt(status, "message") ?? `HTTP status ${code}`;
 }
 
-/** The log of a pod that hasn't started. A busy kubelet doesn't know of each pod at once, and then its refusal names none. */
+/** Maps the errors for a container that hasn't started to an empty log, and rethrows all others. */
 export function orNoLog(error: unknown): "" {
-  const { code, message } = error instanceof ApiError ? error : new ApiError(0, "");
-  const isUnknown = code === 404 && message.includes("could not find the requested resource");
-  if (code === 400 || isUnknown) return "";
+  if (!(error instanceof ApiError)) throw error;
+  // A busy kubelet may not know a new pod yet, and then returns a generic 404.
+  const isUnknown =
+    error.code === 404 && error.message.includes("could not find the requested resource");
+  if (error.code === 400 || isUnknown) return "";
   throw error;
 }
 
-/** The objects of a list that the API server gives in pages; throws if there are too many. */
+/** Collects all pages of a list response. Throws if the list exceeds the object limit. */
 export async function allPages(
   kind: string,
-  page: (next: string | undefined) => Promise<client.KubernetesListObject<object> | undefined>,
+  fetchPage: (next: string | undefined) => Promise<client.KubernetesListObject<object> | undefined>,
 ): Promise<object[]> {
   const all: object[] = [];
   for (let next: string | undefined; ;) {
-    const { items = [], metadata } = (await page(next)) ?? {};
+    const { items = [], metadata } = (await fetchPage(next)) ?? {};
     for (const item of items) all.push(item);
     if (all.length + (metadata?.remainingItemCount ?? 0) > limits.objects) {
-      throw new Error(`the cluster has more than ${limits.objects} objects of the kind ${kind}`);
+      const message = `The cluster has more than ${limits.objects} objects of kind ${kind}.`;
+      throw new CodedError("TooManyObjects", message);
     }
     next = metadata?._continue;
     if (!next) return all;
   }
 }
 
-/** JSON of an answer, for comparisons: the client makes dates and instances of classes. */
-export function plain(answer: object): JsonObject {
-  // The client's name for the peers in a NetworkPolicy. No label or annotation begins like this.
-  const isPolicy = "spec" in answer && "kind" in answer && answer.kind === "NetworkPolicy";
-  const text = JSON.stringify(answer);
+/** Converts a response to plain JSON, because the client returns class instances and dates. */
+export function plain(response: object): JsonObject {
+  // The client renames a NetworkPolicy's `from` to `_from`. No label or annotation key can start with "_".
+  const isPolicy = "spec" in response && "kind" in response && response.kind === "NetworkPolicy";
+  const text = JSON.stringify(response);
   return JSON.parse(isPolicy ? text.replaceAll('"_from":', '"from":') : text) as JsonObject;
 }
 
-/** Undefined if the server doesn't know the object or, by its answer or the client's error, the kind. */
+/** Resolves to undefined if the object or its kind doesn't exist. */
 export async function orUndefined<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {
-    const isUnknown =
-      error instanceof ApiError &&
-      (error.code === 404 || error.message.startsWith("Unrecognized API version"));
-    if (isUnknown) return undefined;
+    if (!(error instanceof ApiError)) throw error;
+    if (error.code === 404 || error.message.startsWith("Unrecognized API version")) {
+      return undefined;
+    }
     throw error;
   }
 }
 
-const longestSeconds = 15;
+const timeoutSeconds = 15;
 
-/** The answer of a request, unless it takes too long. */
+/** Rejects with an `ApiError` if the request doesn't settle within the timeout. */
 export function inTime<T>(request: Promise<T>): Promise<T> {
-  const late = setTimeout(longestSeconds * 1000, undefined, { ref: false }).then(() => {
-    throw new ApiError(0, `no answer within ${longestSeconds} s`);
+  const timeout = setTimeout(timeoutSeconds * 1000, undefined, { ref: false }).then(() => {
+    throw new ApiError(0, `no response within ${timeoutSeconds} s`);
   });
-  return Promise.race([request, late]);
+  return Promise.race([request, timeout]);
 }
 
-/** The HTTP status by which a server refuses a WebSocket; undefined for another error. */
+/** Returns the HTTP status of a rejected WebSocket handshake, or undefined for other errors. */
 export function codeOf(error: unknown): number | undefined {
   const [, code] = /^Unexpected server response: (\d+)$/.exec(errorText(error)) ?? [];
   return code === undefined ? undefined : Number(code);
 }
 
-/** Why a server opens no connection to a pod. The client only knows the status. */
-const refusals: Readonly<Record<number, string>> = {
-  403: "this user may not run commands in pods (the right to create pods/exec is missing)",
-  404: `the front-end's pod isn't there; ${commandName} status says why`,
+/** Explanations for rejected exec requests, for which the client reports only the HTTP status. */
+const handshakeErrors: Readonly<Record<number, string>> = {
+  403: "the current user can't run commands in pods (missing permission: create pods/exec)",
+  404: `the front-end's pod doesn't exist. Run ${commandName} status to see why.`,
 };
 
-/** Why there was no answer. The reason is at the end: "request to https://… failed, reason: connect ECONNREFUSED …". */
+/** Extracts the cause of a connection error, as in "request to https://… failed, reason: connect ECONNREFUSED …". */
 export function reasonOf(error: unknown): string {
-  const refusal = refusals[codeOf(error) ?? 0];
-  if (refusal !== undefined) return refusal;
-  const [line = ""] = errorText(error)
-    .replace(/^.*, reason: /s, "")
-    .split("\n");
-  return line;
-}
-
-/** An object's identity, as the client takes it. */
-export function headerOf({
-  apiVersion,
-  kind,
-  name,
-  namespace,
-}: Readonly<Record<"apiVersion" | "kind" | "name", string>> & {
-  readonly namespace?: string | undefined;
-}) {
-  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }) } };
+  const cause = errorText(error).replace(/^.*, reason: /s, "");
+  return handshakeErrors[codeOf(error) ?? 0] ?? cause.replace(/\n.*/s, "");
 }

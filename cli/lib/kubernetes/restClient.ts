@@ -9,11 +9,11 @@ import { findLogin, type ProviderPlace, type ProviderSettings } from "./auth/kub
 const timeoutMilliseconds = 20_000;
 
 /**
- * Returns a function that sends JSON requests to the cluster of a Kubernetes provider. The component's guards use it, so
- * this module must not import more of the component than its `package` folder.
+ * Returns a function that sends JSON requests to the cluster of a Kubernetes provider. The component's guards use it,
+ * so this module must not import more of the component than `components/util`.
  */
-export async function openRestClient(settings: ProviderSettings, place: ProviderPlace) {
-  const { kubeconfig } = findLogin(settings, place);
+export async function openRestClient(settings: ProviderSettings, environment: ProviderPlace) {
+  const { kubeconfig } = findLogin(settings, environment);
   const { KubeConfig } = await import("./clientNode.mjs");
   const config = new KubeConfig();
   if (kubeconfig === undefined) config.loadFromCluster();

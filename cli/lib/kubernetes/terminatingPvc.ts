@@ -2,30 +2,29 @@ import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { type JsonObject, textAt } from "../util/json";
 import { instanceOf } from "./frontEndLabels";
-import { nameOf, namespaceOf } from "./objectMeta";
+import { isTerminating, nameOf, namespaceOf } from "./objectMeta";
 
 /**
- * What to do about a claim that somebody has deleted; undefined if nobody has. Kubernetes waits with it until no pod uses the claim,
- * so that nothing happens at first, and the next restart ends the data.
+ * Returns the steps that save the data of a terminating PVC, or undefined if the PVC isn't terminating. Kubernetes
+ * defers the deletion while a pod uses the PVC, so the data is lost only at the next restart.
  */
-export function leavingText(claim: JsonObject | undefined): string | undefined {
-  const volume = textAt(claim, "spec", "volumeName");
-  const isLeaving = textAt(claim, "metadata", "deletionTimestamp") !== undefined;
-  if (claim === undefined || volume === undefined || !isLeaving) return undefined;
-  const [name = "", namespace = ""] = [nameOf(claim), namespaceOf(claim)];
-  const frontEnd = instanceOf(claim) ?? "";
-  const set = /-database-\d+$/.test(name) ? `${frontEnd}-database` : frontEnd;
-  const patched = (spec: object): string =>
+export function leavingText(pvc: JsonObject | undefined): string | undefined {
+  const volume = textAt(pvc, "spec", "volumeName");
+  if (pvc === undefined || volume === undefined || !isTerminating(pvc)) return undefined;
+  const [name = "", namespace = ""] = [nameOf(pvc), namespaceOf(pvc)];
+  const frontEnd = instanceOf(pvc) ?? "";
+  const statefulSet = /-database-\d+$/.test(name) ? `${frontEnd}-database` : frontEnd;
+  const formatPatch = (spec: object): string =>
     shell`kubectl patch pv ${volume} --type merge -p ${JSON.stringify({ spec })}`;
   const commands = [
-    patched({ persistentVolumeReclaimPolicy: "Retain" }),
-    shell`kubectl -n ${namespace} scale statefulset ${set} --replicas=0`,
+    formatPatch({ persistentVolumeReclaimPolicy: "Retain" }),
+    shell`kubectl -n ${namespace} scale statefulset ${statefulSet} --replicas=0`,
     shell`kubectl -n ${namespace} wait --for=delete pvc ${name} --timeout=5m`,
-    patched({ claimRef: { uid: null, resourceVersion: null } }),
+    formatPatch({ claimRef: { uid: null, resourceVersion: null } }),
     `${commandName} up --refresh`,
   ];
   return (
-    `Somebody has deleted the claim ${name}: it goes, with all that is on it, as soon as its pod stops. ` +
-    `To keep the data, run these commands, and restart nothing before the first one:\n  ${commands.join("\n  ")}`
+    `PersistentVolumeClaim ${name} is terminating. Its data will be lost when the pod stops. ` +
+    `To keep the data, run these commands, and don't restart anything before the first:\n  ${commands.join("\n  ")}`
   );
 }

@@ -1,53 +1,50 @@
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
 import type { Release, Subject } from "../context";
 
-/** Where a twin is, and the credentials that only it has. */
+/** The namespace of a clone, and credentials generated only for that clone. */
 export interface Home {
   readonly namespace: string;
   readonly credentials: JsonObject;
 }
 
-// They decide how long a start takes, and reach nothing outside of the pod.
-const places = ["scheduling", "containerLimits", "timeZone"];
+// These arguments affect startup time and refer to nothing outside the pod, so the clone inherits them.
+const inheritedKeys = ["scheduling", "containerLimits", "timeZone"];
 
-// Hooks run there, and consoles go out from it.
-const off = { hem: { enabled: false }, guacd: { enabled: false } };
+// Disabled in a clone: hem runs hooks, and guacd opens console connections to hosts.
+const disabled = { hem: { enabled: false }, guacd: { enabled: false } };
 
-/** Arguments of a twin with the running release. Others than these have no part in it. */
-export function formerArgs({ args }: Subject, running: Release, home: Home): JsonObject {
-  // Older releases lack these two.
+/** Builds the component arguments for a clone of the running release. */
+export function formerArgs({ args }: Subject, running: Release, identity: Home): JsonObject {
+  // Older releases don't support these two services.
   const { oneform: _form, oneks: _ks, ...services } = objectAt(args, "services");
-  return { ...commonArgs(args, running, home), services: { ...services, ...off } };
+  return { ...buildCommonArgs(args, running, identity), services: { ...services, ...disabled } };
 }
 
-/** Arguments of a twin with the declared release, settings and drivers. */
-export function nextArgs({ args, declared }: Subject, home: Home, own: JsonObject[]): JsonObject {
-  const settings = objectsAt(args, "settings").map(({ secret: _, ...one }) => one);
+/** Builds the component arguments for a clone with the desired release, settings and drivers. */
+export function nextArgs(target: Subject, identity: Home, drivers: JsonObject[]): JsonObject {
+  const { args, declared } = target;
+  const settings = objectsAt(args, "settings").map(({ secret: _, ...setting }) => setting);
   return {
-    ...commonArgs(args, declared, home),
-    services: { ...objectAt(args, "services"), ...off },
+    ...buildCommonArgs(args, declared, identity),
+    services: { ...objectAt(args, "services"), ...disabled },
     ...(settings.length === 0 ? {} : { settings }),
-    ...(own.length === 0 ? {} : { remotes: own }),
+    ...(drivers.length === 0 ? {} : { remotes: drivers }),
   };
 }
 
-function commonArgs(
-  args: JsonObject,
-  { version, image, pullSecrets = [] }: Release,
-  home: Home,
-): JsonObject {
-  const kept = Object.entries(args).filter(([key]) => places.includes(key));
+function buildCommonArgs(args: JsonObject, release: Release, identity: Home): JsonObject {
+  const { version, image, pullSecrets = [] } = release;
+  const inherited = Object.entries(args).filter(([key]) => inheritedKeys.includes(key));
   const { storageClass } = objectAt(args, "storage");
   const pullPolicy = textAt(args, "image", "pullPolicy");
   const bundled = objectAt(args, "database", "bundled");
   return {
-    ...Object.fromEntries(kept),
+    ...Object.fromEntries(inherited),
     version,
-    namespace: home.namespace,
-    credentials: home.credentials,
+    ...identity,
     image: { reference: image, pullSecrets: [...pullSecrets], ...(pullPolicy && { pullPolicy }) },
     storage: { retain: false, ...(storageClass && { storageClass }) },
-    // A server of its own takes the place of an external one.
+    // A bundled database server replaces an external one.
     ...("database" in args ? { database: { bundled } } : {}),
   };
 }

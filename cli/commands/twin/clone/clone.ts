@@ -1,6 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
+import { CodedError } from "../../../../components/util";
 import { type Absence, watchFrontEnds } from "../../../lib/frontend/downtimeMonitor";
+import { entrypoint } from "../../../lib/frontend/execRole";
+import { inlineCause } from "../../../lib/frontend/imageOutput";
 import { type Address, type Api, ApiError } from "../../../lib/kubernetes/client";
 import { Text } from "../../../lib/kubernetes/execStreams";
 import {
@@ -10,7 +13,7 @@ import {
   problemOf,
   runs,
 } from "../../../lib/kubernetes/podStatus";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import { type JsonObject, textAt } from "../../../lib/util/json";
 import type { Backup, BackupSource } from "../backup/source";
 import { removeNamespace } from "../cleanup";
@@ -22,54 +25,51 @@ import { closedNetwork, cutOff, stageAnnotation, type Stage, twinNamespace } fro
 import { closesNetwork } from "./networkPolicyCheck";
 import { awaitedPod } from "./waitForPod";
 
-/** A pod of the twin can't start, and another try wouldn't help. */
+/** Thrown if the clone's pod can't start and a retry wouldn't help. */
 export class StartFailure extends Error {}
 
-/** A copy of a front-end in a namespace of its own. */
+/** An isolated clone of a front-end in a dedicated namespace. */
 export class Twin {
   readonly pod: Address;
   private readonly place: Address;
-  /** That of its oneadmin. */
+  /** Password of the clone's oneadmin. */
   readonly password = randomBytes(9).toString("base64url");
-  /** What closes its network. */
+  /** How the clone is isolated from the network. */
   network: Network = { isCutOff: true };
 
   constructor(
     readonly api: Api,
     readonly user: User,
     readonly name: string,
-    /** Several copies of a front-end can exist at once. */
+    /** Random, so that several clones of a front-end can coexist. */
     readonly namespace = `${name}-twin-${randomBytes(4).toString("hex")}`,
   ) {
     this.pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
     this.place = { apiVersion: "v1", kind: "Namespace", name: namespace };
   }
 
-  /** Makes the namespace, which lets nothing in or out. */
-  async settle({ namespace: of, declared, running }: Subject): Promise<void> {
-    await this.api.apply(twinNamespace(this.namespace, of, true)).catch(explainRights);
-    for (const release of [declared, running]) await this.copyLogins(of, release);
+  /** Creates the namespace and blocks all ingress and egress. */
+  async settle({ namespace: origin, declared, running }: Subject): Promise<void> {
+    await this.api.apply(twinNamespace(this.namespace, origin, true)).catch(explainForbidden);
+    for (const release of [declared, running]) await this.copyLogins(origin, release);
     const container = cutOff({}, declared);
     const spec = { containers: [container], volumes: [{ name: "tmp", emptyDir: {} }] };
     const metadata = { name: "dry-run", namespace: this.namespace };
     try {
       await this.api.dryRunCreate({ apiVersion: "v1", kind: "Pod", metadata, spec });
     } catch {
-      await this.api.apply(twinNamespace(this.namespace, of, false));
+      await this.api.apply(twinNamespace(this.namespace, origin, false));
       const isClosed = await closesNetwork(this, this.namespace, declared);
       this.network = { isCutOff: false, isClosed };
     }
     await this.apply(closedNetwork(this.namespace));
   }
 
-  /** Copies the logins to registries. Only nodes use them, and no container sees them. */
-  private async copyLogins(
-    from: string,
-    { pullSecrets = [] }: Partial<Release> = {},
-  ): Promise<void> {
-    for (const name of pullSecrets) {
-      const place = { apiVersion: "v1", kind: "Secret", name };
-      const { type = "", data = {} } = (await this.api.find({ ...place, namespace: from })) ?? {};
+  /** Copies the image pull Secrets. Only the kubelet uses them; they aren't mounted in any container. */
+  private async copyLogins(from: string, release: Release | undefined): Promise<void> {
+    for (const name of release?.pullSecrets ?? []) {
+      const ref = { apiVersion: "v1", kind: "Secret", name };
+      const { type = "", data = {} } = (await this.api.find({ ...ref, namespace: from })) ?? {};
       const metadata = { name, namespace: this.namespace };
       await this.api.apply({ apiVersion: "v1", kind: "Secret", metadata, type, data });
     }
@@ -79,112 +79,106 @@ export class Twin {
     for (const object of objects) await this.api.apply(object);
   }
 
-  /** Brings the backup, for which the first pod waits. */
+  /** Streams the backup into the `twin` init container, which waits for it. */
   async receive(source: BackupSource, stage: Stage): Promise<Backup> {
     await this.until(stage, (pod) => runs(pod, "twin"));
-    const line = new PassThrough();
-    const [stdout, stderr] = [new Text(), new Text()];
-    const command = ["/usr/local/bin/entrypoint", "twin-receive"];
-    const streams = { stdin: line, stdout, stderr };
+    const pipe = new PassThrough();
+    const stderr = new Text();
+    const streams = { stdin: pipe, stdout: new Text(), stderr };
+    const command = [entrypoint, "twin-receive"];
     const received = this.api.run(this.pod, "twin", command, streams).then((code) => {
-      if (code !== 0) throw new Error(`The backup can't be written: ${stderr.text.trim()}`);
+      if (code === 0) return;
+      const reason = stderr.text.trim();
+      throw new CodedError("BackupUnwritable", `The clone can't store the backup: ${reason}`);
     });
-    const [backup] = await unlessInterrupted(Promise.all([source.send(line), received]), this.user);
+    const [backup] = await unlessInterrupted(Promise.all([source.send(pipe), received]), this.user);
     return backup;
   }
 
-  /** Waits until the pod of a stage works. */
+  /** Waits until the pod of the given stage is ready. */
   ready(stage: Stage): Promise<JsonObject> {
     return this.until(stage, isReady);
   }
 
   /**
-   * Changes the pod into that of another stage, and tells for how many seconds none was ready, as `up` does. It gets the backup
-   * again where it has to begin with that; the way from here doesn't count.
+   * Rolls the pod over to another stage and returns the downtime in seconds, measured as `up` does. If `source` is
+   * given, the backup is streamed again; the transfer doesn't count as downtime.
    */
-  async change(
-    objects: readonly JsonObject[],
-    stage: Stage,
-    source?: BackupSource,
-  ): Promise<number> {
-    const set = objects.find((object) => object["kind"] === "StatefulSet") ?? {};
-    const end = await watchFrontEnds(this.api, [{ inputs: set }]);
+  async change(objects: readonly JsonObject[], stage: Stage, source?: BackupSource) {
+    const statefulSet = objects.find((object) => object["kind"] === "StatefulSet") ?? {};
+    const stopMonitor = await watchFrontEnds(this.api, [{ inputs: statefulSet }]);
     let pod: JsonObject = {};
-    let watched: Absence[];
-    let bringing = 0;
+    let downtimes: Absence[];
+    let transferSeconds = 0;
     try {
       await this.apply(objects);
       if (source !== undefined) {
-        await this.until(stage, (one) => runs(one, "twin"));
-        const begun = performance.now();
+        await this.until(stage, (current) => runs(current, "twin"));
+        const startTime = performance.now();
         await this.receive(source, stage);
-        bringing = (performance.now() - begun) / 1000;
+        transferSeconds = (performance.now() - startTime) / 1000;
       }
       pod = await this.ready(stage);
     } finally {
-      watched = await end();
+      downtimes = await stopMonitor();
     }
     const log = await this.api.log(this.pod, { container: "prepare", timestamps: true });
-    return (watched[0]?.seconds ?? 0) - bringing - ownSeconds(pod, stage, log);
+    return (downtimes[0]?.seconds ?? 0) - transferSeconds - ownSeconds(pod, stage, log);
   }
 
-  /** Output of a command beside oned. */
+  /** Runs a command in the oned container and returns its stdout. */
   run(command: readonly string[]): Promise<string> {
     return unlessInterrupted(this.api.output(this.pod, "oned", command), this.user);
   }
 
-  /** Log of oned's container, also of its last try before this one. */
+  /** Returns the log of the oned container, including the log of its previous run. */
   async log(): Promise<string> {
     const options = { container: "oned", timestamps: true };
-    const former = this.api.log(this.pod, { ...options, previous: true });
-    const now = await this.api.log(this.pod, options);
-    return `${await former.catch(() => "")}\n${now}`;
+    const previous = this.api.log(this.pod, { ...options, previous: true });
+    const current = await this.api.log(this.pod, options);
+    return `${await previous.catch(() => "")}\n${current}`;
   }
 
   async remove(): Promise<void> {
-    for (const left of await removeNamespace(this.api, this.place)) this.user.say(left);
+    for (const message of await removeNamespace(this.api, this.place)) this.user.say(message);
   }
 
-  /** The reason of a problem, with the line of the log that it refers to. */
-  private async explained({ container = "", text }: PodProblem): Promise<string> {
-    const reference = ", for the reason above";
-    if (!text.includes(reference)) return text;
-    const log = [true, false].map((previous) =>
-      this.api.log(this.pod, { container, previous, tailLines: 20 }).catch(() => ""),
-    );
-    const lines = (await Promise.all(log)).join("\n").split("\n");
-    const above = lines[lines.findIndex((line) => line.includes(text)) - 1] ?? "";
-    return text.replace(reference, ` (${above.trim()})`);
+  /** Returns a problem's message, including the log line that the message refers to. */
+  private explained({ container = "", text }: PodProblem): Promise<string> {
+    const readLog = (previous: boolean) =>
+      this.api.log(this.pod, { container, previous, tailLines: 20 }).catch(() => "");
+    return inlineCause(text, async () => `${await readLog(true)}\n${await readLog(false)}`);
   }
 
-  private until(stage: Stage, test: (pod: JsonObject) => boolean): Promise<JsonObject> {
+  private until(stage: Stage, predicate: (pod: JsonObject) => boolean): Promise<JsonObject> {
     return awaitedPod(this.user, async () => {
-      // A busy API server misses an answer now and then.
+      // A busy API server occasionally fails a request.
       const pod = await this.api.find(this.pod).catch(() => ({}));
       if (pod === undefined) return this.refusal();
       if (textAt(pod, "metadata", "annotations", stageAnnotation) !== stage) return undefined;
-      if (test(pod)) return pod;
+      if (predicate(pod)) return pod;
       const problem = problemOf(pod);
       if (problem?.state !== "failed") return obstacleOf(problem);
       throw new StartFailure(await this.explained(problem));
     });
   }
 
-  /** Reason why there is no pod; undefined if it may come. */
+  /** Returns why the pod can't be created, or undefined if it may still appear. */
   private async refusal(): Promise<string | undefined> {
-    const place = await this.api.find(this.place).catch(() => ({}));
-    if (place === undefined || textAt(place, "status", "phase") === "Terminating") {
-      throw new Error("Somebody has deleted the copy meanwhile; run the command again.");
+    const namespace = await this.api.find(this.place).catch(() => ({}));
+    if (namespace === undefined || textAt(namespace, "status", "phase") === "Terminating") {
+      throw new CodedError("CloneDeleted", "The clone was deleted. Run the command again.");
     }
     const events = await this.api.list("v1", "Event", this.namespace).catch(() => []);
     const last = events.filter((event) => event["reason"] === "FailedCreate").at(-1);
-    return last && `the cluster refuses its pod: ${textAt(last, "message") ?? ""}`;
+    return last && `the cluster rejected its pod: ${textAt(last, "message") ?? ""}`;
   }
 }
 
-function explainRights(error: unknown): never {
+function explainForbidden(error: unknown): never {
   if (!(error instanceof ApiError && error.code === 403)) throw error;
-  throw new Failure(
-    `The copy needs a namespace of its own, and your account may not make one (${error.message}); ask an administrator of the cluster to run the command, or for the right to.`,
+  throw new UsageError(
+    "NamespaceForbidden",
+    `The clone needs a dedicated namespace, but you don't have permission to create one (${error.message}). Ask a cluster administrator to run the command or to grant the permission.`,
   );
 }

@@ -8,20 +8,21 @@ import type { Cluster } from "../../../lib/pulumi/openStack";
 import type { Subject } from "../context";
 import type { User } from "../interrupt";
 
-/** Builds and pushes the images of front-ends that their registry lacks, as `up` would. */
+/** Builds and pushes the front-end images that are missing from their registry, as `up` would. */
 export async function provideImages(
   { images }: RehearsedStack,
-  subjects: readonly Subject[],
-  place: Place,
-  { say, signal }: User,
+  targets: readonly Subject[],
+  options: Place,
+  { say: log, signal }: User,
   cluster: Pick<Cluster, "api" | "login">,
 ): Promise<void> {
-  const shell = new Shell(place, signal);
-  const needed = images.filter(({ name }) => subjects.some((one) => one.declared.image === name));
-  await deliverImages(needed, cluster, shell, say);
+  const shell = new Shell(options, signal);
+  const desired = targets.map(({ declared }) => declared.image);
+  const needed = images.filter(({ name }) => desired.includes(name));
+  await deliverImages(needed, cluster, shell, log);
   for (const build of needed.filter(({ push }) => push)) {
-    if ((await imageFinding(build.name, place.env)).verdict === "ok") continue;
-    await buildImage(build, shell, say);
+    if ((await imageFinding(build.name, options.env)).verdict === "ok") continue;
+    await buildImage(build, shell, log);
     await shell.output("docker", "push", "--quiet", build.name);
   }
 }

@@ -1,96 +1,94 @@
 import { startStatements } from "../../../../components/database";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { kindOf } from "../../../lib/kubernetes/objectMeta";
+import { getLabel, kindOf } from "../../../lib/kubernetes/objectMeta";
 import { withPod } from "../../../lib/simulation/manifests";
 import { type JsonObject, objectAt, objectsAt, replaceIn, textAt } from "../../../lib/util/json";
 
-/** Label of the namespace of each twin: the front-end's namespace. */
+/** Label on a clone's namespace. Its value is the namespace of the original front-end. */
 export const twinLabel = "opennebula-kubernetes/twin-of";
 
-/** Label of the pod that reads the backup, if that is beside the twin. */
+/** Label on the pod that reads the backup. */
 export const readerLabel = "opennebula-kubernetes/reads-backup";
 
-/** Annotation of a twin's pod that names its stage. */
+/** Annotation that holds the stage of a clone's pod. */
 export const stageAnnotation = "opennebula-kubernetes/twin-stage";
 
-/** Stages of a twin. */
+/** Stage of an upgrade test: before the upgrade, after the upgrade, or rolled back. */
 export type Stage = "before" | "after" | "back";
 
-/** Properties of a twin's pod. */
 export interface Shape {
   readonly stage: Stage;
-  /** Image that brings the backup, also while another one runs. */
+  /** Image of the init container that receives the backup. It is the new image in every stage. */
   readonly image: string;
-  /** The cluster lets the pod switch its network off. */
+  /** True if the cluster allows the pod to disable its network interfaces. */
   readonly isCutOff: boolean;
 }
 
-/** An object with the password of the twin's database, for which a rehearsal has placeholders. */
+/** Replaces the placeholder that offline evaluation leaves in the database Secrets with a real password. */
 export function withDatabasePassword(object: JsonObject, password: string): JsonObject {
   const data = objectAt(object, "stringData");
-  if (!isOfDatabase(object) || !("password" in data)) return object;
-  // For a connection within the pod, a server may have a user without a name, which would come before ours from everywhere.
+  if (!isDatabaseObject(object) || !("password" in data)) return object;
+  // Also create the user for localhost: an anonymous localhost account would take precedence over 'user'@'%'.
   const start = startStatements([password]);
   const statements = { "start.sql": start + start.replaceAll("'@'%'", "'@'localhost'") };
-  return {
-    ...object,
-    stringData: { ...data, password, ...("start.sql" in data ? statements : {}) },
-  };
+  const stringData = { ...data, password, ...("start.sql" in data ? statements : {}) };
+  return { ...object, stringData };
 }
 
-function isOfDatabase(object: JsonObject): boolean {
-  return textAt(object, "metadata", "labels", "app.kubernetes.io/component") === "database";
+function isDatabaseObject(object: JsonObject): boolean {
+  return getLabel(object, "app.kubernetes.io/component") === "database";
 }
 
-/** The objects of a simulated front-end as those of a twin: with its database in the same pod, since that has no network. */
-export function twinObjects(objects: readonly JsonObject[], shape: Shape): JsonObject[] {
+/** Converts a simulated front-end's manifests for a clone. The database moves into the pod, which has no network. */
+export function twinObjects(objects: readonly JsonObject[], options: Shape): JsonObject[] {
   const server = objects.find((object) => kindOf(object) === "StatefulSet" && !isFrontEnd(object));
   const kinds = ["Secret", "ConfigMap", "Service", "StatefulSet"];
   return objects
     .filter((object) => kinds.includes(kindOf(object)))
-    .filter((object) => kindOf(object) === "Secret" || !isOfDatabase(object))
-    .map((object) => (isFrontEnd(object) ? twinSet(object, server, shape) : object));
+    .filter((object) => kindOf(object) === "Secret" || !isDatabaseObject(object))
+    .map((object) =>
+      isFrontEnd(object) ? buildStatefulSet(object, server ?? {}, options) : object,
+    );
 }
 
-function twinSet(set: JsonObject, server: JsonObject | undefined, shape: Shape): JsonObject {
-  const pod = objectAt(set, "spec", "template", "spec");
+/** `server` is the StatefulSet of the bundled database, or an empty object for SQLite. */
+function buildStatefulSet(statefulSet: JsonObject, server: JsonObject, options: Shape): JsonObject {
+  const pod = objectAt(statefulSet, "spec", "template", "spec");
   const initContainers = objectsAt(pod, "initContainers");
-  const prepare = initContainers.find((one) => one["name"] === "prepare") ?? {};
+  const prepare = initContainers.find((container) => container["name"] === "prepare") ?? {};
   const serverPod = objectAt(server, "spec", "template", "spec");
-  const changed = withPod(set, {
+  const hasServer = "spec" in server;
+  const changed = withPod(statefulSet, {
     ...pod,
-    // No name leads anywhere either.
+    // Disable DNS resolution too.
     dnsPolicy: "None",
     dnsConfig: { nameservers: ["127.0.0.1"] },
     initContainers: [
-      ...(shape.isCutOff ? [cutOff(prepare, shape)] : []),
-      ...(server === undefined ? [] : [databaseServer(serverPod)]),
-      simulationCheck(prepare),
-      backupContainer(prepare, shape),
+      ...(options.isCutOff ? [cutOff(prepare, options)] : []),
+      ...(hasServer ? [buildDatabaseSidecar(serverPod)] : []),
+      buildSimulationCheck(prepare),
+      buildRestoreContainer(prepare, options),
       ...initContainers,
     ],
-    volumes: [...objectsAt(pod, "volumes"), ...serverVolumes(serverPod)],
+    volumes: [...objectsAt(pod, "volumes"), ...buildDatabaseVolumes(serverPod)],
   });
-  const annotated = staged(withoutRequests(changed), shape.stage);
-  // The drivers of a twin start as slowly as real ones, since its outage is measured.
-  const timed = withVariable(annotated, "OPENNEBULA_SIMULATION", "twin");
-  return server === undefined ? timed : withVariable(timed, "OPENNEBULA_DB_HOST", "127.0.0.1");
+  const annotated = withStage(withMinimalRequests(changed), options.stage);
+  // In "twin" mode, simulated drivers start as slowly as real ones, so that the measured downtime is realistic.
+  const timed = withEnvVar(annotated, "OPENNEBULA_SIMULATION", "twin");
+  return hasServer ? withEnvVar(timed, "OPENNEBULA_DB_HOST", "127.0.0.1") : timed;
 }
 
-/** A twin takes what nobody else needs: on a full node it must not keep the front-end itself from starting. */
-function withoutRequests(set: JsonObject): JsonObject {
-  const requests = { cpu: "10m", memory: "32Mi" };
-  return objectAt(
-    replaceIn(set, (part, path) =>
-      path.at(-1) === "resources" && path.includes("template")
-        ? { ...objectAt(part), requests }
-        : undefined,
-    ),
-  );
+/** Minimizes resource requests, so that a clone on a full node can't keep the real front-end from being scheduled. */
+function withMinimalRequests(statefulSet: JsonObject): JsonObject {
+  const changed = replaceIn(statefulSet, (part, path) => {
+    if (path.at(-1) !== "resources" || !path.includes("template")) return undefined;
+    return { ...objectAt(part), requests: { cpu: "10m", memory: "32Mi" } };
+  });
+  return objectAt(changed);
 }
 
-function staged(set: JsonObject, stage: Stage): JsonObject {
-  const changed = replaceIn(set, (part, path) => {
+function withStage(statefulSet: JsonObject, stage: Stage): JsonObject {
+  const changed = replaceIn(statefulSet, (part, path) => {
     if (path.join(".") !== "spec.template.metadata") return undefined;
     const annotations = { ...objectAt(part, "annotations"), [stageAnnotation]: stage };
     return { ...objectAt(part), annotations };
@@ -98,30 +96,30 @@ function staged(set: JsonObject, stage: Stage): JsonObject {
   return objectAt(changed);
 }
 
-/** Puts the backup on the volume. Before and after the upgrade it is the same one, and the rollback puts it there again. */
-function backupContainer(prepare: JsonObject, { image, stage }: Shape): JsonObject {
+/** Builds the init container that restores the backup: once at the start, and again for the rollback. */
+function buildRestoreContainer(prepare: JsonObject, { image, stage }: Shape): JsonObject {
   const request = stage === "back" ? "back" : "begin";
   const env = [
     ...objectsAt(prepare, "env"),
     { name: "OPENNEBULA_RESTORE_REQUEST", value: request },
-    // A large backup may come over a slow line.
+    // Allow for a large backup over a slow connection.
     { name: "OPENNEBULA_WAIT_SECONDS", value: "10800" },
   ];
   return { ...prepare, name: "twin", image, args: ["twin"], env };
 }
 
-const olderImage =
+const imageTooOldMessage =
   "the image is of an earlier release, which can't simulate its drivers: deploy one of this release first.";
 
-/** Ends the start if the image would run real drivers. */
-function simulationCheck(prepare: JsonObject): JsonObject {
+/** Builds an init container that fails if the image is too old to simulate drivers, and would run the real ones. */
+function buildSimulationCheck(prepare: JsonObject): JsonObject {
   const { env: _env, args: _args, volumeMounts: _mounts, ...common } = prepare;
   const file = "/usr/local/lib/opennebula-kubernetes/simulation/machine_driver.rb";
-  const script = `[ -e ${file} ] || { echo "${olderImage}" >&2; exit 1; }`;
+  const script = `[ -e ${file} ] || { echo "${imageTooOldMessage}" >&2; exit 1; }`;
   return { ...common, name: "check", command: ["sh", "-c", script] };
 }
 
-/** Switches the pod's network off, which needs root for a moment. */
+/** Builds the init container that disables the pod's network. It needs root and NET_ADMIN. */
 export function cutOff(
   { imagePullPolicy }: JsonObject,
   { image }: Pick<Shape, "image">,
@@ -133,7 +131,8 @@ export function cutOff(
     args: ["cut-off"],
     terminationMessagePolicy: "FallbackToLogsOnError",
     securityContext: {
-      ...{ runAsUser: 0, runAsNonRoot: false },
+      runAsUser: 0,
+      runAsNonRoot: false,
       allowPrivilegeEscalation: false,
       capabilities: { drop: ["ALL"], add: ["NET_ADMIN"] },
       readOnlyRootFilesystem: true,
@@ -142,10 +141,10 @@ export function cutOff(
   };
 }
 
-// The front-end's pod has volumes with the same names.
+// Prefix for the database server's volumes, whose names would collide with those of the front-end.
 const prefix = "server-";
 
-function databaseServer(pod: JsonObject): JsonObject {
+function buildDatabaseSidecar(pod: JsonObject): JsonObject {
   const [container = {}] = objectsAt(pod, "containers");
   const { runAsUser = 999, runAsGroup = 999 } = objectAt(pod, "securityContext");
   const volumeMounts = objectsAt(container, "volumeMounts").map((mount) =>
@@ -157,38 +156,37 @@ function databaseServer(pod: JsonObject): JsonObject {
   return { ...container, restartPolicy: "Always", securityContext, volumeMounts };
 }
 
-function serverVolumes(pod: JsonObject): JsonObject[] {
+function buildDatabaseVolumes(pod: JsonObject): JsonObject[] {
   return objectsAt(pod, "volumes")
     .filter((volume) => volume["name"] !== "data")
     .map((volume) => ({ ...volume, name: `${prefix}${textAt(volume, "name") ?? ""}` }));
 }
 
-/** A StatefulSet in which a variable that it has is another one. */
-function withVariable(set: JsonObject, name: string, value: string): JsonObject {
-  const changed = replaceIn(set, (part) =>
+/** Overrides an environment variable in every container that already defines it. */
+function withEnvVar(statefulSet: JsonObject, name: string, value: string): JsonObject {
+  const changed = replaceIn(statefulSet, (part) =>
     textAt(part, "name") === name ? { name, value } : undefined,
   );
   return objectAt(changed);
 }
 
-/** The namespace of a twin. Pod Security must let the pod switch its network off. */
-export function twinNamespace(name: string, of: string, isCutOff: boolean): JsonObject {
+/** Builds a clone's namespace. Disabling the pod's network requires the privileged Pod Security level. */
+export function twinNamespace(name: string, origin: string, isCutOff: boolean): JsonObject {
   const level = isCutOff ? "privileged" : "restricted";
-  const labels = { [twinLabel]: of, "pod-security.kubernetes.io/enforce": level };
+  const labels = { [twinLabel]: origin, "pod-security.kubernetes.io/enforce": level };
   return { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
 }
 
-/** Policies by which no pod of the namespace reaches anything, or is reached, except for the one that reads the backup. */
+/** Builds NetworkPolicies that deny all traffic in the namespace, except egress from the backup reader pod. */
 export function closedNetwork(namespace: string): JsonObject[] {
-  const policy = (name: string, spec: JsonObject): JsonObject => ({
-    apiVersion: "networking.k8s.io/v1",
-    kind: "NetworkPolicy",
-    metadata: { name, namespace },
-    spec,
-  });
   const podSelector = { matchLabels: { [readerLabel]: "yes" } };
   return [
-    policy("closed", { podSelector: {}, policyTypes: ["Ingress", "Egress"] }),
-    policy("backup", { podSelector, policyTypes: ["Egress"], egress: [{}] }),
+    buildPolicy("closed", namespace, { podSelector: {}, policyTypes: ["Ingress", "Egress"] }),
+    buildPolicy("backup", namespace, { podSelector, policyTypes: ["Egress"], egress: [{}] }),
   ];
+}
+
+export function buildPolicy(name: string, namespace: string, spec: JsonObject): JsonObject {
+  const metadata = { name, namespace };
+  return { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata, spec };
 }

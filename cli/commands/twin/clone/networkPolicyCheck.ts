@@ -1,20 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { CodedError } from "../../../../components/util";
 import { addressOf, type Api } from "../../../lib/kubernetes/client";
 import { Text } from "../../../lib/kubernetes/execStreams";
 import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
 import { type JsonObject, textAt } from "../../../lib/util/json";
 import type { Release } from "../context";
 import type { User } from "../interrupt";
+import { buildPolicy } from "./manifests";
 import { awaitedPod } from "./waitForPod";
 
-/** Access to a cluster for a user. */
-export interface Tools {
+interface ProbeContext {
   readonly api: Pick<Api, "apply" | "create" | "find" | "remove" | "run">;
   readonly user: User;
 }
 
-/** Questions until the answer counts: a pod may begin to answer after some seconds, and a policy to work. */
-const tries = 40;
+/** Maximum number of probes. Both the server and a new policy can take several seconds to become effective. */
+const maxProbes = 40;
 
 const port = "8080";
 const label = "opennebula-kubernetes/network-check";
@@ -24,53 +25,53 @@ const commands = {
 } as const;
 
 /**
- * Tries with two pods of an empty namespace whether the cluster enforces NetworkPolicies, and throws if it doesn't. False
- * if the pods don't reach each other in any case, which shows nothing.
+ * Uses two pods in an empty namespace to verify that the cluster enforces NetworkPolicies, and throws if it doesn't.
+ * Returns false if the test is inconclusive because the pods can't connect even without a policy.
  */
 export async function closesNetwork(
-  { api, user }: Tools,
+  { api, user }: ProbeContext,
   namespace: string,
   release: Release,
-  pause = 500,
+  intervalMs = 500,
 ): Promise<boolean> {
-  const [answers, asks] = [
-    checkPod("answers", namespace, release),
-    checkPod("asks", namespace, release),
-  ];
-  const address = textAt(await started(api, user, answers), "status", "podIP") ?? "";
-  await started(api, user, asks);
+  const server = buildProbePod("answers", namespace, release);
+  const client = buildProbePod("asks", namespace, release);
+  const startPod = async (pod: JsonObject): Promise<JsonObject> => {
+    await api.create(pod);
+    return awaitedPod(user, async () => {
+      const live = (await api.find(addressOf(pod))) ?? {};
+      return runs(live, "check") ? live : obstacleOf(problemOf(live));
+    });
+  };
+  const address = textAt(await startPod(server), "status", "podIP") ?? "";
+  await startPod(client);
   const command = ["nc", "-z", "-w", "2", address, port];
-  const becomesOpen = async (wanted: boolean): Promise<boolean> => {
-    for (let count = 0; count < tries; count++) {
+  const waitForReachability = async (expected: boolean): Promise<boolean> => {
+    for (let count = 0; count < maxProbes; count++) {
       user.signal.throwIfAborted();
       const streams = { stdout: new Text(), stderr: new Text() };
-      const code = await api.run(addressOf(asks), "check", command, streams);
-      if ((code === 0) === wanted) return true;
-      await sleep(pause);
+      const code = await api.run(addressOf(client), "check", command, streams);
+      if ((code === 0) === expected) return true;
+      await sleep(intervalMs);
     }
     return false;
   };
-  if (!(await becomesOpen(true))) return false;
-  await api.apply(closing("asks", namespace));
-  if (!(await becomesOpen(false))) {
-    throw new Error(
-      "The cluster doesn't let the copy switch its network off, and doesn't enforce NetworkPolicies either: the copy would reach other machines, so it wasn't made. Allow pods with the capability NET_ADMIN in namespaces with the label opennebula-kubernetes/twin-of.",
+  if (!(await waitForReachability(true))) return false;
+  // Test an egress rule, because some network plugins enforce only ingress rules.
+  const podSelector = { matchLabels: { [label]: "asks" } };
+  await api.apply(buildPolicy("check", namespace, { podSelector, policyTypes: ["Egress"] }));
+  if (!(await waitForReachability(false))) {
+    throw new CodedError(
+      "NetworkPolicyNotEnforced",
+      "The clone wasn't created because it can't be isolated: the cluster neither allows it to disable its network nor enforces NetworkPolicies. Allow pods with the NET_ADMIN capability in namespaces labeled opennebula-kubernetes/twin-of.",
     );
   }
-  for (const pod of [answers, asks]) await api.remove(addressOf(pod));
+  for (const pod of [server, client]) await api.remove(addressOf(pod));
   return true;
 }
 
-async function started(api: Tools["api"], user: User, pod: JsonObject): Promise<JsonObject> {
-  await api.create(pod);
-  return awaitedPod(user, async () => {
-    const found = (await api.find(addressOf(pod))) ?? {};
-    return runs(found, "check") ? found : obstacleOf(problemOf(found));
-  });
-}
-
-/** A pod that Pod Security lets into every namespace. */
-function checkPod(
+/** Builds a pod that complies with the restricted Pod Security level. */
+function buildProbePod(
   name: keyof typeof commands,
   namespace: string,
   { image, pullSecrets = [] }: Release,
@@ -82,14 +83,17 @@ function checkPod(
     spec: {
       automountServiceAccountToken: false,
       terminationGracePeriodSeconds: 0,
-      imagePullSecrets: pullSecrets.map((each) => ({ name: each })),
+      imagePullSecrets: pullSecrets.map((secret) => ({ name: secret })),
       securityContext: {
-        ...{ runAsUser: 9869, runAsNonRoot: true },
+        runAsUser: 9869,
+        runAsNonRoot: true,
         seccompProfile: { type: "RuntimeDefault" },
       },
       containers: [
         {
-          ...{ name: "check", image, command: [...commands[name]] },
+          name: "check",
+          image,
+          command: [...commands[name]],
           resources: { requests: { cpu: "10m", memory: "16Mi" } },
           securityContext: {
             allowPrivilegeEscalation: false,
@@ -99,16 +103,5 @@ function checkPod(
         },
       ],
     },
-  };
-}
-
-/** Only outgoing connections are closed: some clusters enforce no more than the rules for incoming ones. */
-function closing(name: keyof typeof commands, namespace: string): JsonObject {
-  const matchLabels = { [label]: name };
-  return {
-    apiVersion: "networking.k8s.io/v1",
-    kind: "NetworkPolicy",
-    metadata: { name: "check", namespace },
-    spec: { podSelector: { matchLabels }, policyTypes: ["Egress"] },
   };
 }

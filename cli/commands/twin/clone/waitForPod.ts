@@ -1,43 +1,46 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { CodedError } from "../../../../components/util";
 import type { JsonObject } from "../../../lib/util/json";
 import type { User } from "../interrupt";
 
-// What is over after some seconds isn't worth a word. A cluster may add a node, and a registry may come back.
-const [shortest, longest] = [5, 300];
+// Brief delays aren't reported. The timeout leaves time for a cluster to add a node, or for a registry to recover.
+const [quietSeconds, timeoutSeconds] = [5, 300];
 
-/** Patience with a pod that can't start. */
+/** Tracks how long a pod has been blocked from starting. */
 export class Patience {
   private since: number | undefined;
   private readonly said = new Set<string>();
 
-  constructor(private readonly say: User["say"]) {}
+  constructor(private readonly log: User["say"]) {}
 
-  /** Says once what keeps the pod from starting, and throws if that lasts too long. `now` is in milliseconds. */
-  bear(obstacle: string | undefined, now = performance.now()): void {
-    if (obstacle === undefined) {
+  /** Logs each blocker once, and throws if the pod stays blocked for too long. `now` is in milliseconds. */
+  bear(blocker: string | undefined, now = performance.now()): void {
+    if (blocker === undefined) {
       this.since = undefined;
       return;
     }
     this.since ??= now;
     const seconds = (now - this.since) / 1000;
-    if (seconds >= longest) throw new Error(`The copy can't start: ${obstacle}`);
-    if (seconds < shortest || this.said.has(obstacle)) return;
-    this.said.add(obstacle);
-    this.say(`The copy waits: ${obstacle}`);
+    if (seconds >= timeoutSeconds) {
+      throw new CodedError("CloneStartTimeout", `The clone can't start: ${blocker}`);
+    }
+    if (seconds < quietSeconds || this.said.has(blocker)) return;
+    this.said.add(blocker);
+    this.log(`The clone is waiting: ${blocker}`);
   }
 }
 
-/** Looks until there is a pod. Before that, a look says what keeps it from starting, if anything does. */
+/** Calls `poll` until it returns a pod. Until then, `poll` returns what blocks the pod from starting, if anything. */
 export async function awaitedPod(
-  { say, signal }: User,
-  look: () => Promise<JsonObject | string | undefined>,
+  { say: log, signal }: User,
+  poll: () => Promise<JsonObject | string | undefined>,
 ): Promise<JsonObject> {
-  const patience = new Patience(say);
+  const timer = new Patience(log);
   for (;;) {
     signal.throwIfAborted();
-    const found = await look();
-    if (typeof found === "object") return found;
-    patience.bear(found);
+    const result = await poll();
+    if (typeof result === "object") return result;
+    timer.bear(result);
     await sleep(500);
   }
 }

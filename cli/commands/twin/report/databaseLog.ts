@@ -1,46 +1,39 @@
-/** What oned's container logged of an upgrade of its database. */
+import { findLogPhase } from "../../../lib/frontend/imageOutput";
+
+/** The result of a database upgrade, according to the log of the oned container. */
 export interface DatabaseUpgrade {
-  /** Seconds from the first look at the database until the new one is in its place. */
+  /** Duration of the upgrade, including the consistency check. */
   readonly seconds: number;
   /** Errors that `onedb fsck` repaired. */
   readonly repaired: readonly string[];
-  /** Errors that it couldn't repair. */
+  /** Errors that `onedb fsck` couldn't repair. */
   readonly left: readonly string[];
 }
 
-const begin = /database: the database is of OpenNebula \S+, and this image's is \S+: upgrading it/;
-const end = /database: the database is upgraded from /;
-// Between these lines, fsck writes one error a line.
-const check = /^\s*(Total errors found: \d+)$/;
+// `onedb fsck` prints one error per line, followed by this summary.
+const fsckSummary = /^\s*(Total errors found: \d+)$/;
 const noise =
   /^\s*$|^ *>|^Total |^A copy of this output|^(Version read|Shared tables|Local tables)|^>>>|^Database /;
 
-/** Reads a log whose lines begin with their time; undefined if the database needed no upgrade. */
+/** Parses a log with timestamps. Returns undefined if the log contains no completed database upgrade. */
 export function databaseUpgrade(log: string): DatabaseUpgrade | undefined {
-  const lines = log.split("\n").map((line) => {
-    const [time = ""] = line.split(" ", 1);
-    return { time: Date.parse(time), text: line.slice(time.length + 1) };
-  });
-  const first = lines.findIndex(({ text }) => begin.test(text));
-  const last = lines.findIndex(({ text }) => end.test(text));
-  if (first < 0 || last < first) return undefined;
-  const seconds = ((lines[last]?.time ?? 0) - (lines[first]?.time ?? 0)) / 1000;
-  return { seconds, ...errorsIn(lines.slice(first, last).map(({ text }) => text)) };
+  const phase = findLogPhase(log, "upgrade");
+  return phase && { seconds: phase.seconds, ...parseFsckErrors(phase.lines) };
 }
 
-function errorsIn(lines: readonly string[]): Pick<DatabaseUpgrade, "repaired" | "left"> {
-  const sum = lines.findIndex((line) => check.test(line));
-  const count = Number(/\d+/.exec(lines[sum] ?? "")?.[0] ?? 0);
-  const told = lines.slice(0, Math.max(sum, 0)).filter((line) => !noise.test(line));
-  const errors = told.slice(Math.max(0, told.length - count));
-  const mark = "[UNREPAIRED] ";
+function parseFsckErrors(lines: readonly string[]): Pick<DatabaseUpgrade, "repaired" | "left"> {
+  const summary = lines.findIndex((line) => fsckSummary.test(line));
+  const count = Number(/\d+/.exec(lines[summary] ?? "")?.[0] ?? 0);
+  const messages = lines.slice(0, Math.max(summary, 0)).filter((line) => !noise.test(line));
+  const errors = messages.slice(Math.max(0, messages.length - count));
+  const tag = "[UNREPAIRED] ";
   return {
-    repaired: errors.filter((line) => !line.startsWith(mark)),
-    left: errors.filter((line) => line.startsWith(mark)).map((line) => line.slice(mark.length)),
+    repaired: errors.filter((line) => !line.startsWith(tag)),
+    left: errors.filter((line) => line.startsWith(tag)).map((line) => line.slice(tag.length)),
   };
 }
 
-/** A migrator of OpenNebula that failed, as its trace names it. */
+/** The location at which an OpenNebula database migrator failed. */
 export interface Migrator {
   /** Such as "6.10.0_to_7.0.0.rb". */
   readonly file: string;
@@ -49,31 +42,28 @@ export interface Migrator {
   readonly step: string;
 }
 
-/** Finds the step of the upgrade that failed; undefined if the log has no trace of one. */
+/** Finds the failed migration step in a log's Ruby backtrace, if there is one. */
 export function failedMigrator(log: string): Migrator | undefined {
-  const frames = [
-    ...log.matchAll(/onedb\/(?:local|shared)\/([^/:\s]+):(\d+):in [`'](?:.* in )?([^'\s]+)'/g),
-  ];
-  // The trace begins with the innermost call, and a step of the migrator has a number of OpenNebula's tracker.
-  const found = frames.find(([, , , step = ""]) => /\d/.test(step)) ?? frames[0];
-  if (found === undefined) return undefined;
-  const [, file = "", line = "", step = ""] = found;
+  const pattern = /onedb\/(?:local|shared)\/([^/:\s]+):(\d+):in [`'](?:.* in )?([^'\s]+)'/g;
+  const frames = [...log.matchAll(pattern)];
+  // The backtrace starts with the innermost frame. Migration steps are named after an OpenNebula issue number.
+  const frame = frames.find(([, , , step = ""]) => /\d/.test(step)) ?? frames[0];
+  if (frame === undefined) return undefined;
+  const [, file = "", line = "", step = ""] = frame;
   return { file, line: Number(line), step: step.replace(/^.*[#.]/, "") };
 }
 
-// Steps on which databases of users have failed, with what OpenNebula's tracker says of them.
-const known: Readonly<Record<string, string>> = {
+// Hints for migration steps with known upstream bugs.
+const knownIssues: Readonly<Record<string, string>> = {
   feature_6648:
-    "It reads labels from /etc/one/sunstone-views.yaml, where one has no value (https://github.com/OpenNebula/one/issues/7143): give each label a value there, or take it out.",
+    "This step reads labels from /etc/one/sunstone-views.yaml, and a label has no value (https://github.com/OpenNebula/one/issues/7143). Give each label a value, or remove it.",
   feature_6723:
-    "It ends virtual machines that were imported from hypervisors, and one of them has an incomplete record (https://github.com/OpenNebula/one/issues/7144): terminate the imported machines before you upgrade.",
+    "This step terminates VMs that were imported from hosts, and one of them has an incomplete record (https://github.com/OpenNebula/one/issues/7144). Terminate the imported VMs before you upgrade.",
 };
 
-/** Sentences about a failed step: its place, and advice if the fault is known. */
+/** Describes where a migration failed, with a hint if the cause is a known bug. */
 export function migratorSentences({ file, line, step }: Migrator): string[] {
-  const advice = known[step];
-  return [
-    `It failed in ${step} of ${file}, line ${line}.`,
-    ...(advice === undefined ? [] : [advice]),
-  ];
+  const location = `The migration failed in ${step} of ${file}, line ${line}.`;
+  const hint = knownIssues[step];
+  return hint === undefined ? [location] : [location, hint];
 }

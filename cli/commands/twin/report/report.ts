@@ -2,112 +2,103 @@ import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
 import type { Backup } from "../backup/source";
 import type { DatabaseUpgrade } from "./databaseLog";
 
-/** Objects of a kind after an upgrade. */
+/** Comparison of the OpenNebula objects of one kind before and after an upgrade. */
 export interface Compared {
-  /** Number of those that are what they were. */
+  /** Number of unchanged objects. */
   readonly same: number;
-  /** The others, each with the reason. */
+  /** The changed objects, each with a description of the change. */
   readonly others: readonly string[];
 }
 
-/** Network of a twin. */
+/** How a clone is isolated from the network. */
 export interface Network {
-  /** Its pod has switched the network off. */
+  /** True if the pod disabled its network interfaces. */
   readonly isCutOff: boolean;
-  /** If not: two pods have shown that NetworkPolicies close it. */
+  /** Set if `isCutOff` is false. True if a probe confirmed that the cluster enforces NetworkPolicies. */
   readonly isClosed?: boolean;
 }
 
-/** State of the copy before the upgrade. */
+/** State of the clone before the upgrade. */
 export interface Start extends Network {
-  /** OpenNebula that runs now. */
+  /** The current OpenNebula version. */
   readonly version: string;
   readonly backup: Backup;
 }
 
-/** Forecast of an upgrade that works. */
+/** Result of an upgrade test that succeeded. */
 export interface Success extends Start {
   readonly next: string;
-  /** Seconds for which the API will be away, with one replica. Undefined before the first `up`. */
+  /** Expected API downtime in seconds with a single replica. Undefined before the first `up`. */
   readonly outage?: number;
-  /** Number of pods of the front-end, if it has several. A twin has one. */
+  /** Number of replicas, if the front-end has more than one. A clone always has one. */
   readonly replicas?: number;
-  /** Seconds that the first start takes. */
+  /** Duration of the first start in seconds. */
   readonly firstStart?: number;
   /** Undefined if the database needs no upgrade. */
   readonly database: DatabaseUpgrade | undefined;
   readonly compared: Readonly<Record<string, Compared>>;
-  /** Sentences about the user's own drivers. */
+  /** Messages about custom driver files. */
   readonly drivers: readonly string[];
-  /** Seconds that the rollback takes, or why it fails. */
+  /** Duration of the rollback in seconds, or the reason why the rollback failed. */
   readonly wayBack?: number | string;
 }
 
-/** Forecast of an upgrade that fails, in sentences. */
+/** Result of an upgrade test that failed, with messages that explain the failure. */
 export interface Refusal extends Start {
   readonly failure: readonly string[];
 }
 
 export type Forecast = Success | Refusal;
 
-const kinds: Readonly<Record<string, readonly [one: string, many: string]>> = {
-  vm: ["machine", "machines"],
-  vn: ["network", "networks"],
-  user: ["user", "users"],
-  host: ["hypervisor", "hypervisors"],
-  datastore: ["datastore", "datastores"],
-  image: ["image", "images"],
-  template: ["template", "templates"],
-  group: ["group", "groups"],
-};
+/** Display names of the kinds whose key isn't their name. */
+const nouns: Readonly<Record<string, string>> = { vm: "VM", vn: "network" };
 
-// The others have a sentence only if something is wrong.
-const counted = ["vm", "vn", "user"];
+// Other kinds are only reported if objects changed.
+const alwaysReported = ["vm", "vn", "user"];
 
-/** The forecast as one short text. */
-export function forecastText(forecast: Forecast, now = new Date()): string {
-  const { version, backup } = forecast;
-  const time = timeText(backup.time, now);
-  if ("failure" in forecast) {
+/** Formats the result of an upgrade test as one paragraph. */
+export function forecastText(result: Forecast, now = new Date()): string {
+  const { version, backup } = result;
+  const time = formatTime(backup.time, now);
+  if ("failure" in result) {
     return [
-      `The upgrade from ${version} fails on the backup of ${time}.`,
-      ...forecast.failure,
-      "Your front-end runs on, and nothing of it was changed.",
-      ...barrierSentences(forecast),
+      `The upgrade from ${version} failed on the backup from ${time}.`,
+      ...result.failure,
+      "Your front-end is still running and wasn't modified.",
+      ...describeIsolation(result),
     ].join(" ");
   }
-  const { next, database, compared, drivers } = forecast;
+  const { next, database, compared, drivers } = result;
   const step = version === next ? `${version} with the new settings` : `${version} → ${next}`;
   return [
-    `${step}, tried on the backup of ${time}: ${databaseText(database)}.`,
-    ...comparisonSentences(compared),
+    `${step}, tested on the backup from ${time}: ${formatDatabase(database)}.`,
+    ...describeComparison(compared),
     ...drivers,
-    ...timeSentences(forecast),
-    ...barrierSentences(forecast),
+    ...describeDurations(result),
+    ...describeIsolation(result),
   ].join(" ");
 }
 
-function timeSentences({ outage, replicas, firstStart, wayBack }: Success): string[] {
-  const seconds = (time: number): string => `${Math.max(1, Math.round(time))} s`;
-  const more =
-    replicas === undefined ? "" : `, and up to a minute longer since it has ${replicas} replicas`;
+function describeDurations({ outage, replicas, firstStart, wayBack: rollback }: Success): string[] {
+  const formatSeconds = (time: number): string => `${Math.max(1, Math.round(time))} s`;
+  const more = replicas === undefined ? "" : `, or up to a minute longer with ${replicas} replicas`;
   return [
-    outage === undefined ? [] : [`The API will be away for about ${seconds(outage)}${more}.`],
-    firstStart === undefined ? [] : [`The first start takes about ${seconds(firstStart)}.`],
-    typeof wayBack === "number" ? [`Rollback tested: ${seconds(wayBack)}.`] : [],
-    typeof wayBack === "string" ? [`Rollback fails: ${wayBack}`] : [],
+    outage === undefined ? [] : [`Expected API downtime: about ${formatSeconds(outage)}${more}.`],
+    firstStart === undefined ? [] : [`The first start takes about ${formatSeconds(firstStart)}.`],
+    typeof rollback === "number" ? [`Rollback tested: ${formatSeconds(rollback)}.`] : [],
+    typeof rollback === "string" ? [`Rollback failed: ${rollback}`] : [],
   ].flat();
 }
 
-/** The time of day, with the day if it isn't today. */
-function timeText(time: string, now: Date): string {
+/** Formats the time of day, preceded by the date unless it is today. */
+function formatTime(time: string, now: Date): string {
   const [day = "", clock = ""] = time.split("T");
   const today = now.toISOString().startsWith(day);
   return `${today ? "" : `${day} `}${clock.slice(0, 5)} UTC`;
 }
 
-function databaseText(database: DatabaseUpgrade | undefined): string {
-  if (database === undefined) return "the database stays as it is";
+function formatDatabase(database: DatabaseUpgrade | undefined): string {
+  if (database === undefined) return "no database upgrade needed";
   const { seconds, repaired, left } = database;
   const repairs =
     repaired.length === 0 ? "nothing repaired" : `repaired: ${enumeratedBriefly(repaired)}`;
@@ -115,28 +106,25 @@ function databaseText(database: DatabaseUpgrade | undefined): string {
   return `database ${Math.max(1, Math.round(seconds))} s, ${repairs}${rest}`;
 }
 
-function comparisonSentences(compared: Success["compared"]): string[] {
-  const numbers = counted.map((kind) => {
-    const { same = 0 } = compared[kind] ?? {};
-    return `${same} ${nameOf(kind, same)}`;
-  });
-  const others = Object.entries(compared).flatMap(([kind, { others: list }]) =>
-    list.length === 0
-      ? []
-      : [`${list.length} ${nameOf(kind, list.length)} changed: ${enumeratedBriefly(list)}.`],
-  );
-  return [`${enumerated(numbers)} are unchanged.`, ...others];
+function describeComparison(compared: Success["compared"]): string[] {
+  const counts = alwaysReported.map((kind) => formatCount(compared[kind]?.same ?? 0, kind));
+  const changes = Object.entries(compared)
+    .filter(([, { others }]) => others.length > 0)
+    .map(
+      ([kind, { others }]) =>
+        `${formatCount(others.length, kind)} changed: ${enumeratedBriefly(others)}.`,
+    );
+  return [`${enumerated(counts)} are unchanged.`, ...changes];
 }
 
-function nameOf(kind: string, count: number): string {
-  const [one, many] = kinds[kind] ?? [kind, kind];
-  return count === 1 ? one : many;
+function formatCount(count: number, kind: string): string {
+  return `${count} ${nouns[kind] ?? kind}${count === 1 ? "" : "s"}`;
 }
 
-function barrierSentences({ isCutOff, isClosed = false }: Start): string[] {
+function describeIsolation({ isCutOff, isClosed = false }: Start): string[] {
   if (isCutOff) return [];
-  const doubt = isClosed ? "" : ", if the cluster enforces those";
+  const caveat = isClosed ? "" : ", provided that the cluster enforces NetworkPolicies";
   return [
-    `The cluster didn't let the twin switch its network off: a NetworkPolicy closed it${doubt}, and it had neither keys nor real drivers.`,
+    `The cluster didn't allow the clone to disable its network, so a NetworkPolicy isolated it${caveat}. The clone had no keys and no real drivers.`,
   ];
 }

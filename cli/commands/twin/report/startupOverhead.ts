@@ -1,26 +1,17 @@
+import { findLogPhase } from "../../../lib/frontend/imageOutput";
 import { begunAt } from "../../../lib/kubernetes/podStatus";
 import type { JsonObject } from "../../../lib/util/json";
 import type { Stage } from "../clone/manifests";
 
 /**
- * Seconds of a start that only a twin needs: its database server starts with the pod, and so does what cuts it off. The role
- * `prepare`, whose log this is, also simulates its drivers.
+ * Returns the seconds of startup that only a clone needs: network isolation, the database sidecar, and the setup of
+ * simulated drivers. `log` is the log of the `prepare` container, with timestamps.
  */
 export function ownSeconds(pod: JsonObject, stage: Stage, log: string): number {
   const first = ["cut-off", "server", "check"].map((name) => begunAt(pod, name)).find(Boolean);
-  // In a rollback, a real front-end puts the backup on its volume too.
+  // A real front-end also restores the backup during a rollback, so that step isn't overhead.
   const next = begunAt(pod, stage === "back" ? "twin" : "prepare");
   const before = first === undefined || next === undefined ? 0 : next - first;
-  return (before + simulating(log)) / 1000;
-}
-
-/** Milliseconds between two lines of a log with times; 0 if an older image doesn't write them. */
-function simulating(log: string): number {
-  const [begin = 0, end = 0] = ["simulating the drivers", "the drivers are simulated"].map(
-    (text) => {
-      const line = log.split("\n").find((one) => one.endsWith(text)) ?? "";
-      return Date.parse(line.split(" ", 1)[0] ?? "") || 0;
-    },
-  );
-  return Math.max(0, end - begin);
+  // Older images don't log the simulation phase.
+  return before / 1000 + (findLogPhase(log, "simulation")?.seconds ?? 0);
 }

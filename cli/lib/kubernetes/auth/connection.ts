@@ -1,125 +1,115 @@
-import { asObject, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import type { KubeConfig } from "../clientNode.mjs" with { "resolution-mode": "import" };
 import { type Request, type UserLogin, userLogin } from "./execCredential";
 import { proxyFor } from "./proxy";
 
-/** What the client needs of a kubeconfig. */
-interface Connection {
-  /** Only the current context, in the client's own form of a kubeconfig. */
-  readonly content: JsonObject;
-  /** Undefined if the client can log in by itself. */
-  readonly login: UserLogin | undefined;
-  /** Headers by which the user acts as somebody else, beside the one that the client knows. */
-  readonly headers: Readonly<Record<string, string | string[]>>;
-}
-
-/** The name by which the client finds what is done here. */
+/** Name of the auth provider that selects the authenticator registered in `loadKubeconfigInto`. */
 const provider = "opennebula-kubernetes";
 
-/** Gives a kubeconfig to the client, and logs in if that takes a program or a file. */
+/** Loads a kubeconfig into the client, and sets up authentication by exec plugin or token file if the user needs it. */
 export async function logIn(
   client: KubeConfig,
   kubeconfig: JsonObject,
 ): Promise<UserLogin | undefined> {
-  const { content, login, headers } = connectionOf(kubeconfig, process.env);
-  client.loadFromString(JSON.stringify(content));
-  client.addAuthenticator({
-    isAuthProvider: (user) => textAt(user.authProvider as Json, "name") === provider,
-    applyAuthentication: async (_, request: Request) => {
-      request.headers = { ...request.headers, ...headers };
-      await login?.apply(request);
-    },
-  });
-  await login?.prepare();
-  return login;
-}
-
-/** The same connection, whose user acts as another one. */
-export function actingAs(client: KubeConfig, impersonateUser: string): KubeConfig {
-  const users = client.users.map((user) => ({ ...user, impersonateUser }));
-  return Object.create(client, { users: { value: users } }) as KubeConfig;
-}
-
-/** Prepares a kubeconfig for the client, which doesn't know all that kubectl does. */
-function connectionOf(kubeconfig: JsonObject, env: NodeJS.ProcessEnv): Connection {
-  const named = (list: string, name: string | undefined): JsonObject =>
-    asObject(objectsAt(kubeconfig, list).find((one) => one["name"] === name));
-  const context = objectAt(named("contexts", textAt(kubeconfig, "current-context")), "context");
-  const cluster = reached(objectAt(named("clusters", textAt(context, "cluster")), "cluster"), env);
-  const user = objectAt(named("users", textAt(context, "user")), "user");
-  const login = userLogin(user, cluster);
+  // The client supports fewer features than kubectl, so give it an adapted copy of only the current context.
+  const findEntry = (kind: string, name: string | undefined): JsonObject =>
+    objectAt(
+      objectsAt(kubeconfig, `${kind}s`).find((entry) => entry["name"] === name),
+      kind,
+    );
+  const context = findEntry("context", textAt(kubeconfig, "current-context"));
+  const cluster = normalizeCluster(findEntry("cluster", textAt(context, "cluster")));
+  const user = findEntry("user", textAt(context, "user"));
+  const auth = userLogin(user, cluster);
+  const headers = buildImpersonationHeaders(user);
   const name = "current";
   const content = {
     "current-context": name,
     contexts: [{ name, context: { cluster: name, user: name } }],
     clusters: [{ name, cluster }],
-    users: [{ name, user: loggedInBy(login, user) }],
+    users: [{ name, user: buildUser(auth, user) }],
   };
-  return { content, login, headers: impersonation(user) };
+  client.loadFromString(JSON.stringify(content));
+  client.addAuthenticator({
+    isAuthProvider: (user) => textAt(user.authProvider as Json, "name") === provider,
+    applyAuthentication: async (_, request: Request) => {
+      request.headers = { ...request.headers, ...headers };
+      await auth?.apply(request);
+    },
+  });
+  await auth?.prepare?.();
+  return auth;
 }
 
-function reached(cluster: JsonObject, env: NodeJS.ProcessEnv): JsonObject {
+/** Returns a view of the kubeconfig that impersonates another user. */
+export function actingAs(client: KubeConfig, impersonateUser: string): KubeConfig {
+  const users = client.users.map((user) => ({ ...user, impersonateUser }));
+  return Object.create(client, { users: { value: users } }) as KubeConfig;
+}
+
+function normalizeCluster(cluster: JsonObject): JsonObject {
   const server = withScheme(textAt(cluster, "server") ?? "");
-  const proxy = textAt(cluster, "proxy-url") ?? proxyFor(server, env);
+  const proxy = textAt(cluster, "proxy-url") ?? proxyFor(server, process.env);
   return {
     ...cluster,
     server,
     ...(proxy !== undefined && { "proxy-url": proxy }),
-    // The client speaks to a server without TLS only if it may trust any server.
+    // The client rejects plain HTTP servers unless TLS verification is skipped.
     ...(server.startsWith("http:") && { "insecure-skip-tls-verify": true }),
   };
 }
 
-/** A server's address as kubectl understands it. */
+/** Normalizes a server URL as kubectl does: the scheme is case-insensitive and defaults to HTTP. */
 function withScheme(server: string): string {
   return /^https?:/i.test(server)
     ? server.replace(/^\w+/, (scheme) => scheme.toLowerCase())
     : `http://${server}`;
 }
 
-function loggedInBy(login: UserLogin | undefined, user: JsonObject): JsonObject {
-  const { exec: _exec, ...known } = user;
-  if (login === undefined) return { "auth-provider": { name: provider }, ...known };
-  const { tokenFile: _tokenFile, token: _token, ...others } = known;
+function buildUser(auth: UserLogin | undefined, user: JsonObject): JsonObject {
+  const { exec: _exec, ...fields } = user;
+  if (auth === undefined) return { "auth-provider": { name: provider }, ...fields };
+  const { tokenFile: _tokenFile, token: _token, ...others } = fields;
   return { ...others, "auth-provider": { name: provider } };
 }
 
-function impersonation(user: JsonObject): Connection["headers"] {
-  const extra = Object.entries(objectAt(user, "as-user-extra")).map(
-    ([key, values]) => [`Impersonate-Extra-${encodeURIComponent(key)}`, values] as const,
-  );
-  const all = [["Impersonate-Group", user["as-groups"] ?? []] as const, ...extra].flatMap(
-    ([header, values]) => sentTogether(header, Array.isArray(values) ? values.map(String) : []),
+/** Builds the impersonation headers other than `Impersonate-User`, which is the only one that the client sets. */
+function buildImpersonationHeaders(user: JsonObject): Record<string, string | string[]> {
+  const groups = buildRepeatedHeader("Impersonate-Group", user["as-groups"]);
+  const extra = Object.entries(objectAt(user, "as-user-extra")).flatMap(([key, values]) =>
+    buildRepeatedHeader(`Impersonate-Extra-${encodeURIComponent(key)}`, values),
   );
   const uid = textAt(user, "as-uid");
-  return { ...Object.fromEntries(all), ...(uid !== undefined && { "Impersonate-Uid": uid }) };
+  const headers = Object.fromEntries([...groups, ...extra]);
+  return uid === undefined ? headers : { ...headers, "Impersonate-Uid": uid };
 }
 
-/** Values of a header that is sent several times. A text of it is the last one. */
-class Values extends Array<string> {
+/** Values of a repeated header. Converts to a string as its last value. */
+class HeaderValues extends Array<string> {
   override toString(): string {
     return this.at(-1) ?? "";
   }
 }
 
 /**
- * Entries for a header with several values. The client makes a text of each entry, so the others are under the same name
- * with other capitals, which are one header when it is sent. For a connection to a pod, the last entry counts, with all.
+ * Builds the entries for a repeated header. For HTTP requests, the client stringifies each entry, so every value gets a
+ * differently capitalized key. For WebSockets, only the last entry is sent, so that entry holds all values.
  */
-function sentTogether(header: string, texts: readonly string[]): [string, string | string[]][] {
-  const last = texts.length - 1;
-  return texts.map((text, index) =>
+function buildRepeatedHeader(header: string, list?: Json): [string, string | string[]][] {
+  const values = Array.isArray(list) ? list.map(String) : [];
+  const last = values.length - 1;
+  return values.map((value, index) =>
     index === last
-      ? [header, last === 0 ? text : Values.from(texts)]
-      : [spelled(header, index), text],
+      ? [header, last === 0 ? value : HeaderValues.from(values)]
+      : [varyCase(header, index), value],
   );
 }
 
-/** A name with other capitals for each number. */
-function spelled(name: string, number: number): string {
+/** Returns a distinct capitalization of a header name for each index. */
+function varyCase(name: string, index: number): string {
   return name
     .toLowerCase()
-    .replaceAll(/[a-z]/g, (one, at: number) =>
-      ((number + 2) >> at) & 1 ? one.toUpperCase() : one,
+    .replaceAll(/[a-z]/g, (letter, offset: number) =>
+      ((index + 2) >> offset) & 1 ? letter.toUpperCase() : letter,
     );
 }

@@ -3,77 +3,68 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { isatty } from "node:tty";
+import { CodedError } from "../../../../components/util";
 import { errorText } from "../../util/errors";
 import { jsonIn, type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../util/json";
 
-/** What a login plugin answers with. */
+/** The credential returned by an exec plugin. */
 interface Credential {
   readonly token: string | undefined;
   readonly certificate: string | undefined;
   readonly key: string | undefined;
-  /** Time in milliseconds until which it counts; without one, until the server refuses it. */
+  /** Expiration time in epoch milliseconds. Infinity if the credential is valid until the server rejects it. */
   readonly end: number;
 }
 
-/** The part of a request's options that a login changes. */
+/** The request options that authentication modifies. */
 export interface Request {
   headers?: object | undefined;
   cert?: unknown;
   key?: unknown;
 }
 
-/** A user of a kubeconfig whom the client can't log in by itself. */
+/** An authentication method that is implemented here instead of by @kubernetes/client-node. */
 export interface UserLogin {
-  /** Logs in before the first request, since a person may have to do something for it. */
-  prepare(): Promise<void>;
-  apply(request: Request): Promise<void>;
-  /** The server has accepted it. */
-  accept(): void;
-  /** The server has refused it in a request that began at this time. True if another try may do. */
-  renew(begun: number): boolean;
+  /** Obtains the credential before the first request, because the plugin may need user interaction. */
+  prepare?(): Promise<void>;
+  apply(request: Request): Promise<void> | void;
+  /** Records that the server accepted the credential. */
+  accept?(): void;
+  /** Handles a 401 response to a request that started at `startTime`. Returns true if a retry may succeed. */
+  renew?(startTime: number): boolean;
 }
 
-/** One for each plugin: all clients of this process share what it has answered. */
-const plugins = new Map<string, Plugin>();
+/** Plugins by configuration, so that all clients in this process share one cached credential. */
+const plugins = new Map<string, ExecPlugin>();
 
-const own = ["token", "client-certificate", "client-certificate-data", "username"];
+const staticCredentialKeys = ["token", "client-certificate", "client-certificate-data", "username"];
 
-/** The login of a kubeconfig's user by a plugin or a file; undefined for all others. */
+/** Returns the authenticator for a kubeconfig user that has an exec plugin or a token file. */
 export function userLogin(user: JsonObject, cluster: JsonObject): UserLogin | undefined {
   const file = textAt(user, "tokenFile");
-  if (file) return new TokenFile(file);
+  // Read the token for every request, because another process may rotate the file.
+  if (file) {
+    return {
+      apply: (request) => {
+        setToken(request, readFileSync(file, "utf8").trim());
+      },
+    };
+  }
   const exec = objectAt(user, "exec");
-  // Like kubectl, this starts no plugin for who has a login already.
-  const isLoggedIn = own.some((key) => textAt(user, key));
-  if (isLoggedIn || textAt(exec, "command") === undefined) return undefined;
+  // Like kubectl, skip the plugin if the user has static credentials.
+  const hasCredentials = staticCredentialKeys.some((key) => textAt(user, key));
+  if (hasCredentials || textAt(exec, "command") === undefined) return undefined;
   const key = JSON.stringify([exec, exec["provideClusterInfo"] === true ? cluster : {}]);
-  const plugin = plugins.get(key) ?? new Plugin(exec, cluster);
+  const plugin = plugins.get(key) ?? new ExecPlugin(exec, cluster);
   plugins.set(key, plugin);
   return plugin;
 }
 
-/** Somebody else writes a new token into it from time to time. */
-class TokenFile implements UserLogin {
-  constructor(private readonly file: string) {}
-
-  prepare(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  apply(request: Request): Promise<void> {
-    const token = readFileSync(this.file, "utf8").trim();
-    request.headers = { ...request.headers, Authorization: `Bearer ${token}` };
-    return Promise.resolve();
-  }
-
-  accept(): void {}
-
-  renew(): boolean {
-    return false;
-  }
+function setToken(request: Request, token: string): void {
+  request.headers = { ...request.headers, Authorization: `Bearer ${token}` };
 }
 
-class Plugin implements UserLogin {
+class ExecPlugin implements UserLogin {
   private credential: Promise<Credential> | undefined;
   private end = Number.POSITIVE_INFINITY;
   private isAccepted = false;
@@ -90,9 +81,7 @@ class Plugin implements UserLogin {
 
   async apply(request: Request): Promise<void> {
     const { token, certificate, key } = await this.current();
-    if (token !== undefined) {
-      request.headers = { ...request.headers, Authorization: `Bearer ${token}` };
-    }
+    if (token !== undefined) setToken(request, token);
     if (certificate !== undefined) Object.assign(request, { cert: certificate, key });
   }
 
@@ -100,9 +89,9 @@ class Plugin implements UserLogin {
     this.isAccepted = true;
   }
 
-  // Of many requests that fail at once, one has it started again. What never worked isn't tried again.
-  renew(begun: number): boolean {
-    if (begun < this.renewed) return true;
+  // Concurrent failures rerun the plugin only once. A credential that was never accepted isn't renewed.
+  renew(startTime: number): boolean {
+    if (startTime < this.renewed) return true;
     if (!this.isAccepted) return false;
     this.isAccepted = false;
     this.credential = undefined;
@@ -118,9 +107,9 @@ class Plugin implements UserLogin {
   private async ask(): Promise<Credential> {
     this.end = Number.POSITIVE_INFINITY;
     try {
-      const found = await answerOf(this.exec, this.cluster);
-      this.end = found.end;
-      return found;
+      const credential = await runPlugin(this.exec, this.cluster);
+      this.end = credential.end;
+      return credential;
     } catch (error) {
       this.credential = undefined;
       throw error;
@@ -128,18 +117,18 @@ class Plugin implements UserLogin {
   }
 }
 
-/** Runs a plugin. What it says to the user, such as an address to open, appears at once. */
-async function answerOf(exec: JsonObject, cluster: JsonObject): Promise<Credential> {
+/** Runs an exec plugin. Its stderr is passed through, because it may show a URL that the user must open. */
+async function runPlugin(exec: JsonObject, cluster: JsonObject): Promise<Credential> {
   const command = textAt(exec, "command") ?? "";
   const mode = textAt(exec, "interactiveMode") ?? "IfAvailable";
   const interactive = mode !== "Never" && isatty(0);
-  const variables = objectsAt(exec, "env").map((one) => [one["name"], one["value"]]);
+  const variables = objectsAt(exec, "env").map((entry) => [entry["name"], entry["value"]]);
   const info = {
     apiVersion: textAt(exec, "apiVersion") ?? "client.authentication.k8s.io/v1",
     kind: "ExecCredential",
     spec: {
       interactive,
-      ...(exec["provideClusterInfo"] === true && { cluster: toldCluster(cluster) }),
+      ...(exec["provideClusterInfo"] === true && { cluster: buildClusterInfo(cluster) }),
     },
   };
   const env = {
@@ -149,45 +138,50 @@ async function answerOf(exec: JsonObject, cluster: JsonObject): Promise<Credenti
   };
   const stdin = interactive ? "inherit" : "ignore";
   const plugin = spawn(command, textsAt(exec, "args"), { env, stdio: [stdin, "pipe", "inherit"] });
-  const ended = once(plugin, "close");
-  const answer = text(plugin.stdout);
-  const [code] = (await ended.catch((error: unknown) => {
-    const hint = textAt(exec, "installHint")?.trim() ?? "install it, or choose another context";
-    throw new Error(`the login plugin ${command} doesn't start (${errorText(error)}); ${hint}`);
+  const closed = once(plugin, "close");
+  const stdout = text(plugin.stdout);
+  const [code] = (await closed.catch((error: unknown) => {
+    const hint = textAt(exec, "installHint")?.trim() ?? "Install it, or use another context.";
+    throw new CodedError(
+      "ExecPluginNotFound",
+      `Credential plugin ${command} can't be started (${errorText(error)}). ${hint}`,
+    );
   })) as [number | null];
   if (code !== 0) {
-    throw new Error(
-      `the login plugin ${command} failed with code ${code}; run kubectl version to try it`,
+    throw new CodedError(
+      "ExecPluginFailed",
+      `Credential plugin ${command} exited with code ${code}. Run kubectl version to test it.`,
     );
   }
-  return credentialIn(command, await answer);
+  return parseCredential(command, await stdout);
 }
 
-/** What a plugin is told of the cluster: its authority as data, and the plugin's own settings, which are in an extension. */
-function toldCluster(cluster: JsonObject): JsonObject {
-  const { extensions: _, "certificate-authority": file, ...known } = cluster;
+/** Builds the ExecCredential's `spec.cluster`, with the CA inlined and `config` taken from the exec extension. */
+function buildClusterInfo(cluster: JsonObject): JsonObject {
+  const { extensions: _, "certificate-authority": file, ...fields } = cluster;
   const settings = objectsAt(cluster, "extensions").find(
-    (one) => one["name"] === "client.authentication.k8s.io/exec",
+    (entry) => entry["name"] === "client.authentication.k8s.io/exec",
   );
-  const authority = "certificate-authority-data";
+  const caKey = "certificate-authority-data";
   return {
-    ...known,
+    ...fields,
     ...(typeof file === "string" &&
-      known[authority] === undefined && { [authority]: readFileSync(file, "base64") }),
+      fields[caKey] === undefined && { [caKey]: readFileSync(file, "base64") }),
     config: settings?.["extension"] ?? null,
   };
 }
 
-function credentialIn(command: string, answer: string): Credential {
-  const status = objectAt(jsonIn(answer), "status");
-  const found = {
+function parseCredential(command: string, stdout: string): Credential {
+  const status = objectAt(jsonIn(stdout), "status");
+  const credential = {
     token: textAt(status, "token"),
     certificate: textAt(status, "clientCertificateData"),
     key: textAt(status, "clientKeyData"),
     end: Date.parse(textAt(status, "expirationTimestamp") ?? "") || Number.POSITIVE_INFINITY,
   };
-  if (found.token !== undefined || found.certificate !== undefined) return found;
-  throw new Error(
-    `the login plugin ${command} gave neither a token nor a certificate; run kubectl version to try it`,
+  if (credential.token !== undefined || credential.certificate !== undefined) return credential;
+  throw new CodedError(
+    "ExecCredentialMissing",
+    `Credential plugin ${command} returned neither a token nor a certificate. Run kubectl version to test it.`,
   );
 }

@@ -2,37 +2,38 @@ import { expect } from "chai";
 import { declaration } from "../../../../../cli/commands/hypervisors/actions";
 import { type Maintenance, maintenanceIn } from "../../../../../cli/commands/hypervisors/options";
 import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
+import { expectError } from "../../../../support/errors";
 
 const program = ["--program", "bin/stack/index.js"];
-const read = (args: readonly string[], env: NodeJS.ProcessEnv = {}): Maintenance =>
+const parse = (args: readonly string[], env: NodeJS.ProcessEnv = {}): Maintenance =>
   maintenanceIn(readLine(declaration, [...program, ...args], env));
 
-describe("the command line of npm run hypervisors", () => {
-  it("has an action and hosts, wherever its options stand", () => {
+describe("hypervisors arguments", () => {
+  it("accept options before, between and after the action and hosts", () => {
     for (const args of [
       ["drain", "kvm1", "kvm2", "--stack", "live", "--json"],
       ["--stack", "live", "drain", "kvm1", "--json", "kvm2"],
     ]) {
-      expect(read(args)).to.deep.equal({ action: "drain", hosts: ["kvm1", "kvm2"] });
+      expect(parse(args)).to.deep.equal({ action: "drain", hosts: ["kvm1", "kvm2"] });
       const line = readLine(declaration, args, {});
       expect(line).to.deep.include({ stack: "live", json: true });
     }
   });
 
-  it("patches all hosts where that is said, also by way of npm", () => {
+  it("select all hosts with --all, even if npm consumed the flag", () => {
     const all = { action: "patch", hosts: [] };
-    expect(read(["patch", "--all"])).to.deep.equal(all);
-    expect(read(["patch"], { npm_config_all: "true" })).to.deep.equal(all);
+    expect(parse(["patch", "--all"])).to.deep.equal(all);
+    expect(parse(["patch"], { npm_config_all: "true" })).to.deep.equal(all);
   });
 
-  it("forecasts for all hosts", () => {
-    expect(read(["forecast"])).to.deep.equal({ action: "forecast", hosts: [] });
+  it("default to all hosts for a forecast", () => {
+    expect(parse(["forecast"])).to.deep.equal({ action: "forecast", hosts: [] });
   });
 
-  it("forecasts as if some hosts were removed", () => {
+  it("exclude hosts from a forecast with --without", () => {
     for (const given of [["--without", "kvm1,kvm2"], ["--without=kvm1,kvm2"]]) {
       const without = ["kvm1", "kvm2"];
-      expect(read(["forecast", ...given])).to.deep.equal({
+      expect(parse(["forecast", ...given])).to.deep.equal({
         action: "forecast",
         hosts: [],
         without,
@@ -40,28 +41,32 @@ describe("the command line of npm run hypervisors", () => {
     }
   });
 
-  for (const [args, reason] of [
-    [
-      ["stop", "kvm1"],
-      '"stop" isn\'t one of drain, patch, resume, forecast, dead; write one of them.',
-    ],
-    [["drain"], "Name the hosts to drain."],
-    [["dead"], "Name the host that is off."],
-    [["patch"], "Name the hosts to patch, or --all."],
-    [["drain", "--all"], "--all is for patch."],
-    [["patch", "kvm1", "--all"], "Name the hosts, or write --all for all of them."],
-    [["drain", "kvm1", "--without", "kvm2"], "--without is for forecast."],
-    [["forecast", "--without"], "--without has no value; write one after it."],
-    [["forecast", "--without", "a;b"], '"a;b" can\'t be the name of a host.'],
-    [["drain", "kvm1;reboot"], '"kvm1;reboot" can\'t be the name of a host.'],
+  for (const [args, code, detail] of [
+    [["drain"], "MissingHost", "hosts to drain"],
+    [["dead"], "MissingHost", "host that is powered off"],
+    [["patch"], "MissingHost", "--all"],
+    [["patch", "kvm1", "--all"], "ConflictingOptions", "--all"],
+    [["forecast", "--without", "a;b"], "InvalidHostName", '"a;b"'],
+    [["drain", "kvm1;reboot"], "InvalidHostName", '"kvm1;reboot"'],
   ] as const) {
-    it(`is refused as ${args.join(" ")}`, () => {
-      expect(() => read(args)).to.throw(reason);
+    it(`are rejected with ${code}: ${args.join(" ")}`, () => {
+      expect(expectError(() => parse(args), code).message).to.contain(detail);
     });
   }
 
-  it("is refused where npm has parted it", () => {
-    expect(() => read(["drain", "kvm1", "live"], { npm_config_stack: "true" })).to.throw(
+  for (const [args, detail] of [
+    [["stop", "kvm1"], /stop.*drain, patch, resume, forecast, dead/],
+    [["drain", "--all"], /--all .*patch/],
+    [["drain", "kvm1", "--without", "kvm2"], /--without .*forecast/],
+    [["forecast", "--without"], /--without/],
+  ] as const) {
+    it(`are rejected by the parser: ${args.join(" ")}`, () => {
+      expect(() => parse(args)).to.throw(detail);
+    });
+  }
+
+  it("are rejected if npm separated an option from its value", () => {
+    expect(() => parse(["drain", "kvm1", "live"], { npm_config_stack: "true" })).to.throw(
       "npm swallowed",
     );
   });

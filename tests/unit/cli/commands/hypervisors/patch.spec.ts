@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { patch } from "../../../../../cli/commands/hypervisors/patch";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
+import { expectRejection } from "../../../../support/errors";
 import { at } from "../../../../support/wire";
 
 const cronJob: JsonObject = {
@@ -19,7 +20,7 @@ const cronJob: JsonObject = {
   },
 };
 
-describe("the Job that patches hypervisors", () => {
+describe("patchHosts", () => {
   const cluster = clusterForEach();
 
   async function run(condition: string, objects: readonly JsonObject[] = [cronJob]) {
@@ -29,34 +30,34 @@ describe("the Job that patches hypervisors", () => {
       status: { conditions: [{ type: condition, status: "True", message: "it ended." }] },
     });
     const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
-    let heard = "";
+    let printed = "";
     const isDone = await patch(
       await cluster.api(),
       { name: "one", namespace: "cloud", pod },
       ["kvm1", "kvm2"],
-      (text) => (heard += text),
+      (text) => (printed += text),
       () => Promise.resolve(),
     );
-    return { isDone, heard };
+    return { isDone, printed };
   }
 
-  it("is told the hosts, and says how to end it", async () => {
-    const { isDone, heard } = await run("Complete");
+  it("passes the hosts to the Job, and prints the command that stops it", async () => {
+    const { isDone, printed } = await run("Complete");
     expect(isDone).to.equal(true);
-    expect(heard).to.match(/kubectl -n cloud delete job one-patch-[0-9a-f]{8}\./);
+    expect(printed).to.match(/kubectl -n cloud delete job one-patch-[0-9a-f]{8}\./);
     const job = cluster.objects.at(-1);
     expect(at(job, "spec.template.spec.containers.0.env")).to.deep.equal([
       { name: "OPENNEBULA_HOSTS", value: "kvm1 kvm2" },
     ]);
   });
 
-  it("says why it failed", async () => {
-    const { isDone, heard } = await run("Failed");
-    expect([isDone, heard.split("\n").at(-2)]).to.deep.equal([false, "it ended."]);
+  it("prints why the Job failed", async () => {
+    const { isDone, printed } = await run("Failed");
+    expect([isDone, printed.split("\n").at(-2)]).to.deep.equal([false, "it ended."]);
   });
 
-  it("needs a login for the hosts", async () => {
-    const failure = await run("Complete", []).catch(String);
-    expect(failure).to.contain("set enrolment.login, and run npm run up.");
+  it("requires credentials for the hosts", async () => {
+    const error = await expectRejection(run("Complete", []), "HostLoginMissing");
+    expect(error.message).to.match(/enrolment\.login.* up\.$/);
   });
 });

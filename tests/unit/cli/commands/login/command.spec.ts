@@ -9,15 +9,15 @@ import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack
 
 const placeholder = "http://one.load-balancer.invalid:2616/fireedge/sunstone";
 
-/** A front-end whose pods use the Secret with this name. */
-const frontEnd = (name: string, secretName = "one-credentials-0a1b2c3d"): JsonObject =>
+/** Builds a front-end whose pods mount the named credentials Secret. */
+const buildFrontEnd = (name: string, secretName = "one-credentials-0a1b2c3d"): JsonObject =>
   frontEndOf({ volumes: [{ name: "credentials", secret: { secretName } }] }, name);
 
 const ready = { type: "Ready", status: "True" };
 
 describe("login", () => {
   const { operation, cluster } = operationOnCluster();
-  const recorded = (name: string, outputs?: JsonObject) => ({
+  const buildStateResource = (name: string, outputs?: JsonObject) => ({
     type: componentType,
     urn: `urn:pulumi:dev::sample::${componentType}::${name}`,
     outputs: outputs ?? {
@@ -26,96 +26,103 @@ describe("login", () => {
     },
   });
 
-  function loginTo(resources: readonly JsonObject[], line = ""): ReturnType<typeof login> {
+  function runWithState(resources: readonly JsonObject[], line = ""): ReturnType<typeof login> {
     operation.pulumi.backends["https://cloud"] = { dev: { resources } };
-    const stack = { ...stackOf(frontEnd("one", "")), sunstones: { one: placeholder } };
+    const stack = { ...stackOf(buildFrontEnd("one", "")), sunstones: { one: placeholder } };
     return operation.look(login, stack, line);
   }
 
-  /** Has the cluster run the front-end with its password and an address. */
-  function run(): void {
+  /** Adds a running front-end with a password and a load balancer address to the cluster. */
+  function deploy(): void {
     const data = { "oneadmin-password": Buffer.from("from the Secret").toString("base64") };
     const status = { loadBalancer: { ingress: [{ ip: "192.0.2.50" }] } };
     cluster.objects.push(
-      frontEnd("one"),
+      buildFrontEnd("one"),
       objectOf("Secret", "one-credentials-0a1b2c3d", { data }),
       objectOf("Service", "one", { status }),
     );
   }
 
-  it("shows address, user and password, which the program need not export", async () => {
-    const { text, code } = await loginTo([recorded("one")]);
+  it("shows the URL, user and password, even if the program doesn't export them", async () => {
+    const { text, code } = await runWithState([buildStateResource("one")]);
     expect(code).to.equal(0);
     expect(text).to.equal(
       "Sunstone   https://one.example.net/fireedge/sunstone\nUser       oneadmin\nPassword   pass word\n",
     );
   });
 
-  it("names the front-ends if there are several", async () => {
-    const two = [recorded("one"), recorded("two")];
-    expect((await loginTo(two)).text).to.contain("Front-end  two");
-    const found = JSON.parse((await loginTo(two, "--json")).text) as object[];
+  it("labels each login if there are several front-ends", async () => {
+    const two = [buildStateResource("one"), buildStateResource("two")];
+    expect((await runWithState(two)).text).to.contain("Front-end  two");
+    const found = JSON.parse((await runWithState(two, "--json")).text) as object[];
     expect(found[1]).to.include({ frontEnd: "two", password: "pass word" });
   });
 
-  it("asks the cluster where an `up` failed, or the state or its passphrase is lost", async () => {
-    run();
-    const shown =
+  it("falls back to the cluster if `up` failed, or if the state or its passphrase is lost", async () => {
+    deploy();
+    const expected =
       "Sunstone   http://192.0.2.50:2616/fireedge/sunstone\nUser       oneadmin\nPassword   from the Secret\n";
-    expect(await loginTo([recorded("one", {})])).to.deep.equal({ text: shown, code: 0 });
-    expect(await loginTo([])).to.deep.equal({ text: shown, code: 0 });
+    expect(await runWithState([buildStateResource("one", {})])).to.deep.equal({
+      text: expected,
+      code: 0,
+    });
+    expect(await runWithState([])).to.deep.equal({ text: expected, code: 0 });
     operation.pulumi.answer = { code: 1, stdout: "", stderr: "error: incorrect passphrase" };
-    expect(await loginTo([recorded("one")])).to.deep.equal({ text: shown, code: 0 });
+    expect(await runWithState([buildStateResource("one")])).to.deep.equal({
+      text: expected,
+      code: 0,
+    });
     operation.pulumi.answer = undefined;
   });
 
-  it("says who has the password where this user may not read it", async () => {
-    run();
+  it("names the Secret if the user isn't allowed to read it", async () => {
+    deploy();
     cluster.refuses = (request) =>
       request.includes("/secrets/") ? { code: 403, message: "secrets is forbidden" } : undefined;
-    const { text, code } = await loginTo([]);
+    const { text, code } = await runWithState([]);
     expect(code).to.equal(1);
     expect(text).to.match(
-      /^oneadmin's password is in the Secret one-credentials-0a1b2c3d of namespace one, which you may not read \(secrets is forbidden\); ask .*\n$/,
+      /^You don't have permission .* Secret one-credentials-0a1b2c3d in namespace one \(secrets is forbidden\)\. Ask .*\n$/,
     );
   });
 
-  it("says what to do before the first deployment, and where other front-ends are", async () => {
-    const first = await loginTo([]);
+  it("suggests `up` before the first deployment, or --stack if other front-ends exist", async () => {
+    const first = await runWithState([]);
     expect(first.code).to.equal(1);
     expect(first.text).to.match(
-      /^Stack "dev" has no front-end yet .*; deploy it with npx opennebula-kubernetes up\.\n$/,
+      /^Stack "dev" has no deployed front-end .*\. Deploy it with npx opennebula-kubernetes up\.\n$/,
     );
-    cluster.objects.push(frontEnd("other"));
-    expect((await loginTo([])).text).to.match(
-      /other in namespace one runs there: choose its stack/,
+    cluster.objects.push(buildFrontEnd("other"));
+    expect((await runWithState([])).text).to.match(
+      /runs other in namespace one\. Select .* --stack/,
     );
   });
 
-  it("says in a sentence that the cluster doesn't answer", async () => {
+  it("reports an unreachable cluster in one line", async () => {
     operation.writeKubeconfig("http://127.0.0.1:1");
-    expect((await loginTo([])).text).to.match(/^kube context "sample" .* doesn't answer: .*\n$/);
+    expect((await runWithState([])).text).to.match(/^[^\n]*"sample" .*ECONNREFUSED.*\n$/);
   });
 
-  it("says that somebody has changed the password in OpenNebula", async () => {
-    const asked = (error?: string) =>
+  it("warns if the password was changed in OpenNebula", async () => {
+    const verify = (error?: string) =>
       refusals({
         logins: [],
         statefulSets: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "one", namespace: "n" }],
         connect: () =>
           Promise.resolve({
-            find: () => Promise.resolve({ ...frontEnd("one"), status: { conditions: [ready] } }),
+            find: () =>
+              Promise.resolve({ ...buildFrontEnd("one"), status: { conditions: [ready] } }),
             list: () => Promise.resolve([]),
             exec: () =>
               error === undefined ? Promise.resolve("") : Promise.reject(new ApiError(0, error)),
           }),
       });
-    expect(await asked()).to.deep.equal([]);
-    expect(await asked("container not found")).to.deep.equal([]);
-    const [note, ...others] = await asked(
+    expect(await verify()).to.deep.equal([]);
+    expect(await verify("container not found")).to.deep.equal([]);
+    const [warning, ...others] = await verify(
       "[one.user.info] User couldn't be authenticated, aborting call.",
     );
-    expect(note).to.match(/^OpenNebula on one refuses this password: somebody has changed it/);
+    expect(warning).to.match(/^OpenNebula on one rejects this password because it was changed/);
     expect(others).to.deep.equal([]);
   });
 });

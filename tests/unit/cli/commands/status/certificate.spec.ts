@@ -7,26 +7,26 @@ import { skipWithout } from "../../../../support/skip";
 
 const day = 24 * 3600 * 1000;
 
-describe("status, certificate", () => {
+describe("status: TLS certificate", () => {
   skipWithout("openssl");
 
   const volumes = [{ name: "certificate", secret: { secretName: "one-tls" } }];
-  const found = (secret?: JsonObject): Promise<string | undefined> =>
+  const readExpiry = (secret?: JsonObject): Promise<string | undefined> =>
     certificateEnd({ find: () => Promise.resolve(secret) }, frontEndOf({ volumes }));
 
-  it("is named if it ends soon, or has ended", async () => {
+  it("warns about a certificate that expires soon or has expired", async () => {
     const { "tls.crt": text } = await new Authority().issue(["one.example.net"], 2);
     const data = { "tls.crt": Buffer.from(text).toString("base64") };
-    const end = await found(objectOf("Secret", "one-tls", { data }));
-    const line = (days: number): string | undefined =>
-      certificateLine(end, Date.now() + days * day);
-    expect(line(0)).to.match(/^expires on \d{4}-\d\d-\d\d: /);
-    expect(line(3)).to.match(/^expired on .* up --refresh renews/);
-    expect(line(-13)).to.equal(undefined);
+    const expiry = await readExpiry(objectOf("Secret", "one-tls", { data }));
+    const formatAfter = (days: number): string | undefined =>
+      certificateLine(expiry, Date.now() + days * day);
+    expect(formatAfter(0)).to.match(/^expires on \d{4}-\d\d-\d\d: /);
+    expect(formatAfter(3)).to.match(/^expired on .* up --refresh to renew/);
+    expect(formatAfter(-13)).to.equal(undefined);
   });
 
-  it("isn't mentioned where nobody can read it", async () => {
-    expect(await found()).to.equal(undefined);
+  it("omits a certificate that is missing or unreadable", async () => {
+    expect(await readExpiry()).to.equal(undefined);
     expect(await certificateEnd({ find: () => Promise.reject(new Error("403")) }, frontEndOf())).to
       .be.undefined;
     expect(certificateLine(undefined, 0)).to.equal(undefined);

@@ -11,59 +11,67 @@ import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 
 const time = "2026-01-02T03:04:05Z";
 
-it("status takes the StatefulSet of a bundled database for no front-end", () => {
+it("isFrontEnd rejects the StatefulSet of a bundled database", () => {
   const database = frontEndOf({}, "one-database", { "app.kubernetes.io/instance": "one" });
   expect([frontEndOf(), database].map(isFrontEnd)).to.deep.equal([true, false]);
 });
 
-describe("status, addresses", () => {
+describe("status: Service addresses", () => {
   const ports = [{ name: "monitord-udp", port: 4124, nodePort: 31124, protocol: "UDP" }];
-  const balancer = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
+  const loadBalancer = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
   const cases: readonly (readonly [string, spec: JsonObject, JsonObject, ...found: string[]])[] = [
-    ["a balancer", { type: "LoadBalancer" }, balancer, "192.0.2.1", "monitord-udp 4124/UDP"],
-    ["a balancer that is late", { type: "LoadBalancer" }, {}, "", "monitord-udp 4124/UDP"],
     [
-      "external addresses",
+      "a LoadBalancer Service",
+      { type: "LoadBalancer" },
+      loadBalancer,
+      "192.0.2.1",
+      "monitord-udp 4124/UDP",
+    ],
+    ["a pending LoadBalancer Service", { type: "LoadBalancer" }, {}, "", "monitord-udp 4124/UDP"],
+    [
+      "a Service with external IPs",
       { externalIPs: ["192.0.2.2"] },
       {},
       "192.0.2.2",
       "monitord-udp 4124/UDP",
     ],
-    ["the cluster only", { type: "ClusterIP" }, {}, "10.0.0.1", "monitord-udp 4124/UDP"],
-    ["nodes", { type: "NodePort" }, {}, "", "monitord-udp 31124/UDP"],
+    ["a ClusterIP Service", { type: "ClusterIP" }, {}, "10.0.0.1", "monitord-udp 4124/UDP"],
+    ["a NodePort Service", { type: "NodePort" }, {}, "", "monitord-udp 31124/UDP"],
     ["a headless Service", { clusterIP: "None" }, {}],
   ];
   for (const [title, more, status, ...expected] of cases) {
-    it(`are those of ${title}`, () => {
+    it(`reports the addresses and ports of ${title}`, () => {
       const spec = { clusterIP: "10.0.0.1", ports, ...more };
       const found = serviceStatus(objectOf("Service", "one", { spec, status }));
-      const told = found === undefined ? [] : [found.addresses.join(), ...found.ports];
-      expect(told).to.deep.equal(expected);
+      const actual = found === undefined ? [] : [found.addresses.join(), ...found.ports];
+      expect(actual).to.deep.equal(expected);
     });
   }
 });
 
-it("status names claims that somebody has deleted, and no others", () => {
-  const claim = (name: string, metadata: JsonObject): { live: JsonObject } => ({
+it("status lists only the PVCs that are terminating", () => {
+  const buildPvc = (name: string, metadata: JsonObject): { live: JsonObject } => ({
     live: objectOf("PersistentVolumeClaim", name, { metadata, spec: { volumeName: "v" } }),
   });
-  const [kept, leaving] = [claim("a", {}), claim("b", { deletionTimestamp: time })];
-  expect(leavingClaims([kept, leaving, { live: undefined }]).leavingClaims).to.deep.equal(["b"]);
+  const [kept, terminating] = [buildPvc("a", {}), buildPvc("b", { deletionTimestamp: time })];
+  expect(leavingClaims([kept, terminating, { live: undefined }]).leavingClaims).to.deep.equal([
+    "b",
+  ]);
   expect(leavingClaims([kept])).to.deep.equal({});
 });
 
-describe("status, pod", () => {
-  const pod = (status: JsonObject, metadata: JsonObject = {}): JsonObject =>
+describe("status: pod", () => {
+  const buildPod = (status: JsonObject, metadata: JsonObject = {}): JsonObject =>
     objectOf("Pod", "one-0", { metadata, spec: { nodeName: "node1" }, status });
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
 
-  it("is ready, with its node, its age and what was started again", () => {
+  it("reports the node, creation time and restarts of a ready pod", () => {
     const status = {
       ...ready,
       initContainerStatuses: [{ name: "sshd", restartCount: 2 }],
       containerStatuses: [{ name: "oned", restartCount: 0 }],
     };
-    expect(podStatus(pod(status, { creationTimestamp: time }))).to.deep.equal({
+    expect(podStatus(buildPod(status, { creationTimestamp: time }))).to.deep.equal({
       name: "one-0",
       state: "ready",
       node: "node1",
@@ -72,23 +80,25 @@ describe("status, pod", () => {
     });
   });
 
-  it("leads or not, if it is one of several", () => {
-    const leader = pod({}, { labels: { "opennebula-kubernetes/leader": "true" } });
+  it("reports leadership only if there are several replicas", () => {
+    const leader = buildPod({}, { labels: { "opennebula-kubernetes/leader": "true" } });
     expect(podStatus(leader, true).leads).to.equal(true);
-    expect(podStatus(pod({}), true).leads).to.equal(false);
+    expect(podStatus(buildPod({}), true).leads).to.equal(false);
     expect(podStatus(leader)).not.to.have.property("leads");
   });
 
-  it("isn't ready, for the reason that its containers give, or leaves", () => {
+  it("reports why a pod isn't ready, or that it is terminating", () => {
     const message = "waiting\ndatabase: no";
     const state = { terminated: { exitCode: 1, message } };
     const failed = { containerStatuses: [{ name: "oned", state, ready: false }] };
-    expect(podStatus(pod(failed)).state).to.equal("not ready: database: no");
-    expect(podStatus(pod(ready, { deletionTimestamp: time })).state).to.equal("is being stopped");
+    expect(podStatus(buildPod(failed)).state).to.equal("not ready: database: no");
+    expect(podStatus(buildPod(ready, { deletionTimestamp: time })).state).to.equal(
+      "is being stopped",
+    );
   });
 });
 
-describe("status, last enrolment and backup", () => {
+describe("status: last enrollment and backup", () => {
   const failed = { type: "Failed", status: "True", lastTransitionTime: time };
   const complete = ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True" }));
   const jobs: readonly [status: JsonObject, state: string, reason?: string][] = [
@@ -98,13 +108,13 @@ describe("status, last enrolment and backup", () => {
     [{ conditions: [{ type: "Failed", status: "False" }], startTime: time }, "running"],
   ];
   for (const [status, state, reason] of jobs) {
-    it(`is ${state} ${reason ?? ""}`, () => {
+    it(`reports a Job as ${state} ${reason ?? ""}`, () => {
       const found = jobStatus(objectOf("Job", "one-hypervisors", { status }));
       expect(found).to.deep.include({ state, time }).and.to.have.property("reason", reason);
     });
   }
 
-  it("is the backup that the Job has written, if any", () => {
+  it("parses the backup result that the Job stored, if any", () => {
     const backup = { time, snapshot: "abc", size: 5 };
     const written = objectOf("ConfigMap", "r", { data: { backup: JSON.stringify(backup) } });
     expect(backupStatus(written)).to.deep.equal(backup);
@@ -112,18 +122,18 @@ describe("status, last enrolment and backup", () => {
   });
 });
 
-describe("status, hypervisors", () => {
+describe("status: hosts", () => {
   const stub = clusterForEach();
-  it("are those of the last enrolment where the pod isn't ready, or the user may not ask it", async () => {
+  it("falls back to the last enrollment if the pod isn't ready or exec is rejected", async () => {
     const hosts = [{ name: "kvm1", id: 1, state: "on" }];
     const result = objectOf("ConfigMap", "r", { data: { hypervisors: JSON.stringify(hosts) } });
     const api = await stub.api();
-    const place = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
+    const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
     const outdated = "the pod isn't ready";
     expect(await hypervisorStatus(api, undefined, result)).to.deep.equal({ hosts, outdated });
-    const refused = await hypervisorStatus(api, place, result);
-    expect(refused.hosts).to.deep.equal(hosts);
-    expect(refused.outdated).to.match(/^Unexpected server response/);
+    const rejected = await hypervisorStatus(api, pod, result);
+    expect(rejected.hosts).to.deep.equal(hosts);
+    expect(rejected.outdated).to.match(/^Unexpected server response/);
     expect((await hypervisorStatus(api, undefined, undefined)).hosts).to.deep.equal([]);
   });
 });

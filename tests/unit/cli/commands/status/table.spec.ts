@@ -28,8 +28,8 @@ const frontEnd: FrontEndStatus = {
   backup: { time: minuteAgo, snapshot: "abc", size: 3 * 2 ** 20, verified: minuteAgo },
 };
 
-describe("status, table", () => {
-  it("says what became of a host that died, and what would be lost with another", () => {
+describe("status table", () => {
+  it("shows the last failover, and the running hosts whose VMs couldn't all fail over", () => {
     const hosts = [
       { name: "kvm1", id: 0, recovered: "2026-01-01 10:00 UTC: web on kvm2" },
       {
@@ -47,68 +47,68 @@ describe("status, table", () => {
     expect(table).not.to.match(/if kvm[34] dies/);
   });
 
-  it("says so when a data volume is nearly full", () => {
-    const lineOf = (volumeUsedPercent: number): string | undefined => {
+  it("warns if a data volume is nearly full", () => {
+    const formatPodRow = (volumeUsedPercent: number): string | undefined => {
       const filled = { ...frontEnd, pod: { ...pod, volumeUsedPercent } };
       const table = statusTable({ frontEnds: [filled], differences: [] }, now);
       return /^Pod +(.*)$/m.exec(table)?.[1];
     };
-    expect(lineOf(89)).to.equal("one-0 ready, on node1, no restarts");
-    expect(lineOf(90)).to.match(/no restarts, its data volume is 90 % full: docs/);
+    expect(formatPodRow(89)).to.equal("one-0 ready, on node1, no restarts");
+    expect(formatPodRow(90)).to.match(/no restarts, data volume 90% full: see docs/);
   });
 
-  it("says that a deleted claim still waits for its pod", () => {
-    const leaving = { ...frontEnd, leavingClaims: ["data-one-0"] };
-    const table = statusTable({ frontEnds: [leaving], differences: [] }, now);
+  it("warns about a terminating PVC", () => {
+    const terminating = { ...frontEnd, leavingClaims: ["data-one-0"] };
+    const table = statusTable({ frontEnds: [terminating], differences: [] }, now);
     expect(table).to.match(
-      /^Volumes +somebody has deleted the claim data-one-0: it goes, with all/m,
+      /^Volumes +PersistentVolumeClaim data-one-0 is terminating\. Its data will be lost/m,
     );
   });
 
-  it("has one line for all that there isn't before the first `up`", () => {
+  it("summarizes missing objects in one line before the first `up`", () => {
     const missing = ["Service one", "Secret one"].map((object) => ({
       object,
       fields: ["doesn't exist"],
     }));
     const other = { object: "Namespace one", fields: ["a: 1 → 2"] };
-    const linesOf = (version: string | undefined): string | undefined =>
+    const formatDriftRows = (version: string | undefined): string | undefined =>
       statusTable({ frontEnds: [{ ...frontEnd, version }], differences: [...missing, other] }, now)
-        .split("Differences")
+        .split("Drift")
         .at(-1);
-    expect(linesOf(undefined)).to.match(
-      /^ +2 objects don't exist yet: \S+ \S+ up makes them\n +Namespace one: a: 1 → 2\n$/,
+    expect(formatDriftRows(undefined)).to.match(
+      /^ +2 objects don't exist yet: run \S+ \S+ up to create them\n +Namespace one: a: 1 → 2\n$/,
     );
-    expect(linesOf("7.4.0")).to.match(
+    expect(formatDriftRows("7.4.0")).to.match(
       /^ +Service one: doesn't exist\n +Secret one: doesn't exist\n/,
     );
   });
 
-  it("shows a front-end whole", () => {
+  it("shows all rows of a deployed front-end", () => {
     const differences = [{ object: "Service one", fields: ["spec.type: NodePort → LoadBalancer"] }];
     expect(statusTable({ frontEnds: [frontEnd], differences }, now)).to.equal(
       [
-        "Front-end       one, namespace clouds",
-        "OpenNebula      7.4.0",
-        "                registry.example.net/one:7.4.0",
-        "Pod             one-0 ready, on node1, created 1 d 3 h ago, restarts: oned 2",
-        "Service one     LoadBalancer, 192.0.2.1",
-        "                oned 2633/TCP",
-        "Hypervisors     kvm1 (0): on, monitored 1 min ago",
-        "                kvm2 (1): err, never monitored, no route to host",
-        "Last enrolment  failed 1 min ago: DeadlineExceeded",
-        "Last backup     1 min ago, snapshot abc, 3.0 MiB",
-        "                verified by a restore 1 min ago",
-        "Differences     Service one: spec.type: NodePort → LoadBalancer",
+        "Front-end        one, namespace clouds",
+        "OpenNebula       7.4.0",
+        "                 registry.example.net/one:7.4.0",
+        "Pod              one-0 ready, on node1, created 1 d 3 h ago, restarts: oned 2",
+        "Service one      LoadBalancer, 192.0.2.1",
+        "                 oned 2633/TCP",
+        "Hypervisors      kvm1 (0): on, monitored 1 min ago",
+        "                 kvm2 (1): err, never monitored, no route to host",
+        "Last enrollment  failed 1 min ago: DeadlineExceeded",
+        "Last backup      1 min ago, snapshot abc, 3.0 MiB",
+        "                 verified by a restore 1 min ago",
+        "Drift            Service one: spec.type: NodePort → LoadBalancer",
         "",
       ].join("\n"),
     );
   });
 
-  const tableOf = (more: Partial<FrontEndStatus>): string =>
-    statusTable({ frontEnds: [{ ...frontEnd, ...more }], differences: [] }, now);
+  const formatTable = (overrides: Partial<FrontEndStatus>): string =>
+    statusTable({ frontEnds: [{ ...frontEnd, ...overrides }], differences: [] }, now);
 
-  it("has a line for each of several pods, and says which one leads", () => {
-    const table = tableOf({
+  it("shows one line per replica and marks the leader", () => {
+    const table = formatTable({
       pod: { ...pod, leads: false },
       further: [{ ...pod, name: "one-1", leads: true }, undefined],
     });
@@ -118,44 +118,44 @@ describe("status, table", () => {
   });
 
   const none = { pod: undefined, enrolment: undefined, backup: undefined };
-  for (const [more, line] of [
+  for (const [overrides, line] of [
     [none, /^Pod +doesn't exist$/m],
-    [none, /^Last enrolment +none$/m],
-    [none, /^Last backup +none: the stack declares no backups$/m],
-    [none, /^Differences +none: the cluster is as the stack's file says$/m],
+    [none, /^Last enrollment +none$/m],
+    [none, /^Last backup +none: backups aren't configured$/m],
+    [none, /^Drift +none: the cluster matches the stack configuration$/m],
     [{ hypervisors: { hosts: [], outdated: undefined } }, /^Hypervisors +none$/m],
-    [{ hypervisors: { hosts: [], outdated: "why" } }, /\(from the last .* didn't answer: why\)/],
-    [{ hypervisors: { hosts: [], outdated: "why" } }, /^Hypervisors +unknown, since /m],
+    [{ hypervisors: { hosts: [], outdated: "why" } }, /\(from the last .* didn't respond: why\)/],
+    [{ hypervisors: { hosts: [], outdated: "why" } }, /^Hypervisors +unknown: /m],
     [{ certificateEnd: minuteAgo }, /^Certificate +expired on /m],
-    [{ version: undefined }, /^OpenNebula +isn't deployed\nDifferences/m],
+    [{ version: undefined }, /^OpenNebula +isn't deployed\nDrift/m],
   ] as const) {
-    it(`says what there isn't: ${line.source}`, () => {
-      expect(tableOf(more)).to.match(line);
+    it(`shows a missing or unknown value as ${line.source}`, () => {
+      expect(formatTable(overrides)).to.match(line);
     });
   }
 
-  it("says what is wrong with backups", () => {
+  it("shows backup and verification failures", () => {
     const backup = { error: "disk full", failed: minuteAgo, verifyError: "checksum" };
-    expect(tableOf({ backup })).to.match(
-      /^Last backup +none yet\n +failed 1 min ago: disk full\n +the verification failed: checksum$/m,
+    expect(formatTable({ backup })).to.match(
+      /^Last backup +none yet\n +failed 1 min ago: disk full\n +verification failed: checksum$/m,
     );
   });
 
-  it("says how old each copy is, until when it is locked, and what went wrong", () => {
+  it("shows the age, immutability and errors of each backup copy", () => {
     const resources = ["one-backup-copy", "one-vm-backup-copy"];
     const data = {
       backup: `{"time":"${minuteAgo}","lockedUntil":"2026-02-01T00:00:00Z"}`,
       vmBackup: `{"time":"${minuteAgo}","error":"no room","failed":"${minuteAgo}"}`,
     };
-    expect(tableOf({ copies: copyStatuses("one", resources, { data }) })).to.contain(
+    expect(formatTable({ copies: copyStatuses("one", resources, { data }) })).to.contain(
       [
-        "Second copies   front-end: 1 min ago, nobody can delete it before 2026-02-01T00:00:00Z",
-        "                virtual machines: 1 min ago, not locked: anybody with its key can delete it",
-        "                virtual machines: the last one failed: no room",
+        "Backup copies    front-end: 1 min ago, immutable until 2026-02-01T00:00:00Z",
+        "                 VMs: 1 min ago, not immutable: anyone with the access key can delete it",
+        "                 VMs: the last copy failed: no room",
       ].join("\n"),
     );
     const none = copyStatuses("one", ["one-backup-copy"], undefined);
-    expect(tableOf({ copies: none })).to.match(/^Second copies +front-end: none yet$/m);
+    expect(formatTable({ copies: none })).to.match(/^Backup copies +front-end: none yet$/m);
     expect(copyStatuses("one", ["one-backup"], { data })).to.deep.equal([]);
   });
 
@@ -167,7 +167,7 @@ describe("status, table", () => {
     ["2026-01-02T03:05:05Z", "just now"],
     ["no time", "no time"],
   ] as const) {
-    it(`says "${text}" of ${time}`, () => {
+    it(`formats the age of ${time} as "${text}"`, () => {
       expect(agoText(time, now)).to.equal(text);
     });
   }

@@ -4,27 +4,30 @@ import type { Address } from "../../../../../cli/lib/kubernetes/client";
 import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
 import { failureAnswer } from "../../../../../cli/lib/pulumi/commandContext";
 import { clusterForEach } from "../../../../support/apiStub";
+import { expectRejection } from "../../../../support/errors";
 
 const pod: Address = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
 
-describe("the role vm-backup in the pod", () => {
+describe("VmBackupClient", () => {
   const cluster = clusterForEach();
 
-  /** What a command in the pod is, and what it can read. */
-  async function run(readsCopy: boolean): Promise<{ command: readonly string[]; input: string }> {
+  /** Returns the command that the client runs in the pod, and that command's stdin. */
+  async function run(
+    useSecondary: boolean,
+  ): Promise<{ command: readonly string[]; input: string }> {
     const api = await cluster.api();
     let [command, input]: [readonly string[], string] = [[], ""];
-    api.run = (_pod, _container, words, { stdin }) => {
-      [command, input] = [words, String(stdin?.read() ?? "")];
+    api.run = (_pod, _container, args, { stdin }) => {
+      [command, input] = [args, String(stdin?.read() ?? "")];
       return Promise.resolve(0);
     };
-    const role = new Role(api, { name: "one", namespace: "cloud", pod });
-    if (readsCopy) await role.readCopy();
-    await role.run(["list"], new Text(), new Text());
+    const client = new Role(api, { name: "one", namespace: "cloud", pod });
+    if (useSecondary) await client.readCopy();
+    await client.run(["list"], new Text(), new Text());
     return { command, input };
   }
 
-  it("gets the settings of the newest copy, all passwords that were made, and their length", async () => {
+  it("sends the newest repository settings and all previous passwords on stdin, with their length", async () => {
     const data = { old: Buffer.from("former").toString("base64") };
     const metadata = { name: "one-backup-passwords", namespace: "cloud" };
     cluster.objects.push({ apiVersion: "v1", kind: "Secret", metadata, data });
@@ -49,20 +52,20 @@ describe("the role vm-backup in the pod", () => {
     expect(command.join(" ")).to.contain("head -c 37 |").and.contain("- list");
   });
 
-  it("gets no input without a copy, and says when there is none", async () => {
+  it("sends no stdin for the primary repository, and rejects a missing secondary repository", async () => {
     const plain = { command: ["/usr/local/bin/entrypoint", "vm-backup", "list"], input: "" };
     expect(await run(false)).to.deep.equal(plain);
-    expect(await run(true).catch(String)).to.contain("one has no copy of its backups");
+    await expectRejection(run(true), "BackupCopyNotConfigured");
   });
 
-  it("ends an export with its own reason, and not as wrong words do", async () => {
+  it("reports a remote failure with its own message and exit code 1", async () => {
     const api = await cluster.api();
-    api.run = (_pod, _container, _words, { stderr }) => {
+    api.run = (_pod, _container, _args, { stderr }) => {
       stderr.write("failed: there is no backup\n");
       return Promise.resolve(1);
     };
-    const role = new Role(api, { name: "one", namespace: "cloud", pod });
-    const answer = await role.ask(["export", "web"], new Text()).catch(failureAnswer);
-    expect(answer).to.deep.equal({ text: "failed: there is no backup\n", code: 1 });
+    const client = new Role(api, { name: "one", namespace: "cloud", pod });
+    const result = await client.ask(["export", "web"], new Text()).catch(failureAnswer);
+    expect(result).to.deep.equal({ text: "failed: there is no backup\n", code: 1 });
   });
 });

@@ -2,127 +2,137 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { type Role, RoleFailure } from "../../../../../cli/commands/vmBackup/execRole";
+import type { Role } from "../../../../../cli/commands/vmBackup/execRole";
 import { exportMachine } from "../../../../../cli/commands/vmBackup/export";
+import { CodedError } from "../../../../../components/util";
+import { expectRejection } from "../../../../support/errors";
 import { temporaryFolder } from "../../../../support/scratch";
 
-type Ask = Role["ask"];
+type RunOrThrow = Role["ask"];
 
 const disk = "0123456789".repeat(1000);
 
-describe("the export of a virtual machine", () => {
-  let folder = "";
-  let asked: string[] = [];
+describe("exportVm", () => {
+  let directory = "";
+  let calls: string[] = [];
   beforeEach(() => {
-    folder = join(temporaryFolder(), "web");
-    asked = [];
+    directory = join(temporaryFolder(), "web");
+    calls = [];
   });
 
-  /** A front-end that sends so many bytes at a time, and then loses the connection. */
-  const frontEnd =
-    (bytes: number, whole = true, name = "web"): Ask =>
-    async (words, output) => {
-      asked.push(words.join(" "));
-      const { folder: place = "", number } =
-        /--folder=(?<folder>.*)|--disk=(?<number>\d)/.exec(words.join(" "))?.groups ?? {};
+  /** Stubs a front-end that sends `bytes` bytes per request and then drops the connection. */
+  const stubFrontEnd =
+    (bytes: number, whole = true, name = "web"): RunOrThrow =>
+    async (args, output) => {
+      calls.push(args.join(" "));
+      const { folder: path = "", number } =
+        /--folder=(?<folder>.*)|--disk=(?<number>\d)/.exec(args.join(" "))?.groups ?? {};
       if (number === undefined) {
         const files = [{ number: 0, file: "disk-0.qcow2", bytes: disk.length, whole }];
-        const definition = `<source file="${place}/disk-0.qcow2"/>`;
+        const definition = `<source file="${path}/disk-0.qcow2"/>`;
         output.end(JSON.stringify({ name, time: 1, definition, disks: files, missing: ["vdc"] }));
         return "";
       }
-      const skipped = Number(/--skip=(\d+)/.exec(words.join(" "))?.[1]);
+      const skipped = Number(/--skip=(\d+)/.exec(args.join(" "))?.[1]);
       output.write(disk.slice(skipped, skipped + bytes));
       await Promise.resolve();
       if (skipped + bytes < disk.length) throw new Error("the connection to the pod broke");
       return "";
     };
 
-  async function run(ask: Ask): Promise<string> {
-    let heard = "";
-    const hear = (text: string): void => void (heard += text);
-    await exportMachine({ ask }, ["web"], folder, hear, () => Promise.resolve());
-    return heard;
+  async function run(ask: RunOrThrow): Promise<string> {
+    let printed = "";
+    const onOutput = (text: string): void => void (printed += text);
+    await exportMachine({ ask }, ["web"], directory, onOutput, () => Promise.resolve());
+    return printed;
   }
 
-  it("goes on where its connection broke", async () => {
-    const heard = await run(frontEnd(4000));
-    expect(readFileSync(join(folder, "disk-0.qcow2"), "utf8")).to.equal(disk);
-    expect(asked.slice(1)).to.deep.equal(
+  it("resumes a download after a lost connection", async () => {
+    const printed = await run(stubFrontEnd(4000));
+    expect(readFileSync(join(directory, "disk-0.qcow2"), "utf8")).to.equal(disk);
+    expect(calls.slice(1)).to.deep.equal(
       [0, 4000, 8000].map((skipped) => `export web --disk=0 --skip=${skipped}`),
     );
-    expect(readFileSync(join(folder, "web.xml"), "utf8")).to.contain(`${folder}/disk-0.qcow2`);
-    expect(heard).to.contain("the backup lacks vdc").and.contain("virsh define");
+    expect(readFileSync(join(directory, "web.xml"), "utf8")).to.contain(
+      `${directory}/disk-0.qcow2`,
+    );
+    expect(printed).to.contain("The backup doesn't contain vdc").and.contain("virsh define");
   });
 
-  it("begins again with a disk that the front-end puts together each time", async () => {
-    expect(await run(frontEnd(4000, false)).catch(String)).to.contain("connection");
-    expect(new Set(asked.slice(1))).to.deep.equal(new Set(["export web --disk=0 --skip=0"]));
-    await run(frontEnd(disk.length, false));
-    expect(readFileSync(join(folder, "disk-0.qcow2"), "utf8")).to.equal(disk);
+  it("restarts the download of a disk that the front-end assembles for each request", async () => {
+    expect(await run(stubFrontEnd(4000, false)).catch(String)).to.contain("connection");
+    expect(new Set(calls.slice(1))).to.deep.equal(new Set(["export web --disk=0 --skip=0"]));
+    await run(stubFrontEnd(disk.length, false));
+    expect(readFileSync(join(directory, "disk-0.qcow2"), "utf8")).to.equal(disk);
   });
 
-  it("notices what is lost without an error", async () => {
+  it("detects silently truncated or corrupted data", async () => {
     const content = Buffer.from(disk);
-    const cut = [content.subarray(0, -1), Buffer.from(disk.replace("5", "6")), content];
-    const describe = frontEnd(0, false);
-    const answers = [...cut];
+    const attempts = [content.subarray(0, -1), Buffer.from(disk.replace("5", "6")), content];
+    const describeBackup = stubFrontEnd(0, false);
+    const responses = [...attempts];
     let descriptions = 0;
-    const ask: Ask = async (words, output) => {
-      if (!words.some((word) => word.startsWith("--disk"))) {
+    const ask: RunOrThrow = async (args, output) => {
+      if (!args.some((arg) => arg.startsWith("--disk"))) {
         descriptions += 1;
-        if (descriptions > 1) return describe(words, output);
+        if (descriptions > 1) return describeBackup(args, output);
         output.end('{"name":');
         return "";
       }
-      output.write(answers.shift());
+      output.write(responses.shift());
       const sum = createHash("sha256").update(content).digest("hex");
       return Promise.resolve(
         `reading disk 0\nsending ${content.length} bytes with the SHA-256 ${sum}\n`,
       );
     };
     await run(ask);
-    expect(readFileSync(join(folder, "disk-0.qcow2"), "utf8")).to.equal(disk);
-    expect([descriptions, answers.length]).to.deep.equal([2, 0]);
+    expect(readFileSync(join(directory, "disk-0.qcow2"), "utf8")).to.equal(disk);
+    expect([descriptions, responses.length]).to.deep.equal([2, 0]);
   });
 
-  it("gives up when nothing arrives, and says what the front-end says", async () => {
-    expect(await run(frontEnd(0)).catch(String)).to.contain("connection");
-    expect(asked).to.have.length(6);
-    const refusal = new RoleFailure("failed: there is no backup of a virtual machine 'web'");
-    expect(await run(() => Promise.reject(refusal)).catch(String)).to.contain("no backup");
-    expect(existsSync(join(folder, "web.xml"))).to.equal(false);
+  it("gives up without progress, and passes on a remote failure", async () => {
+    expect(await run(stubFrontEnd(0)).catch(String)).to.contain("connection");
+    expect(calls).to.have.length(6);
+    const failure = new CodedError("EntrypointFailed", "failed: there is no backup of 'web'");
+    expect(
+      await expectRejection(
+        run(() => Promise.reject(failure)),
+        "EntrypointFailed",
+      ),
+    ).to.equal(failure);
+    expect(existsSync(join(directory, "web.xml"))).to.equal(false);
   });
 
-  it("says what to do where the disk is full", async () => {
-    mkdirSync(folder);
-    symlinkSync("/dev/full", join(folder, "disk-0.qcow2.web.1.part"));
-    expect(await run(frontEnd(disk.length)).catch(String)).to.match(
-      /no space left on device, write; name another folder with --out\.$/,
-    );
+  it("suggests --out if the local disk is full", async () => {
+    mkdirSync(directory);
+    symlinkSync("/dev/full", join(directory, "disk-0.qcow2.web.1.part"));
+    const error = await expectRejection(run(stubFrontEnd(disk.length)), "WriteFailed");
+    expect(error.message).to.match(/no space left on device.* --out\.$/);
   });
 
-  it("ends with a command that does nothing else than start the machine", async () => {
-    const heard = await run(frontEnd(disk.length, true, "`id` $(id)"));
-    const definition = join(folder, "`id` $(id).xml");
-    expect(heard).to.contain(
+  it("quotes the VM name in the suggested virsh command", async () => {
+    const printed = await run(stubFrontEnd(disk.length, true, "`id` $(id)"));
+    const definition = join(directory, "`id` $(id).xml");
+    expect(printed).to.contain(
       `virsh define '${definition}' && virsh start --domain '\`id\` $(id)'\n`,
     );
   });
 
-  it("never writes over disks from which a machine may run", async () => {
-    await run(frontEnd(disk.length));
-    expect(await run(frontEnd(disk.length)).catch(String)).to.contain("has a disk-0.qcow2 already");
+  it("never overwrites existing disks", async () => {
+    await run(stubFrontEnd(disk.length));
+    const error = await expectRejection(run(stubFrontEnd(disk.length)), "FileExists");
+    expect(error.message).to.contain("disk-0.qcow2");
   });
 
-  it("leaves those that came while it was downloading", async () => {
-    const place = join(folder, "disk-0.qcow2");
-    const send = frontEnd(disk.length);
-    const meanwhile: Ask = (words, output) => {
-      if (words.includes("--disk=0")) writeFileSync(place, "of another machine");
-      return send(words, output);
+  it("doesn't overwrite disks that appeared during the download", async () => {
+    const path = join(directory, "disk-0.qcow2");
+    const send = stubFrontEnd(disk.length);
+    const concurrent: RunOrThrow = (args, output) => {
+      if (args.includes("--disk=0")) writeFileSync(path, "of another machine");
+      return send(args, output);
     };
-    expect(await run(meanwhile).catch(String)).to.contain("has a disk-0.qcow2 already");
-    expect(readFileSync(place, "utf8")).to.equal("of another machine");
+    const error = await expectRejection(run(concurrent), "FileExists");
+    expect(error.message).to.contain("disk-0.qcow2");
+    expect(readFileSync(path, "utf8")).to.equal("of another machine");
   });
 });

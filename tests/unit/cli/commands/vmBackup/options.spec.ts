@@ -3,24 +3,24 @@ import { declaration } from "../../../../../cli/commands/vmBackup/actions";
 import { requestIn } from "../../../../../cli/commands/vmBackup/options";
 import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
 
-const read = (line: string) => requestIn(readLine(declaration, line.split(" "), {}));
+const parse = (line: string) => requestIn(readLine(declaration, line.split(" "), {}));
 
-describe("the command line of npm run vm-backup", () => {
-  it("has an action and words for the front-end, wherever options stand", () => {
+describe("vm-backup arguments", () => {
+  it("are split into an action and forwarded arguments, with options in any position", () => {
     for (const line of [
       "restore web1 2026-01-31 --in-place --disk 1 --stack live",
       "--stack live restore --in-place --disk=1 web1 2026-01-31",
     ]) {
-      const { action, words } = read(line);
+      const { action, args } = parse(line);
       expect(action).to.equal("restore");
-      expect(words).to.have.members(["web1", "2026-01-31", "--in-place", "--disk=1"]);
+      expect(args).to.have.members(["web1", "2026-01-31", "--in-place", "--disk=1"]);
     }
-    expect(read("export web1 --out here")).to.deep.equal({ action: "export", words: ["web1"] });
+    expect(parse("export web1 --out here")).to.deep.equal({ action: "export", args: ["web1"] });
   });
 
-  it("refuses what an action doesn't know", () => {
-    expect(() => read("list --disk 1")).to.throw("--disk is for restore.");
-    expect(() => read("export web1 --in-place")).to.throw("--in-place is for restore.");
-    expect(() => read("erase web1")).to.throw('"erase" isn\'t one of list, restore, file, export');
+  it("are rejected for an unknown action, or an option of another action", () => {
+    expect(() => parse("list --disk 1")).to.throw(/--disk .*restore/);
+    expect(() => parse("export web1 --in-place")).to.throw(/--in-place .*restore/);
+    expect(() => parse("erase web1")).to.throw(/erase.*list, restore, file, export/);
   });
 });

@@ -4,38 +4,38 @@ import { watchFrontEnds } from "../../../../../cli/lib/frontend/downtimeMonitor"
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 
-describe("the time for which an API is away", () => {
+describe("downtime monitor", () => {
   const stub = clusterForEach();
-  const podOf = (name: string, more: object) =>
+  const buildPod = (name: string, labels: object) =>
     objectOf("Pod", name, {
-      metadata: { labels: { "app.kubernetes.io/instance": "one", ...more } },
+      metadata: { labels: { "app.kubernetes.io/instance": "one", ...labels } },
       status: { conditions: [{ type: "Ready", status: "True" }] },
     });
 
-  it("isn't measured where no pod answered before", async () => {
-    stub.objects.push(podOf("one-0", {}));
-    const end = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
-    expect(await end()).to.deep.equal([]);
+  it("skips a front-end that is unavailable from the start", async () => {
+    stub.objects.push(buildPod("one-0", {}));
+    const stop = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
+    expect(await stop()).to.deep.equal([]);
   });
 
-  it("goes on while pods are ready that only stand by", async () => {
-    const leading = podOf("one-0", { "opennebula-kubernetes/leader": "true" });
-    stub.objects.push(leading, podOf("one-1", {}));
-    const end = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
+  it("counts downtime while only followers are ready", async () => {
+    const leader = buildPod("one-0", { "opennebula-kubernetes/leader": "true" });
+    stub.objects.push(leader, buildPod("one-1", {}));
+    const stop = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
     const start = performance.now();
-    stub.objects.splice(stub.objects.indexOf(leading), 1);
+    stub.objects.splice(stub.objects.indexOf(leader), 1);
     await sleep(1100);
-    const [absence] = await end();
-    expect(absence?.seconds).to.be.within(0.1, (performance.now() - start) / 1000 + 1);
+    const [downtime] = await stop();
+    expect(downtime?.seconds).to.be.within(0.1, (performance.now() - start) / 1000 + 1);
   });
 
-  it("begins when a pod is told to end, which still counts as ready", async () => {
-    const ending = podOf("one-0", { "opennebula-kubernetes/leader": "true" });
-    stub.objects.push(ending);
-    const end = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
-    Object.assign(ending["metadata"] ?? {}, { deletionTimestamp: "2026-01-31T12:00:00Z" });
+  it("counts downtime as soon as the only pod is terminating, although it is still ready", async () => {
+    const terminating = buildPod("one-0", { "opennebula-kubernetes/leader": "true" });
+    stub.objects.push(terminating);
+    const stop = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
+    Object.assign(terminating["metadata"] ?? {}, { deletionTimestamp: "2026-01-31T12:00:00Z" });
     await sleep(1100);
-    const [absence] = await end();
-    expect(absence?.seconds).to.be.above(0.1);
+    const [downtime] = await stop();
+    expect(downtime?.seconds).to.be.above(0.1);
   });
 });

@@ -1,16 +1,16 @@
 import { expect } from "chai";
 import { clusterForEach } from "../../../../support/apiStub";
 
-describe("the log of a pod", () => {
+describe("KubeApi.log", () => {
   const cluster = clusterForEach();
 
   for (const [code, message, expected] of [
     [400, 'container "one" in pod "one" is waiting to start', ""],
-    // So a busy kubelet answers, which doesn't know of the pod yet.
+    // The response of a busy kubelet that doesn't know the pod yet.
     [404, "the server could not find the requested resource ( pods/log one)", ""],
     [404, 'pods "one" not found', 'Error: pods "one" not found'],
   ] as const) {
-    it(`is ${expected === "" ? "empty" : "refused"} if the cluster says: ${message}`, async () => {
+    it(`${expected === "" ? "returns an empty log" : "throws"} if the API server responds: ${message}`, async () => {
       cluster.refuses = () => ({ code, message });
       const api = await cluster.api();
       expect(await api.log({ apiVersion: "v1", kind: "Pod", name: "one" }).catch(String)).to.equal(

@@ -12,6 +12,7 @@ import { checkAvailability } from "../../../../../cli/lib/preflight/cluster/repl
 import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
+import { expectRejection } from "../../../../support/errors";
 import {
   buildCluster,
   buildLocalVolume,
@@ -27,9 +28,9 @@ const degraded = [
   statefulSet,
   ...buildCluster([{ state: "abandoned" }, { leads: true }, {}], down),
 ];
-const podNamed = (name: string) => ({ apiVersion: "v1", kind: "Pod", name, namespace: "one" });
+const buildPodRef = (name: string) => ({ apiVersion: "v1", kind: "Pod", name, namespace: "one" });
 
-describe("With a node down", () => {
+describe("CLI commands during a node failure", () => {
   const stub = clusterForEach();
   const warnings: string[] = [];
   const warn = (text: string): void => void warnings.push(text);
@@ -37,7 +38,7 @@ describe("With a node down", () => {
     warnings.length = 0;
   });
 
-  it("status asks only the leader and pods on working nodes, and names the node", async () => {
+  it("status runs commands only in pods on healthy nodes, and reports the failed node", async () => {
     stub.objects.push(...degraded);
     const { frontEnds } = await stackStatus(await stub.api(), stackOf(statefulSet));
     const execs = stub.requests.filter((request) => request.includes("/exec"));
@@ -54,7 +55,7 @@ describe("With a node down", () => {
   it("status reports a leader that can't write, and a missing leader", async () => {
     stub.objects.push(...healthy);
     const replicas = await readReplicasOf(await stub.api(), statefulSet);
-    const format = async (file: string, leader = podNamed("one-1"), all = replicas) => {
+    const format = async (file: string, leader = buildPodRef("one-1"), all = replicas) => {
       const api = { exec: () => Promise.resolve(file) };
       return formatAvailability(
         await readAvailability(api, statefulSet, all, leader, false),
@@ -66,12 +67,12 @@ describe("With a node down", () => {
       "Writes are blocked: commits stall",
     ]);
     const followers = replicas.map((replica) => ({ ...replica, isLeader: false }));
-    expect(await format("", podNamed("one-0"), followers)).to.deep.equal([
+    expect(await format("", buildPodRef("one-0"), followers)).to.deep.equal([
       "Writes are blocked: there is no leader; writes require 2 of 3 replicas",
     ]);
   });
 
-  it("status takes a finished pod that a drain has deleted for no drift", async () => {
+  it("status doesn't report a completed pod that a drain deleted as drift", async () => {
     const stack = stackOf(statefulSet, objectOf("Pod", "one-trial", { metadata: { labels } }));
     const listDrift = async () =>
       (await stackStatus(await stub.api(), stack)).differences.map(({ object }) => object);
@@ -80,15 +81,14 @@ describe("With a node down", () => {
     expect(await listDrift()).to.deep.equal([]);
   });
 
-  it("a command warns and continues in the leader, or fails at once if its pod is on the node", async () => {
+  it("checkReplicas warns if the command pod is healthy, and throws if it is on the failed node", async () => {
     stub.objects.push(...degraded);
     const api = await stub.api();
-    await checkReplicas(api, { name: "one", pod: podNamed("one-1") }, warn);
+    await checkReplicas(api, { name: "one", pod: buildPodRef("one-1") }, warn);
     expect(warnings.join()).to.match(/^Warning: Replica one-0 is unavailable: node n0 is NotReady/);
-    const error = await checkReplicas(api, { name: "one", pod: podNamed("one-0") }, warn).catch(
-      String,
-    );
-    expect(error).to.match(/can't be reached\.\n.*node n0 is NotReady/);
+    const check = checkReplicas(api, { name: "one", pod: buildPodRef("one-0") }, warn);
+    const { message } = await expectRejection(check, "FrontEndUnreachable");
+    expect(message).to.match(/Front-end one .*\n.*node n0 is NotReady/);
   });
 
   it("doctor fails and names the node, and warns about too few nodes", async () => {
@@ -114,7 +114,7 @@ describe("With a node down", () => {
     expect(small.join()).to.match(/^warning: one has 3 replicas, but only 2 .* would stop the API/);
   });
 
-  it("backup fails at once and deletes its Job if the backup volume is on the node", async () => {
+  it("backup fails immediately and deletes its Job if the backup volume is on the failed node", async () => {
     const cronJob = objectOf("CronJob", "one-backup", {
       metadata: { labels },
       spec: { jobTemplate: { spec: {} } },
@@ -124,21 +124,25 @@ describe("With a node down", () => {
       stub.objects.push(buildJobPod(nameOf(job) ?? ""));
       return job;
     };
-    const [made] = await backUp(
+    const [result] = await backUp(
       await stub.api(),
       stackOf(cronJob),
       () => Promise.reject(new Error("waits")),
       warn,
     );
-    expect(made?.reason).to.contain("PVC data-one-9 is bound to node n0, which is NotReady");
+    expect(result?.reason).to.contain("PVC data-one-9 is bound to node n0, which is NotReady");
     expect(stub.requests.join("\n")).to.match(
       /^DELETE .*jobs\/one-backup-.*propagationPolicy=Background$/m,
     );
   });
 
-  it("backup reports another obstacle at once, and fails after a minute", async () => {
+  it("backup reports any other scheduling problem immediately, and fails after a minute", async () => {
     stub.objects.push(buildJobPod("now"));
-    const check = new SchedulingCheck(await stub.api(), { ...podNamed("now"), kind: "Job" }, warn);
+    const check = new SchedulingCheck(
+      await stub.api(),
+      { ...buildPodRef("now"), kind: "Job" },
+      warn,
+    );
     expect([await check.findFailure(0), await check.findFailure(59)]).to.deep.equal([
       undefined,
       undefined,

@@ -3,24 +3,24 @@ import { obstacleOf, problemOf } from "../../../../../cli/lib/kubernetes/podStat
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { unreadyPods } from "../../../../support/unreadyPods";
 
-const podWith = (status: object): JsonObject =>
+const buildPod = (status: object): JsonObject =>
   JSON.parse(JSON.stringify({ status })) as JsonObject;
 
-describe("Why a pod isn't ready", () => {
+describe("diagnosePod", () => {
   for (const { what, state, text, containers, first = [], conditions = [] } of unreadyPods) {
-    it(`is ${state} for ${what}`, () => {
+    it(`reports "${state}" for ${what}`, () => {
       const statuses = { initContainerStatuses: first, containerStatuses: containers };
-      const found = problemOf(podWith({ ...statuses, conditions }));
-      expect(found?.state).to.equal(state);
-      expect(found?.text).to.contain(text);
-      expect(obstacleOf(found) !== undefined).to.equal(["stuck", "unplaced"].includes(state));
+      const problem = problemOf(buildPod({ ...statuses, conditions }));
+      expect(problem?.state).to.equal(state);
+      expect(problem?.text).to.contain(text);
+      expect(obstacleOf(problem) !== undefined).to.equal(["stuck", "unplaced"].includes(state));
     });
   }
 
-  it("is nothing for one that is ready, whatever happened before", () => {
+  it("reports no problem for a ready pod, despite earlier failures", () => {
     const failed = unreadyPods.find(({ state }) => state === "failed");
     const conditions = [{ type: "Ready", status: "True" }];
-    expect(problemOf(podWith({ containerStatuses: failed?.containers, conditions }))).to.equal(
+    expect(problemOf(buildPod({ containerStatuses: failed?.containers, conditions }))).to.equal(
       undefined,
     );
   });

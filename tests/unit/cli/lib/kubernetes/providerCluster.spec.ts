@@ -15,26 +15,26 @@ const config: JsonObject = {
 };
 const kubeconfig = JSON.stringify(config);
 
-describe("the cluster that a provider leads to", () => {
-  const folder = scratchForEach();
+describe("findProviderCluster", () => {
+  const scratch = scratchForEach();
   const cases: readonly [title: string, inputs: JsonObject, server: string | undefined][] = [
-    ["is that of the current context", { kubeconfig }, "first"],
-    ["may be given as an object", { kubeconfig: config }, "first"],
-    ["may be given as YAML", { kubeconfig: dump(config) }, "first"],
-    ["may be given as a file of the project", { kubeconfig: "own" }, "first"],
-    ["is that of another context", { kubeconfig, context: "two" }, "second"],
-    ["is the named one", { kubeconfig, cluster: "second" }, "second"],
-    ["isn't known of a context that isn't there", { kubeconfig, context: "three" }, undefined],
-    ["isn't known of a cluster that isn't there", { kubeconfig, cluster: "third" }, undefined],
-    ["isn't known without a kubeconfig", { context: "one" }, undefined],
-    ["isn't known of a file that isn't there", { kubeconfig: "other" }, undefined],
-    ["isn't known of a broken text", { kubeconfig: "{ a: [" }, undefined],
+    ["returns the cluster of the current context", { kubeconfig }, "first"],
+    ["accepts a kubeconfig object", { kubeconfig: config }, "first"],
+    ["accepts kubeconfig YAML", { kubeconfig: dump(config) }, "first"],
+    ["accepts a path relative to the project", { kubeconfig: "own" }, "first"],
+    ["honors the context input", { kubeconfig, context: "two" }, "second"],
+    ["honors the cluster input", { kubeconfig, cluster: "second" }, "second"],
+    ["returns undefined for an unknown context", { kubeconfig, context: "three" }, undefined],
+    ["returns undefined for an unknown cluster", { kubeconfig, cluster: "third" }, undefined],
+    ["returns undefined without a kubeconfig", { context: "one" }, undefined],
+    ["returns undefined for a missing file", { kubeconfig: "other" }, undefined],
+    ["returns undefined for invalid YAML", { kubeconfig: "{ a: [" }, undefined],
   ];
   for (const [title, inputs, server] of cases) {
     it(title, () => {
-      folder.write("own", dump(config));
-      const found = server === undefined ? undefined : { server };
-      expect(activeCluster(inputs, folder.path)).to.deep.equal(found);
+      scratch.write("own", dump(config));
+      const expected = server === undefined ? undefined : { server };
+      expect(activeCluster(inputs, scratch.path)).to.deep.equal(expected);
     });
   }
 });

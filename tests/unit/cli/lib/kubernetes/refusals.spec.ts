@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { reasonOf } from "../../../../../cli/lib/kubernetes/responses";
 
-describe("why no connection to a pod opens", () => {
-  for (const [code, words] of [
-    [404, /^the front-end's pod isn't there; .* status says why$/],
-    [403, /^this user may not run commands in pods/],
+describe("describeConnectionError", () => {
+  for (const [code, expected] of [
+    [404, /^the front-end's pod doesn't exist\. Run .* status/],
+    [403, /^the current user can't run commands in pods .*pods\/exec/],
     [500, /^Unexpected server response: 500$/],
   ] as const) {
-    it(`is said for the status ${code}`, () => {
-      expect(reasonOf(new Error(`Unexpected server response: ${code}`))).to.match(words);
+    it(`explains an exec request that is rejected with status ${code}`, () => {
+      expect(reasonOf(new Error(`Unexpected server response: ${code}`))).to.match(expected);
     });
   }
 });

@@ -18,26 +18,32 @@ const verification: JsonObject = {
   },
 };
 
-describe("the pod that reads the backup for a copy", () => {
-  const podFor = (args: JsonObject): JsonObject => {
-    const subject: Subject = {
-      ...{ name: "one", namespace: "cloud", args, verification },
-      ...{ running: release, declared: release },
+describe("backup reader pod", () => {
+  const buildPod = (args: JsonObject): JsonObject => {
+    const target: Subject = {
+      name: "one",
+      namespace: "cloud",
+      args,
+      verification,
+      ...{
+        running: release,
+        declared: release,
+      },
     };
-    return readerOfBackups(subject, verification).pod;
+    return readerOfBackups(target, verification).pod;
   };
 
-  it("has the new image, and ends by itself", () => {
-    const pod = podFor({});
+  it("uses the new image and exits on its own", () => {
+    const pod = buildPod({});
     const [container = {}] = objectsAt(pod, "spec", "containers");
     expect(container).to.deep.include({ image: "cloud/one:7.4.0", command: ["sleep", "10800"] });
     expect(container).not.to.have.property("args");
     expect(textAt(pod, "metadata", "labels", "app")).to.equal("one");
   });
 
-  it("gets migrators by the front-end's proxy", () => {
+  it("downloads migrators through the front-end's proxy", () => {
     const url = "http://proxy.example.net:3128";
-    const [container] = objectsAt(podFor({ internetProxy: { url } }), "spec", "containers");
+    const [container] = objectsAt(buildPod({ internetProxy: { url } }), "spec", "containers");
     expect(objectsAt(container, "env")).to.deep.equal([
       { name: "OPENNEBULA_MIGRATORS_PROXY", value: url },
     ]);

@@ -2,27 +2,27 @@ import { createHash } from "node:crypto";
 import { expect } from "chai";
 import { driverSentences, packagedIn } from "../../../../../../cli/commands/twin/clone/drivers";
 
-const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
-const packaged = (version: string, files: Readonly<Record<string, string>>) =>
+const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
+const buildPackage = (version: string, files: Readonly<Record<string, string>>) =>
   packagedIn(
-    [version, ...Object.entries(files).map(([path, text]) => `${digest(text)}  ${path}`)].join(
+    [version, ...Object.entries(files).map(([path, text]) => `${sha256(text)}  ${path}`)].join(
       "\n",
     ),
   );
 
-describe("a user's own drivers", () => {
+describe("custom driver files", () => {
   const files = ["changed", "kept", "taken", "gone", "new"].map((path) => ({
     path,
     content: "mine",
   }));
-  const before = packaged("7.2.0", { changed: "a", kept: "a", taken: "a", gone: "a" });
-  const after = packaged("7.4.0", { changed: "b", kept: "a", taken: "mine" });
+  const before = buildPackage("7.2.0", { changed: "a", kept: "a", taken: "a", gone: "a" });
+  const after = buildPackage("7.4.0", { changed: "b", kept: "a", taken: "mine" });
 
-  it("are compared with those of both packages", () => {
+  it("are compared with the packaged files of both versions", () => {
     expect(driverSentences(files, before, after)).to.deep.equal([
-      "Your `changed` differs from the new package's, which has changed since 7.2.0: compare the two.",
-      "Your `kept` differs from the new package's.",
-      "Your `gone` replaces a file that 7.4.0 no longer has.",
+      "Your `changed` differs from the packaged file, which has changed since 7.2.0: compare the two.",
+      "Your `kept` differs from the packaged file.",
+      "Your `gone` replaces a file that 7.4.0 no longer includes.",
     ]);
   });
 });

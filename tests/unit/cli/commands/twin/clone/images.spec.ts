@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { provideImages } from "../../../../../../cli/commands/twin/clone/images";
 import type { Subject } from "../../../../../../cli/commands/twin/context";
+import type { User } from "../../../../../../cli/commands/twin/interrupt";
 import { Api } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildOf } from "../../../../../support/declaredStack";
@@ -9,8 +10,8 @@ import { kubeconfigOf } from "../../../../../support/operation";
 import { RegistryStub } from "../../../../../support/registryStub";
 import { scratchForEach } from "../../../../../support/scratch";
 
-describe("the image that a copy needs", () => {
-  const folder = scratchForEach();
+describe("ensureCloneImages", () => {
+  const scratch = scratchForEach();
   const registry = new RegistryStub();
   let host = "";
 
@@ -21,31 +22,40 @@ describe("the image that a copy needs", () => {
     registry.stop();
   });
 
-  /** What Docker is told for a front-end with this image. */
-  async function docker(image: string): Promise<string> {
-    folder.write("bin/docker", `#!/bin/sh\necho "$1 $2 $3 $4" >>"${folder.at("calls")}"\n`, 0o755);
-    const env = { ...process.env, PATH: `${folder.at("bin")}:${process.env["PATH"] ?? ""}` };
+  /** Returns the Docker commands that were run for a front-end with this image. */
+  async function recordDockerCalls(image: string): Promise<string> {
+    scratch.write(
+      "bin/docker",
+      `#!/bin/sh\necho "$1 $2 $3 $4" >>"${scratch.at("calls")}"\n`,
+      0o755,
+    );
+    const env = { ...process.env, PATH: `${scratch.at("bin")}:${process.env["PATH"] ?? ""}` };
     const release = { version: "7.4.0", image };
-    const subject: Subject = {
-      ...{ name: "one", namespace: "one", args: {}, verification: {} },
-      ...{ running: release, declared: release },
+    const target: Subject = {
+      name: "one",
+      namespace: "one",
+      args: {},
+      verification: {},
+      ...{
+        running: release,
+        declared: release,
+      },
     };
     const images = [buildOf(image), buildOf(`${host}/another:1`)];
     const stack = { provider: {}, resources: [], images };
-    const place = { folder: folder.path, env };
-    const user = { say: () => undefined, signal: new AbortController().signal };
-    // A registry brings the image to the cluster, so nobody asks this one.
+    const session: User = { say: () => undefined, signal: new AbortController().signal };
+    // The image is pulled from a registry, so this cluster is never contacted.
     const kubeconfig = JSON.parse(kubeconfigOf("https://127.0.0.1:1")) as JsonObject;
     const login = { kubeconfig, context: "sample", server: "https://127.0.0.1:1" };
     const cluster = { api: await Api.open(login), login };
-    await provideImages(stack, [subject], place, user, cluster);
-    return existsSync(folder.at("calls")) ? readFileSync(folder.at("calls"), "utf8") : "";
+    await provideImages(stack, [target], { folder: scratch.path, env }, session, cluster);
+    return existsSync(scratch.at("calls")) ? readFileSync(scratch.at("calls"), "utf8") : "";
   }
 
-  it("is built and pushed as `up` would, unless the registry has it", async () => {
+  it("builds and pushes an image only if the registry lacks it", async () => {
     registry.images.push("known");
-    expect(await docker(`${host}/one:known`)).to.equal("");
-    expect(await docker(`${host}/one:new`)).to.equal(
+    expect(await recordDockerCalls(`${host}/one:known`)).to.equal("");
+    expect(await recordDockerCalls(`${host}/one:new`)).to.equal(
       `build --tag ${host}/one:new .\npush --quiet ${host}/one:new \n`,
     );
   });

@@ -21,29 +21,39 @@ const args = {
   timeZone: "Europe/Berlin",
 };
 const running = { version: "7.2.0", image: "cloud/one:7.2.0" };
-const subject: Subject = {
-  ...{ name: "one", namespace: "cloud", args, verification: {}, running },
-  declared: { version: "7.4.0", image: "cloud/one:7.4.0", pullSecrets: ["registry"] },
+const target: Subject = {
+  name: "one",
+  namespace: "cloud",
+  args,
+  verification: {},
+  running,
+  declared: {
+    version: "7.4.0",
+    image: "cloud/one:7.4.0",
+    pullSecrets: ["registry"],
+  },
 };
 
-describe("The objects of a twin", () => {
+describe("clone manifests", () => {
   let all: JsonObject[];
   let pod: JsonObject;
-  const home = {
+  const identity = {
     namespace: "one-twin-1",
     credentials: { oneadminPassword: "a-password-1", ...newKeys() },
   };
-  const shape = { stage: "after", image: "cloud/one:7.4.0", isCutOff: true } as const;
-  const container = (name: string): JsonObject | undefined =>
-    objectsAt(pod, "initContainers").find((one) => one["name"] === name);
+  const options = { stage: "after", image: "cloud/one:7.4.0", isCutOff: true } as const;
+  const findInitContainer = (name: string): JsonObject | undefined =>
+    objectsAt(pod, "initContainers").find((container) => container["name"] === name);
 
   before(async () => {
-    const objects = await simulatedObjects("one", nextArgs(subject, home, []), evaluating());
-    all = twinObjects(objects, shape).map((object) => withDatabasePassword(object, "a-password-2"));
+    const objects = await simulatedObjects("one", nextArgs(target, identity, []), evaluating());
+    all = twinObjects(objects, options).map((object) =>
+      withDatabasePassword(object, "a-password-2"),
+    );
     pod = objectAt(all.find(isFrontEnd), "spec", "template", "spec");
   });
 
-  it("know nothing outside of their namespace", () => {
+  it("refer to nothing outside the clone's namespace", () => {
     const text = JSON.stringify(all);
     expect(text).not.to.match(/example\.net|placeholder-for|"cloud"/);
     expect(all.map(kindOf).filter((kind) => /Job|Ingress|Role|Policy/.test(kind))).to.deep.equal(
@@ -51,56 +61,59 @@ describe("The objects of a twin", () => {
     );
   });
 
-  it("cut the pod off before anything else runs in it, and simulate its drivers", () => {
-    const names = objectsAt(pod, "initContainers").map((one) => textAt(one, "name"));
+  it("disable the network before any other container runs, and simulate the drivers", () => {
+    const names = objectsAt(pod, "initContainers").map((container) => textAt(container, "name"));
     expect(names.slice(0, 5)).to.deep.equal(["cut-off", "server", "check", "twin", "prepare"]);
-    expect(objectsAt(container("prepare"), "env")).to.deep.include({
+    expect(objectsAt(findInitContainer("prepare"), "env")).to.deep.include({
       name: "OPENNEBULA_SIMULATION",
       value: "twin",
     });
-    expect(objectAt(container("cut-off"), "securityContext", "capabilities")).to.deep.equal({
-      ...{ drop: ["ALL"], add: ["NET_ADMIN"] },
-    });
+    expect(objectAt(findInitContainer("cut-off"), "securityContext", "capabilities")).to.deep.equal(
+      {
+        drop: ["ALL"],
+        add: ["NET_ADMIN"],
+      },
+    );
   });
 
-  it("have the database in the same pod, where it needs no network", () => {
-    const hosts = objectsAt(pod, "containers").flatMap((one) =>
-      objectsAt(one, "env").filter(({ name }) => name === "OPENNEBULA_DB_HOST"),
+  it("run the database as a sidecar, so that it needs no network", () => {
+    const hosts = objectsAt(pod, "containers").flatMap((container) =>
+      objectsAt(container, "env").filter(({ name }) => name === "OPENNEBULA_DB_HOST"),
     );
     expect(hosts).to.deep.equal([{ name: "OPENNEBULA_DB_HOST", value: "127.0.0.1" }]);
     const volumes = objectsAt(pod, "volumes").map(({ name }) => name);
     const mounts = ["server", "twin"].flatMap((name) =>
-      objectsAt(container(name), "volumeMounts").map((mount) => mount["name"]),
+      objectsAt(findInitContainer(name), "volumeMounts").map((mount) => mount["name"]),
     );
-    const logins = all.map((one) => textAt(one, "stringData", "password")).filter(Boolean);
-    expect(logins).to.deep.equal(["a-password-2", "a-password-2"]);
+    const passwords = all.map((object) => textAt(object, "stringData", "password")).filter(Boolean);
+    expect(passwords).to.deep.equal(["a-password-2", "a-password-2"]);
     expect(JSON.stringify(all)).to.contain("PASSWORD('a-password-2')");
     expect(volumes).to.include.members(mounts);
     expect(new Set(volumes).size).to.equal(volumes.length);
   });
 
-  it("take no room that the front-end itself needs", () => {
-    const requests = objectsAt(pod, "containers").map((one) =>
-      textAt(one, "resources", "requests", "cpu"),
+  it("request minimal CPU and the default storage size", () => {
+    const requests = objectsAt(pod, "containers").map((container) =>
+      textAt(container, "resources", "requests", "cpu"),
     );
     expect([...new Set(requests)]).to.deep.equal(["10m"]);
-    const [claim] = objectsAt(all.find(isFrontEnd), "spec", "volumeClaimTemplates");
-    expect(textAt(claim, "spec", "resources", "requests", "storage")).to.equal("20Gi");
+    const [pvcTemplate] = objectsAt(all.find(isFrontEnd), "spec", "volumeClaimTemplates");
+    expect(textAt(pvcTemplate, "spec", "resources", "requests", "storage")).to.equal("20Gi");
   });
 
-  it("get their images as the front-end does", () => {
+  it("use the front-end's image pull Secrets", () => {
     expect(pod["imagePullSecrets"]).to.deep.equal([{ name: "registry" }]);
   });
 
-  it("run neither hooks nor consoles", () => {
+  it("omit the hem and guacd containers", () => {
     const names = objectsAt(pod, "containers").map(({ name }) => name);
     expect(names).to.include("fireedge").and.not.to.include.members(["hem", "guacd"]);
   });
 
-  it("begin with the release that runs, without the settings for the next one", () => {
-    const former = formerArgs(subject, running, home);
-    expect(former).to.deep.include({ version: "7.2.0", timeZone: "Europe/Berlin" });
-    expect(former).not.to.have.any.keys("settings", "hypervisors", "recovery", "backup");
-    expect(former["storage"]).to.deep.equal({ retain: false, storageClass: "fast" });
+  it("start from the running release, without the settings for the new release", () => {
+    const current = formerArgs(target, running, identity);
+    expect(current).to.deep.include({ version: "7.2.0", timeZone: "Europe/Berlin" });
+    expect(current).not.to.have.any.keys("settings", "hypervisors", "recovery", "backup");
+    expect(current["storage"]).to.deep.equal({ retain: false, storageClass: "fast" });
   });
 });

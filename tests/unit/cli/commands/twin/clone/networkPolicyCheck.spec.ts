@@ -1,14 +1,16 @@
 import { expect } from "chai";
 import { closesNetwork } from "../../../../../../cli/commands/twin/clone/networkPolicyCheck";
+import type { User } from "../../../../../../cli/commands/twin/interrupt";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { expectRejection } from "../../../../../support/errors";
 
 const running = {
   status: { podIP: "192.0.2.1", containerStatuses: [{ name: "check", state: { running: {} } }] },
 };
 
-describe("the check of a cluster's network", () => {
-  /** `reaches` says whether one pod reaches the other, with and without a policy. */
-  async function tried(reaches: (isClosed: boolean) => boolean): Promise<string> {
+describe("verifyNetworkPolicies", () => {
+  /** `reaches` decides whether the probe connects, depending on whether the policy has been applied. */
+  function verify(reaches: (hasPolicy: boolean) => boolean): Promise<boolean> {
     const applied: JsonObject[] = [];
     const api = {
       create: (object: JsonObject) => Promise.resolve(object),
@@ -18,16 +20,19 @@ describe("the check of a cluster's network", () => {
       remove: () => Promise.resolve(),
     };
     const release = { version: "7.4.0", image: "one:7.4.0" };
-    const user = { say: () => undefined, signal: new AbortController().signal };
-    return closesNetwork({ api, user }, "one-twin-1", release, 0).then(String, String);
+    const user: User = { say: () => undefined, signal: new AbortController().signal };
+    return closesNetwork({ api, user }, "one-twin-1", release, 0);
   }
 
-  it("shows that policies close it, or that nothing does", async () => {
-    expect(await tried((isClosed) => !isClosed)).to.equal("true");
-    expect(await tried(() => true)).to.contain("doesn't enforce NetworkPolicies either");
+  it("returns true if the policy blocks the probe, and throws if it doesn't", async () => {
+    expect(await verify((hasPolicy) => !hasPolicy)).to.equal(true);
+    await expectRejection(
+      verify(() => true),
+      "NetworkPolicyNotEnforced",
+    );
   });
 
-  it("shows nothing where pods never reach each other", async () => {
-    expect(await tried(() => false)).to.equal("false");
+  it("returns false if the pods can't connect even without a policy", async () => {
+    expect(await verify(() => false)).to.equal(false);
   });
 });

@@ -1,30 +1,32 @@
 import { expect } from "chai";
 import { Patience } from "../../../../../../cli/commands/twin/clone/waitForPod";
+import { expectError } from "../../../../../support/errors";
 
-const full = "no node takes the pod";
+const unschedulable = "unschedulable: insufficient memory";
 
-describe("the patience with a copy that can't start", () => {
-  it("is silent at first, says each reason once, and ends", () => {
-    const said: string[] = [];
-    const patience = new Patience((text) => void said.push(text));
-    const bear = (seconds: number, obstacle: string | undefined = full): void => {
-      patience.bear(obstacle, seconds * 1000);
+describe("BlockedPodTimer", () => {
+  it("stays silent at first, logs each blocker once, and times out", () => {
+    const logged: string[] = [];
+    const timer = new Patience((text) => void logged.push(text));
+    const updateAt = (seconds: number, blocker: string | undefined = unschedulable): void => {
+      timer.bear(blocker, seconds * 1000);
     };
-    bear(0);
-    bear(4);
-    expect(said).to.deep.equal([]);
-    for (const seconds of [6, 7, 299]) bear(seconds);
-    expect(said).to.deep.equal([`The copy waits: ${full}`]);
-    expect(() => {
-      bear(300);
-    }).to.throw(`The copy can't start: ${full}`);
+    updateAt(0);
+    updateAt(4);
+    expect(logged).to.deep.equal([]);
+    for (const seconds of [6, 7, 299]) updateAt(seconds);
+    expect(logged).to.deep.equal([`The clone is waiting: ${unschedulable}`]);
+    const error = expectError(() => {
+      updateAt(300);
+    }, "CloneStartTimeout");
+    expect(error.message).to.contain(unschedulable);
   });
 
-  it("begins anew once the obstacle is gone", () => {
-    const patience = new Patience(() => undefined);
-    patience.bear(full, 0);
-    patience.bear(undefined, 200_000);
-    patience.bear(full, 400_000);
-    patience.bear(full, 690_000);
+  it("resets when the blocker disappears", () => {
+    const timer = new Patience(() => undefined);
+    timer.bear(unschedulable, 0);
+    timer.bear(undefined, 200_000);
+    timer.bear(unschedulable, 400_000);
+    timer.bear(unschedulable, 690_000);
   });
 });

@@ -5,40 +5,47 @@ import {
   migratorSentences,
 } from "../../../../../../cli/commands/twin/report/databaseLog";
 
-const at = (second: number, text: string): string =>
+const buildLogLine = (second: number, text: string): string =>
   `2026-12-22T03:00:${String(second).padStart(2, "0")}.5Z ${text}`;
 
 const upgraded = [
-  at(1, "database: the database is of OpenNebula 7.2.0, and this image's is 7.4.0: upgrading it"),
-  at(2, "Version read:"),
-  at(2, "Shared tables 7.2.0 : Database migrated from 7.0.0 to 7.2.0"),
-  at(2, ">>> Running migrators for shared tables"),
-  at(3, "  > Running migrator /usr/lib/one/ruby/onedb/shared/7.2.0_to_7.4.0.rb"),
-  at(4, "Total time: 2.10s"),
-  at(5, ""),
+  buildLogLine(
+    1,
+    "database: the database is of OpenNebula 7.2.0, and this image's is 7.4.0: upgrading it",
+  ),
+  buildLogLine(2, "Version read:"),
+  buildLogLine(2, "Shared tables 7.2.0 : Database migrated from 7.0.0 to 7.2.0"),
+  buildLogLine(2, ">>> Running migrators for shared tables"),
+  buildLogLine(3, "  > Running migrator /usr/lib/one/ruby/onedb/shared/7.2.0_to_7.4.0.rb"),
+  buildLogLine(4, "Total time: 2.10s"),
+  buildLogLine(5, ""),
 ];
-const end = at(
+const end = buildLogLine(
   42,
   "database: the database is upgraded from 7.2.0 to 7.4.0; as it was, it is in a.db",
 );
 
-describe("the log of a database's upgrade", () => {
-  it("tells how long it took", () => {
-    const log = [...upgraded, at(9, "Total errors found: 0"), end].join("\n");
+describe("database upgrade log", () => {
+  it("yields the duration of the upgrade", () => {
+    const log = [...upgraded, buildLogLine(9, "Total errors found: 0"), end].join("\n");
     expect(databaseUpgrade(log)).to.deep.equal({ seconds: 41, repaired: [], left: [] });
   });
 
-  it("has the errors that were repaired, and those that weren't", () => {
+  it("yields the repaired and the unrepaired fsck errors", () => {
     const errors = ["Image 5 has RUNNING_VMS 2, is 1", "[UNREPAIRED] VM 7 has no host"];
-    const log = [...upgraded, ...errors.map((text) => at(8, text)), at(9, "Total errors found: 2")];
+    const log = [
+      ...upgraded,
+      ...errors.map((text) => buildLogLine(8, text)),
+      buildLogLine(9, "Total errors found: 2"),
+    ];
     expect(databaseUpgrade([...log, end].join("\n"))).to.deep.include({
       repaired: ["Image 5 has RUNNING_VMS 2, is 1"],
       left: ["VM 7 has no host"],
     });
   });
 
-  it("has nothing of an upgrade that wasn't needed, or didn't end", () => {
-    expect(databaseUpgrade(at(1, "oned starts"))).to.equal(undefined);
+  it("yields nothing if the upgrade wasn't needed or didn't finish", () => {
+    expect(databaseUpgrade(buildLogLine(1, "oned starts"))).to.equal(undefined);
     expect(databaseUpgrade(upgraded.join("\n"))).to.equal(undefined);
   });
 
@@ -46,7 +53,7 @@ describe("the log of a database's upgrade", () => {
     ["7143", "feature_6648", 115],
     ["7144", "feature_6723", 322],
   ] as const) {
-    it(`names the step that failed in OpenNebula/one#${issue}, and what to do`, () => {
+    it(`yields the failed migration step and a hint for OpenNebula/one#${issue}`, () => {
       const file = "/usr/lib/one/ruby/onedb/local/6.10.0_to_7.0.0.rb";
       const log = [
         "undefined method `[]=' for nil:NilClass",
@@ -55,9 +62,9 @@ describe("the log of a database's upgrade", () => {
         `${file}:85:in \`up'`,
         "/usr/lib/one/ruby/onedb/onedb.rb:413:in `apply_migrators'",
       ];
-      const found = failedMigrator(log.map((text) => at(3, text)).join("\n"));
-      expect(found).to.deep.equal({ file: "6.10.0_to_7.0.0.rb", line, step });
-      expect(found && migratorSentences(found).join(" ")).to.contain(`issues/${issue}`);
+      const failure = failedMigrator(log.map((text) => buildLogLine(3, text)).join("\n"));
+      expect(failure).to.deep.equal({ file: "6.10.0_to_7.0.0.rb", line, step });
+      expect(failure && migratorSentences(failure).join(" ")).to.contain(`issues/${issue}`);
     });
   }
 });

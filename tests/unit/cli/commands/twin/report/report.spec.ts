@@ -3,7 +3,7 @@ import { forecastText, type Success } from "../../../../../../cli/commands/twin/
 
 const now = new Date("2026-12-22T12:00:00Z");
 const backup = { time: "2026-12-22T03:12:09Z", version: "7.2.0", seconds: 3 };
-const same = (count: number) => ({ same: count, others: [] });
+const unchanged = (count: number) => ({ same: count, others: [] });
 const success: Success = {
   version: "7.2.0",
   next: "7.4.0",
@@ -11,54 +11,56 @@ const success: Success = {
   isCutOff: true,
   outage: 54.7,
   database: { seconds: 41.2, repaired: [], left: [] },
-  compared: { vm: same(212), vn: same(37), user: same(1), host: same(8) },
-  drivers: ["Your `vmm/kvm/migrate` differs from the new package's."],
+  compared: { vm: unchanged(212), vn: unchanged(37), user: unchanged(1), host: unchanged(8) },
+  drivers: ["Your `vmm/kvm/migrate` differs from the packaged file."],
   wayBack: 38.2,
 };
 
-describe("the forecast of an upgrade", () => {
-  it("is one short text", () => {
+describe("upgrade test report", () => {
+  it("summarizes a successful upgrade in one paragraph", () => {
     expect(forecastText(success, now)).to.equal(
-      "7.2.0 → 7.4.0, tried on the backup of 03:12 UTC: database 41 s, nothing repaired. " +
-        "212 machines, 37 networks and 1 user are unchanged. " +
-        "Your `vmm/kvm/migrate` differs from the new package's. " +
-        "The API will be away for about 55 s. Rollback tested: 38 s.",
+      "7.2.0 → 7.4.0, tested on the backup from 03:12 UTC: database 41 s, nothing repaired. " +
+        "212 VMs, 37 networks and 1 user are unchanged. " +
+        "Your `vmm/kvm/migrate` differs from the packaged file. " +
+        "Expected API downtime: about 55 s. Rollback tested: 38 s.",
     );
   });
 
-  it("names what was repaired, what differs, and a way back that fails", () => {
+  it("lists repairs, changed objects, a failed rollback and weaker isolation", () => {
     const text = forecastText(
       {
         ...success,
         backup: { ...backup, time: "2026-12-20T03:12:09Z" },
         isCutOff: false,
         database: { seconds: 0.2, repaired: ["Image 5"], left: ["VM 7"] },
-        compared: { vm: { same: 1, others: ["web1 (MEMORY changed)"] }, host: same(8) },
-        wayBack: "oned: it ended.",
+        compared: { vm: { same: 1, others: ["web1 (MEMORY changed)"] }, host: unchanged(8) },
+        wayBack: "oned: exited.",
       },
       now,
     );
-    expect(text).to.contain("the backup of 2026-12-20 03:12 UTC: database 1 s, repaired: Image 5");
+    expect(text).to.contain(
+      "the backup from 2026-12-20 03:12 UTC: database 1 s, repaired: Image 5",
+    );
     expect(text).to.contain("not repaired: VM 7.");
-    expect(text).to.contain("1 machine changed: web1 (MEMORY changed).");
-    expect(text).to.contain("Rollback fails: oned: it ended.");
-    expect(text).to.match(/NetworkPolicy closed it, if the cluster enforces those/);
+    expect(text).to.contain("1 VM changed: web1 (MEMORY changed).");
+    expect(text).to.contain("Rollback failed: oned: exited.");
+    expect(text).to.match(/NetworkPolicy isolated it, provided that the cluster enforces/);
     const closed = { ...success, isCutOff: false, isClosed: true };
-    expect(forecastText(closed, now)).to.match(/NetworkPolicy closed it, and it had neither keys/);
+    expect(forecastText(closed, now)).to.match(/NetworkPolicy isolated it\. The clone had no keys/);
   });
 
-  it("says that several replicas are away for longer than the one of the copy", () => {
+  it("predicts a longer downtime for several replicas", () => {
     expect(forecastText({ ...success, replicas: 3 }, now)).to.contain(
-      "away for about 55 s, and up to a minute longer since it has 3 replicas.",
+      "about 55 s, or up to a minute longer with 3 replicas.",
     );
   });
 
-  it("says why an upgrade fails, and that the front-end runs on", () => {
+  it("reports why an upgrade failed, and that the front-end is unaffected", () => {
     const failure = ["The database can't be upgraded: it is damaged."];
     const text = forecastText({ version: "7.2.0", backup, isCutOff: true, failure }, now);
     expect(text).to.equal(
-      "The upgrade from 7.2.0 fails on the backup of 03:12 UTC. The database can't be upgraded: it is damaged. " +
-        "Your front-end runs on, and nothing of it was changed.",
+      "The upgrade from 7.2.0 failed on the backup from 03:12 UTC. The database can't be upgraded: it is damaged. " +
+        "Your front-end is still running and wasn't modified.",
     );
   });
 });

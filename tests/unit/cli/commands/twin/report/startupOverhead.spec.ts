@@ -1,20 +1,24 @@
 import { expect } from "chai";
 import { ownSeconds } from "../../../../../../cli/commands/twin/report/startupOverhead";
 
-const startOf = (name: string, second: number) => {
+const buildStatus = (name: string, second: number) => {
   const startedAt = `2026-12-22T03:00:0${second}Z`;
   return { name, state: { terminated: { startedAt } } };
 };
 const pod = {
   status: {
-    initContainerStatuses: [startOf("cut-off", 1), startOf("twin", 3), startOf("prepare", 4)],
+    initContainerStatuses: [
+      buildStatus("cut-off", 1),
+      buildStatus("twin", 3),
+      buildStatus("prepare", 4),
+    ],
   },
 };
 const log = `2026-12-22T03:00:05.1Z prepare: simulating the drivers
 2026-12-22T03:00:06.6Z prepare: the drivers are simulated`;
 
-describe("the time that only a copy needs to start", () => {
-  it("is what comes before the front-end's own containers, and the simulation of drivers", () => {
+describe("getStartupOverhead", () => {
+  it("sums the clone-only init containers and the setup of simulated drivers", () => {
     expect(ownSeconds(pod, "after", log)).to.equal(4.5);
     expect(ownSeconds(pod, "back", log)).to.equal(3.5);
     expect(ownSeconds(pod, "after", "")).to.equal(3);

@@ -5,10 +5,11 @@ import { findLogin } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig"
 import { Api } from "../../../../../../cli/lib/kubernetes/client";
 import { type JsonObject, objectAt, valueAt } from "../../../../../../cli/lib/util/json";
 import { ApiStub } from "../../../../../support/apiStub";
+import { expectRejection } from "../../../../../support/errors";
 import { scratchForEach } from "../../../../../support/scratch";
 
-/** A cluster that takes one token. */
-class GuardedCluster extends ApiStub {
+/** An API server stub that accepts only one token. */
+class AuthenticatingApiStub extends ApiStub {
   token = "1";
   groups: unknown;
 
@@ -27,9 +28,9 @@ class GuardedCluster extends ApiStub {
   }
 }
 
-describe("the login of a kubeconfig's user", () => {
-  const folder = scratchForEach();
-  const cluster = new GuardedCluster();
+describe("kubeconfig user authentication", () => {
+  const scratch = scratchForEach();
+  const cluster = new AuthenticatingApiStub();
   beforeEach(async () => {
     cluster.token = "1";
     await cluster.start();
@@ -38,109 +39,114 @@ describe("the login of a kubeconfig's user", () => {
     cluster.stop();
   });
 
-  /** A kubeconfig of people: some keys stand twice, and the plugin is named from its folder. */
+  /** Opens a client from an untidy kubeconfig: UTF-16, with duplicate keys and a relative plugin path. */
   function open(user: string, more = ""): Promise<Api> {
     const text =
       `apiVersion: v1\nkind: Config\nkind: Config\ncurrent-context: work\n` +
       `clusters:\n- name: work\n  cluster: { server: "${cluster.address}"${more} }\n- name: broken\n` +
       `contexts:\n- name: work\n  context: { cluster: work, user: me }\nusers:\n- name: me\n  user:\n${user}`;
-    const KUBECONFIG = folder.write("logins/config", Buffer.from(`\uFEFF${text}`, "utf16le"));
-    return Api.open(findLogin({}, { folder: folder.path, env: { KUBECONFIG } }));
+    const KUBECONFIG = scratch.write("logins/config", Buffer.from(`\uFEFF${text}`, "utf16le"));
+    return Api.open(findLogin({}, { folder: scratch.path, env: { KUBECONFIG } }));
   }
 
-  /** A plugin whose tokens are the number of its starts. */
-  function plugin(status = ""): string {
+  /** Writes an exec plugin whose token is the number of times it has run, and returns its kubeconfig entry. */
+  function writePlugin(status = ""): string {
     const program =
       `#!/bin/sh\ncd "$(dirname "$0")" && echo >>starts\n` +
       `echo "{\\"status\\":{\\"token\\":\\"$(wc -l <starts | tr -d ' ')\\"${status}}}"\n`;
-    folder.write("logins/bin/plugin", program, 0o755);
+    scratch.write("logins/bin/plugin", program, 0o755);
     return "    exec: { command: bin/plugin, apiVersion: client.authentication.k8s.io/v1 }\n";
   }
 
-  const starts = (): number => readFileSync(folder.at("logins/bin/starts"), "utf8").length;
-  const askOften = (api: Api) =>
+  const countRuns = (): number => readFileSync(scratch.at("logins/bin/starts"), "utf8").length;
+  const sendManyRequests = (api: Api) =>
     Promise.all(Array.from({ length: 15 }, () => api.list("v1", "Pod", "one")));
 
-  it("starts its plugin once, for all clients and requests", async () => {
-    const user = plugin();
-    await askOften(await open(user));
+  it("runs an exec plugin once for all clients and requests", async () => {
+    const user = writePlugin();
+    await sendManyRequests(await open(user));
     expect(await (await open(user)).version()).to.equal("v1.34.1");
-    expect(starts()).to.equal(1);
+    expect(countRuns()).to.equal(1);
   });
 
-  it("starts it again when the server refuses the token, and gives up if it refuses that as well", async () => {
-    const api = await open(plugin());
-    await askOften(api);
+  it("reruns the plugin after a 401, and gives up if the new token is rejected too", async () => {
+    const api = await open(writePlugin());
+    await sendManyRequests(api);
     cluster.token = "2";
-    await askOften(api);
-    expect(starts()).to.equal(2);
+    await sendManyRequests(api);
+    expect(countRuns()).to.equal(2);
     cluster.token = "none";
-    const refused = await Promise.allSettled([api.version(), api.version()]);
-    expect(refused.map(({ status }) => status)).to.deep.equal(["rejected", "rejected"]);
+    const results = await Promise.allSettled([api.version(), api.version()]);
+    expect(results.map(({ status }) => status)).to.deep.equal(["rejected", "rejected"]);
     await api.version().catch(() => undefined);
-    expect(starts()).to.equal(3);
+    expect(countRuns()).to.equal(3);
   });
 
-  it("starts it again when the token expires", async () => {
-    const api = await open(plugin(',\\"expirationTimestamp\\":\\"2020-01-01T00:00:00Z\\"'));
+  it("reruns the plugin when the token expires", async () => {
+    const api = await open(writePlugin(',\\"expirationTimestamp\\":\\"2020-01-01T00:00:00Z\\"'));
     cluster.token = "2";
     expect(await api.version()).to.equal("v1.34.1");
   });
 
-  it("starts no plugin for who has a token", async () => {
-    const api = await open(`    token: "1"\n${plugin()}`);
+  it("skips the plugin if the user has a static token", async () => {
+    const api = await open(`    token: "1"\n${writePlugin()}`);
     expect(await api.version()).to.equal("v1.34.1");
-    expect(existsSync(folder.at("logins/bin/starts"))).to.equal(false);
+    expect(existsSync(scratch.at("logins/bin/starts"))).to.equal(false);
   });
 
-  it("tells a plugin of the cluster, with the plugin's own settings", async () => {
+  it("passes the cluster information and the exec extension to the plugin", async () => {
     const extension = `{ name: client.authentication.k8s.io/exec, extension: { audience: one } }`;
     const more = `, certificate-authority: ca.pem, extensions: [${extension}]`;
-    folder.write("logins/ca.pem", "text");
-    const user = plugin()
+    scratch.write("logins/ca.pem", "text");
+    const user = writePlugin()
       .replace("{ ", "{ provideClusterInfo: true, ")
       .replace(/plugin/, "asks");
-    folder.write(
+    scratch.write(
       "logins/bin/asks",
       `#!/bin/sh\ncd "$(dirname "$0")" && echo "$KUBERNETES_EXEC_INFO" >info && ./plugin\n`,
       0o755,
     );
     await open(user, more);
-    const info = JSON.parse(readFileSync(folder.at("logins/bin/info"), "utf8")) as JsonObject;
-    const told = objectAt(info, "spec", "cluster");
-    expect(told["config"]).to.deep.equal({ audience: "one" });
-    expect(told["certificate-authority-data"]).to.equal(Buffer.from("text").toString("base64"));
+    const info = JSON.parse(readFileSync(scratch.at("logins/bin/info"), "utf8")) as JsonObject;
+    const clusterInfo = objectAt(info, "spec", "cluster");
+    expect(clusterInfo["config"]).to.deep.equal({ audience: "one" });
+    expect(clusterInfo["certificate-authority-data"]).to.equal(
+      Buffer.from("text").toString("base64"),
+    );
     expect(valueAt(info, "spec", "interactive")).to.be.a("boolean");
   });
 
-  it("says what is wrong with a plugin", async () => {
-    const said = (user: string) => open(user).then(() => "", String);
-    expect(
-      await said("    exec: { command: no-such-plugin, installHint: get it from the intranet }\n"),
-    ).to.match(/no-such-plugin doesn't start .*the intranet/);
-    folder.write("logins/fails.sh", "#!/bin/sh\nexit 3\n", 0o755);
-    expect(await said("    exec: { command: ./fails.sh }\n")).to.contain("failed with code 3");
+  it("reports a plugin that is missing or fails", async () => {
+    const exec = "    exec: { command: no-such-plugin, installHint: get it from the intranet }\n";
+    const missing = await expectRejection(open(exec), "ExecPluginNotFound");
+    expect(missing.message).to.match(/no-such-plugin .*the intranet/);
+    scratch.write("logins/fails.sh", "#!/bin/sh\nexit 3\n", 0o755);
+    const failed = await expectRejection(
+      open("    exec: { command: ./fails.sh }\n"),
+      "ExecPluginFailed",
+    );
+    expect(failed.message).to.contain("code 3");
   });
 
-  it("may be a file, whose token changes", async () => {
-    folder.write("logins/token", "1\n");
+  it("rereads a token file for each request", async () => {
+    scratch.write("logins/token", "1\n");
     const api = await open("    tokenFile: token\n");
     expect(await api.version()).to.equal("v1.34.1");
-    folder.write("logins/token", "2\n");
+    scratch.write("logins/token", "2\n");
     cluster.token = "2";
     expect(await api.version()).to.equal("v1.34.1");
   });
 
-  it("may act as somebody else", async () => {
+  it("impersonates a user and a group", async () => {
     const api = await open("    token: '1'\n    as: boss\n    as-groups: [system:masters]\n");
     expect(await api.version()).to.equal("v1.34.1");
     expect(cluster.groups).to.equal("system:masters");
   });
 
-  it("may act as a member of several groups, each in a header of its own", async () => {
+  it("sends a separate impersonation header for each group", async () => {
     const api = await open("    token: '1'\n    as: boss\n    as-groups: [a, b, c]\n");
     await api.version();
-    // Node joins several headers with a space behind the comma.
+    // Node.js joins repeated headers with a comma and a space.
     expect(cluster.groups).to.equal("a, b, c");
   });
 });

@@ -6,11 +6,12 @@ import {
   loginName,
   type ProviderSettings,
 } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
+import { expectError } from "../../../../../support/errors";
 import { kubeconfigOf, Operation } from "../../../../../support/operation";
 
-const two = kubeconfigOf("https://two", "two");
+const secondConfig = kubeconfigOf("https://two", "two");
 
-describe("the cluster that the Kubernetes provider takes", () => {
+describe("kubeconfig context resolution", () => {
   const operation = new Operation();
 
   before(() => {
@@ -20,51 +21,68 @@ describe("the cluster that the Kubernetes provider takes", () => {
     operation.write("empty", "");
   });
 
-  /** Names the cluster, or says why there is none. `files` are those of KUBECONFIG. */
-  function cluster(settings: ProviderSettings, files: readonly string[] = ["kubeconfig"]): string {
+  /** Resolves and formats the context. `files` are the entries of KUBECONFIG. */
+  function resolveContext(
+    settings: ProviderSettings,
+    files: readonly string[] = ["kubeconfig"],
+  ): string {
     const KUBECONFIG = files.map((file) => join(operation.folder, file)).join(delimiter);
-    const place = {
-      folder: join(operation.folder, "program"),
-      env: { HOME: operation.home, KUBECONFIG },
-    };
-    try {
-      return loginName(findLogin(settings, place));
-    } catch (error) {
-      return String(error);
-    }
+    const env = { HOME: operation.home, KUBECONFIG };
+    return loginName(findLogin(settings, { folder: join(operation.folder, "program"), env }));
   }
 
-  it("is that of the current context, unless the settings have another", () => {
-    expect(cluster({})).to.equal('kube context "one" (https://one)');
-    expect(cluster({ context: "gone" })).to.contain('no context "gone" in it');
+  it("uses the current context unless the settings select another", () => {
+    expect(resolveContext({})).to.equal('kube context "one" (https://one)');
+    const error = expectError(() => resolveContext({ context: "gone" }), "NoCluster");
+    expect(error.message).to.contain('context "gone"');
   });
 
-  it("comes from the first file of KUBECONFIG that has the name", () => {
-    expect(cluster({}, ["gone", "kubeconfig", "third", "program/own"])).to.contain("https://one");
-    expect(cluster({ context: "two" }, ["kubeconfig", "program/own"])).to.contain("https://two");
-    expect(cluster({}, ["gone"])).to.contain("There is no cluster to connect to");
+  it("uses the first file in KUBECONFIG that defines the context", () => {
+    expect(resolveContext({}, ["gone", "kubeconfig", "third", "program/own"])).to.contain(
+      "https://one",
+    );
+    expect(resolveContext({ context: "two" }, ["kubeconfig", "program/own"])).to.contain(
+      "https://two",
+    );
+    expectError(() => resolveContext({}, ["gone"]), "NoCluster");
   });
 
-  it("isn't in a folder", () => {
-    expect(cluster({}, ["program"])).to.match(/program isn't a file; name the kubeconfig itself/);
+  it("rejects a directory in KUBECONFIG", () => {
+    const error = expectError(() => resolveContext({}, ["program"]), "KubeconfigUnreadable");
+    expect(error.message).to.match(/program isn't a file.* KUBECONFIG/);
   });
 
-  it("is that of a kubeconfig's text, or of its file as the program sees it", () => {
+  it("accepts kubeconfig content, or a path relative to the program or the home directory", () => {
     const home = join(relative(userInfo().homedir, operation.folder), "program", "own");
-    for (const kubeconfig of [two, "own", join(operation.folder, "program/own"), `~/${home}`]) {
-      expect(cluster({ kubeconfig }), kubeconfig).to.equal('kube context "two" (https://two)');
+    for (const kubeconfig of [
+      secondConfig,
+      "own",
+      join(operation.folder, "program/own"),
+      `~/${home}`,
+    ]) {
+      expect(resolveContext({ kubeconfig }), kubeconfig).to.equal(
+        'kube context "two" (https://two)',
+      );
     }
   });
 
-  it("is named where the settings lead to a file that is none", () => {
-    expect(cluster({ kubeconfig: "." })).to.match(/isn't a file; .* in kubernetes:kubeconfig/);
-    expect(cluster({ kubeconfig: "../empty" })).to.match(/empty isn't a kubeconfig; name another/);
+  it("names the setting that points to something other than a kubeconfig", () => {
+    const directory = expectError(
+      () => resolveContext({ kubeconfig: "." }),
+      "KubeconfigUnreadable",
+    );
+    expect(directory.message).to.contain("kubernetes:kubeconfig");
+    const empty = expectError(
+      () => resolveContext({ kubeconfig: "../empty" }),
+      "InvalidKubeconfig",
+    );
+    expect(empty.message).to.match(/empty isn't a kubeconfig.* kubernetes:kubeconfig/);
   });
 
-  it("may be another one than the context's", () => {
-    const both = JSON.parse(two) as { clusters: object[] };
+  it("lets the cluster setting override the context's cluster", () => {
+    const both = JSON.parse(secondConfig) as { clusters: object[] };
     both.clusters.push({ name: "spare", cluster: { server: "https://spare" } });
-    expect(cluster({ kubeconfig: JSON.stringify(both), cluster: "spare" })).to.contain(
+    expect(resolveContext({ kubeconfig: JSON.stringify(both), cluster: "spare" })).to.contain(
       "https://spare",
     );
   });
@@ -76,10 +94,10 @@ describe("the cluster that the Kubernetes provider takes", () => {
     "canary-token",
     "- canary-token",
   ]) {
-    it(`isn't found, and its kubeconfig not shown: ${JSON.stringify(kubeconfig)}`, () => {
-      const said = cluster({ kubeconfig });
-      expect(said).to.contain("is neither a file, relative to the program's folder");
-      expect(said).not.to.contain("canary-token").and.not.to.contain("program/own");
+    it(`rejects an invalid kubeconfig without revealing it: ${JSON.stringify(kubeconfig)}`, () => {
+      const { message } = expectError(() => resolveContext({ kubeconfig }), "InvalidKubeconfig");
+      expect(message).to.contain("is neither a file path");
+      expect(message).not.to.contain("canary-token").and.not.to.contain("program/own");
     });
   }
 });

@@ -11,8 +11,8 @@ import { kubeconfigOf } from "../../../../../support/operation";
 const server = "https://api.cloud.example:6443";
 const proxyAddress = "http://proxy.example:3128";
 
-describe("the proxy to a cluster", () => {
-  for (const [NO_PROXY, at = server] of [
+describe("API server proxy", () => {
+  for (const [NO_PROXY, url = server] of [
     ["cloud.example"],
     [".cloud.example"],
     ["other.example, API.cloud.example"],
@@ -25,8 +25,8 @@ describe("the proxy to a cluster", () => {
     ["", "https://127.0.0.1:6443"],
     ["", "http://api.cloud.example"],
   ]) {
-    it(`isn't used for ${at} with NO_PROXY=${NO_PROXY}`, () => {
-      expect(proxyFor(at, { HTTPS_PROXY: proxyAddress, NO_PROXY })).to.equal(undefined);
+    it(`isn't used for ${url} with NO_PROXY=${NO_PROXY}`, () => {
+      expect(proxyFor(url, { HTTPS_PROXY: proxyAddress, NO_PROXY })).to.equal(undefined);
     });
   }
 
@@ -47,7 +47,7 @@ describe("the proxy to a cluster", () => {
 
   const cluster = clusterForEach();
 
-  it("isn't needed for a server whose address has capitals, or no scheme", async () => {
+  it("connects directly to a server URL in uppercase or without a scheme", async () => {
     for (const address of [cluster.address.toUpperCase(), cluster.address.slice(7)]) {
       const kubeconfig = JSON.parse(kubeconfigOf(address)) as JsonObject;
       const api = await Api.open({ kubeconfig, context: "sample", server: address });
@@ -55,13 +55,13 @@ describe("the proxy to a cluster", () => {
     }
   });
 
-  it("may stand in the kubeconfig, and is asked for the server", async () => {
-    const asked: string[] = [];
+  it("tunnels through the kubeconfig's proxy-url", async () => {
+    const targets: string[] = [];
     const proxy = createServer().on("connect", (request, socket) => {
-      asked.push(request.url ?? "");
-      const way = connect(Number(new URL(cluster.address).port), "127.0.0.1", () => {
+      targets.push(request.url ?? "");
+      const upstream = connect(Number(new URL(cluster.address).port), "127.0.0.1", () => {
         socket.write("HTTP/1.1 200 OK\r\n\r\n");
-        socket.pipe(way).pipe(socket);
+        socket.pipe(upstream).pipe(socket);
       });
     });
     const address = await listen(proxy);
@@ -72,7 +72,7 @@ describe("the proxy to a cluster", () => {
     const kubeconfig = JSON.parse(text) as JsonObject;
     const api = await Api.open({ kubeconfig, context: "sample", server });
     expect(await api.version()).to.equal("v1.34.1");
-    expect(asked).to.deep.equal(["api.cloud.example:6443"]);
+    expect(targets).to.deep.equal(["api.cloud.example:6443"]);
     shut(proxy);
   });
 });
