@@ -5,62 +5,65 @@ import { isBelow } from "./compare/replacement";
 import type { Side } from "./compare/snapshot";
 import type { Step } from "./compare/step";
 
-/** Changes of one front-end. */
+/** The changes to one front-end. */
 export interface FrontEndChange {
   readonly name: string;
-  /** True if it was there before. */
+  /** True if the front-end exists before the update. */
   readonly existed: boolean;
-  /** True if it is there afterwards. */
+  /** True if the front-end exists after the update. */
   readonly exists: boolean;
   readonly steps: readonly Step[];
-  /** Versions of this package, before and after, if they are known. */
+  /** The version of this package before and after the update, if known. */
   readonly releases?: readonly [before: string | undefined, after: string | undefined];
-  /** Its arguments afterwards, also where none changes. */
+  /** The component's inputs after the update, even if they are unchanged. */
   readonly declared?: JsonObject | undefined;
-  /** Arguments that interrupted updates have changed. */
+  /** The inputs that interrupted updates have changed. */
   readonly open?: readonly string[];
-  /** Seconds that its last restart took, if that is known. */
+  /** The duration of the last restart, if known. */
   readonly restartSeconds?: number | undefined;
-  /** Claims that never got a volume. */
+  /** The names of the PVCs that were never bound. */
   readonly unusedClaims?: readonly string[];
 }
 
-/** Steps by the front-end that they belong to; the rest is the program's own. */
+/** Groups steps by front-end. `others` has the steps that belong to no front-end. */
 export function byFrontEnd(
   before: Side,
   after: Side,
   steps: readonly Step[],
 ): { frontEnds: FrontEndChange[]; others: Step[] } {
-  const names = (side: Side): Set<string> =>
-    new Set(side.resources.filter(({ type }) => type === componentType).map(({ name }) => name));
-  const [existed, exists] = [names(before), names(after)];
+  const listNames = (snapshot: Side): Set<string> =>
+    new Set(
+      snapshot.resources.filter(({ type }) => type === componentType).map(({ name }) => name),
+    );
+  const [existed, exists] = [listNames(before), listNames(after)];
   const renamed = new Map<string, string>();
-  for (const { type, before: old, after: now } of steps) {
-    if (type !== componentType || !old || !now) continue;
-    renamed.set(old.name, now.name);
-    existed.add(now.name);
+  for (const { type, before: oldResource, after: newResource } of steps) {
+    if (type !== componentType || !oldResource || !newResource) continue;
+    renamed.set(oldResource.name, newResource.name);
+    existed.add(newResource.name);
   }
-  const owner = ({ before: old, after: now }: Step): string | undefined =>
-    now?.frontEnd ?? renamed.get(old?.frontEnd ?? "") ?? old?.frontEnd;
-  const all = [...new Set(steps.map(owner))].filter((name) => name !== undefined).sort();
+  const getFrontEnd = ({ before: oldResource, after: newResource }: Step): string | undefined =>
+    newResource?.frontEnd ?? renamed.get(oldResource?.frontEnd ?? "") ?? oldResource?.frontEnd;
+  const all = [...new Set(steps.map(getFrontEnd))].filter((name) => name !== undefined).sort();
   return {
     frontEnds: all.map((name) => ({
       name,
       existed: existed.has(name),
       exists: exists.has(name),
-      steps: steps.filter((step) => owner(step) === name),
+      steps: steps.filter((step) => getFrontEnd(step) === name),
       releases: [before.release, after.release] as const,
-      declared: after.resources.find((one) => one.type === componentType && one.name === name)
-        ?.inputs,
+      declared: after.resources.find(
+        (resource) => resource.type === componentType && resource.name === name,
+      )?.inputs,
       open: before.open?.[name] ?? [],
       restartSeconds: before.restarts?.[name],
       unusedClaims: before.unusedClaims ?? [],
     })),
-    others: steps.filter((step) => owner(step) === undefined),
+    others: steps.filter((step) => getFrontEnd(step) === undefined),
   };
 }
 
-/** The step of the resource `<front-end><suffix>` of a kind. */
+/** Finds the step for the resource of the given kind that is named `<front-end><suffix>`. */
 export function stepAt(
   { name, steps }: FrontEndChange,
   kind: string,
@@ -69,12 +72,12 @@ export function stepAt(
   return steps.find((step) => step.kind === kind && step.name === name + suffix);
 }
 
-/** The changes of a field, and of what is in it. */
+/** Returns a step's changes to a field, including nested fields. */
 export function changesBelow(step: Step | undefined, field: string): FieldChange[] {
   return (step?.changes ?? []).filter(({ path }) => isBelow(path, field));
 }
 
-/** A text among a resource's inputs, before and after. */
+/** Returns the string at a path of a resource's inputs, before and after the step. */
 export function textsAt(
   step: Step | undefined,
   path: readonly string[],
@@ -82,7 +85,7 @@ export function textsAt(
   return [textAt(step?.before?.inputs, ...path), textAt(step?.after?.inputs, ...path)];
 }
 
-/** Name of the object in the cluster; the resource's name if the object has none of its own. */
+/** Returns the object's `metadata.name`, or the resource name if the object is auto-named. */
 export function objectName(step: Step): string {
   const [before, after] = textsAt(step, ["metadata", "name"]);
   return after ?? before ?? step.name;

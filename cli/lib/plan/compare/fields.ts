@@ -1,35 +1,37 @@
 import { isObject, type Json, jsonIn, type JsonObject } from "../../util/json";
 import { isFingerprint } from "./snapshot";
 
-/** One field that differs; undefined stands for a side without it. */
+/** A field that differs. `before` or `after` is undefined if the field is absent on that side. */
 export interface FieldChange {
-  /** Such as `spec.template.spec.containers[oned].image`. */
+  /** For example, `spec.template.spec.containers[oned].image`. */
   readonly path: string;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
 }
 
-// Keys by which Kubernetes merges lists of objects, and by which OpenNebula's own lists are compared.
+// Keys that identify list items: Kubernetes' strategic merge keys, and those of OpenNebula's lists.
 const mergeKeys = ["name", "mountPath", "ip", "servicePort", "file", "key", "port"];
 
-/** Every field that differs between two values. */
+/** Lists the fields that differ between two values. Strings that hold JSON objects are compared field by field. */
 export function fieldChanges(
   before: Json | undefined,
   after: Json | undefined,
   path = "",
 ): FieldChange[] {
   if (before === after) return [];
-  if (isFingerprint(before) || isFingerprint(after)) return changedWhole(before, after, path);
-  if (isObject(before) && isObject(after)) return changedMembers(before, after, path);
-  if (Array.isArray(before) && Array.isArray(after)) return changedItems(before, after, path);
+  if (isFingerprint(before) || isFingerprint(after)) return diffValues(before, after, path);
+  if (isObject(before) && isObject(after)) return diffObjects(before, after, path);
+  if (Array.isArray(before) && Array.isArray(after)) return diffArrays(before, after, path);
   if (typeof before === "string" && typeof after === "string") {
-    const [old, now] = [before, after].map((text) => (text.startsWith("{") ? jsonIn(text) : null));
-    if (isObject(old) && isObject(now)) return changedMembers(old, now, path);
+    const [oldJson, newJson] = [before, after].map((text) =>
+      text.startsWith("{") ? jsonIn(text) : null,
+    );
+    if (isObject(oldJson) && isObject(newJson)) return diffObjects(oldJson, newJson, path);
   }
-  return changedWhole(before, after, path);
+  return diffValues(before, after, path);
 }
 
-function changedWhole(
+function diffValues(
   before: Json | undefined,
   after: Json | undefined,
   path: string,
@@ -37,42 +39,42 @@ function changedWhole(
   return JSON.stringify(before) === JSON.stringify(after) ? [] : [{ path, before, after }];
 }
 
-function changedMembers(before: JsonObject, after: JsonObject, path: string): FieldChange[] {
+function diffObjects(before: JsonObject, after: JsonObject, path: string): FieldChange[] {
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
-  return keys.flatMap((key) => fieldChanges(before[key], after[key], memberPath(path, key)));
+  return keys.flatMap((key) => fieldChanges(before[key], after[key], appendKey(path, key)));
 }
 
-/** A path of Pulumi's, such as `spec.ports[0].name` or `data["a.b"]`, in parts. */
+/** Splits a Pulumi property path, such as `spec.ports[0].name` or `data["a.b"]`, into its segments. */
 export function segments(path: string): string[] {
   const parts = path.matchAll(/\["((?:[^"\\]|\\.)*)"\]|([^.[\]]+)/g);
   return [...parts].map(([, quoted, plain = ""]) => quoted ?? plain);
 }
 
-function memberPath(path: string, key: string): string {
+function appendKey(path: string, key: string): string {
   if (/^[A-Za-z0-9_-]+$/.test(key)) return path === "" ? key : `${path}.${key}`;
   return `${path}[${key}]`;
 }
 
-function changedItems(before: Json[], after: Json[], path: string): FieldChange[] {
+function diffArrays(before: Json[], after: Json[], path: string): FieldChange[] {
   const key = mergeKeys.find((name) => isKeyed(before, name) && isKeyed(after, name));
-  if (key === undefined) return changedWhole(before, after, path);
-  const [old, now] = [byKey(before, key), byKey(after, key)];
-  const names = [...new Set([...old.keys(), ...now.keys()])];
+  if (key === undefined) return diffValues(before, after, path);
+  const [oldItems, newItems] = [indexBy(before, key), indexBy(after, key)];
+  const names = [...new Set([...oldItems.keys(), ...newItems.keys()])];
   const changes = names.flatMap((name) =>
-    fieldChanges(old.get(name), now.get(name), `${path}[${name}]`),
+    fieldChanges(oldItems.get(name), newItems.get(name), `${path}[${name}]`),
   );
-  const kept = (items: Map<string, Json>, other: Map<string, Json>): string =>
+  const listCommon = (items: Map<string, Json>, other: Map<string, Json>): string =>
     [...items.keys()].filter((name) => other.has(name)).join(", ");
-  const order = [kept(old, now), kept(now, old)];
+  const order = [listCommon(oldItems, newItems), listCommon(newItems, oldItems)];
   if (order[0] === order[1]) return changes;
   return [...changes, { path: `${path} (order)`, before: order[0], after: order[1] }];
 }
 
 function isKeyed(items: Json[], key: string): boolean {
-  return items.every(isObject) && byKey(items, key).size === items.length;
+  return items.every(isObject) && indexBy(items, key).size === items.length;
 }
 
-function byKey(items: Json[], key: string): Map<string, Json> {
+function indexBy(items: Json[], key: string): Map<string, Json> {
   const entries = items.filter(isObject).flatMap((item): [string, Json][] => {
     const name = item[key];
     return typeof name === "string" || typeof name === "number" ? [[String(name), item]] : [];

@@ -1,44 +1,43 @@
 import { inheritedKey } from "./resourceKey";
 import type { Declared, Side } from "./snapshot";
 
-/** A resource on both sides, or on one of them. */
+/** The two versions of a resource. One is absent if the resource is created or deleted. */
 export interface Pair {
   readonly before?: Declared;
   readonly after?: Declared;
 }
 
-/** Finds the former declaration of one resource after the other; parents come first. */
+/** Matches each resource with its previous version. Parents must be matched before their children. */
 export class Pairing {
-  private readonly former: Map<string, Declared>;
-  /** Former keys by the present ones. */
-  private readonly found = new Map<string, string>();
+  private readonly unmatched: Map<string, Declared>;
+  /** Maps current keys to previous keys. */
+  private readonly oldKeys = new Map<string, string>();
 
   constructor(before: Side) {
-    this.former = new Map(before.resources.map((resource) => [resource.key, resource]));
+    this.unmatched = new Map(before.resources.map((resource) => [resource.key, resource]));
   }
 
-  /** By its own name, by an alias, or by an alias of its parents. */
-  pair(resource: Declared): Pair {
+  /** Matches a resource by its key, by its aliases, or by the aliases that it inherits from its parents. */
+  match(resource: Declared): Pair {
     const { key, aliases, parent = "" } = resource;
-    const own = [key, ...aliases];
-    const formerParent = this.found.get(parent);
-    const inherited =
-      formerParent === undefined ? [] : own.map((one) => inheritedKey(one, parent, formerParent));
-    const former = [...own, ...inherited].find((one) => this.former.has(one)) ?? "";
-    const before = this.former.get(former);
+    const keys = [key, ...aliases];
+    const oldParent = this.oldKeys.get(parent);
+    const inherited = oldParent ? keys.map((alias) => inheritedKey(alias, parent, oldParent)) : [];
+    const oldKey = [...keys, ...inherited].find((alias) => this.unmatched.has(alias)) ?? "";
+    const before = this.unmatched.get(oldKey);
     if (before === undefined) return { after: resource };
-    this.former.delete(former);
-    this.found.set(key, former);
+    this.unmatched.delete(oldKey);
+    this.oldKeys.set(key, oldKey);
     return { before, after: resource };
   }
 
-  /** Resources that are no longer declared. */
-  rest(): Pair[] {
-    return [...this.former.values()].map((before) => ({ before }));
+  /** Lists the previous resources that nothing has matched, which are the deleted ones. */
+  listUnmatched(): Pair[] {
+    return [...this.unmatched.values()].map((before) => ({ before }));
   }
 }
 
-/** True if a resource has another name, or other parents, than before. */
+/** Returns true if a resource's name or parent has changed. */
 export function isRenamed({ before, after }: Pair): boolean {
   return before !== undefined && after !== undefined && before.key !== after.key;
 }

@@ -8,19 +8,20 @@ import { keyOf, shownKey } from "./resourceKey";
 import { type Declared, isFingerprint } from "./snapshot";
 
 /**
- * Resources behind generated names and values. Each rehearsal generates new ones, so a comparison shows the resource
- * instead: "ConfigMap settings", or "ConfigMap settings (new)" if it is replaced. Keys identify resources.
+ * Tracks which resource each generated name and value belongs to. Every evaluation generates different ones, so the
+ * comparison uses the resource instead: "ConfigMap settings", or "ConfigMap settings (new)" if the resource is
+ * replaced.
  */
 export class Meanings {
-  /** Resources by the names that were generated for them, before and after. */
+  /** Resource keys by generated name, before and after the change. */
   readonly names = { before: new Map<string, string>(), after: new Map<string, string>() };
-  /** What resources with an alias were before. */
+  /** The previous versions of aliased resources, by current key. */
   readonly renamed = new Map<string, Declared>();
-  /** Resources by name: several kinds may share one. */
-  readonly owners = new Map<string, string[]>();
-  /** Resources that are replaced. */
-  readonly renewed = new Set<string>();
-  /** Reasons why resources are replaced with others, by their former keys. */
+  /** Resource keys by logical name. Resources of different types can share a name. */
+  readonly keysByName = new Map<string, string[]>();
+  /** The keys of the resources that are replaced. */
+  readonly replaced = new Set<string>();
+  /** The reasons for cascading replacements, by previous key. */
   cascade: ReadonlyMap<string, string> = new Map();
 
   add(...pairs: readonly Pair[]): this {
@@ -32,67 +33,66 @@ export class Meanings {
       const name = after.generatedName ?? before?.generatedName;
       if (name) this.names.after.set(name, key);
       if (before && isRenamed(pair)) this.renamed.set(key, before);
-      this.owners.set(after.name, [...(this.owners.get(after.name) ?? []), key]);
+      this.keysByName.set(after.name, [...(this.keysByName.get(after.name) ?? []), key]);
     }
     return this;
   }
 }
 
-/** The fields that differ between two declarations of a resource. */
-export function inputChanges(...of: Parameters<typeof foldedInputs>): FieldChange[] {
-  return fieldChanges(...foldedInputs(...of));
+/** Lists the input fields that differ between two versions of a resource. */
+export function inputChanges(...args: Parameters<typeof foldedInputs>): FieldChange[] {
+  return fieldChanges(...foldedInputs(...args));
 }
 
 /**
- * Both inputs with resources in the place of generated names and values, so that they can be compared; after an update, which
- * leaves what `ignoreChanges` names.
+ * Returns the old and new inputs in comparable form: generated names and values are replaced with their resources, and
+ * `ignoreChanges` is applied.
  */
 export function foldedInputs(
   before: Pick<Declared, "inputs">,
   after: Pick<Declared, "inputs" | "lifecycle">,
-  { names, renamed, owners, renewed }: Meanings,
+  { names, renamed, keysByName, replaced }: Meanings,
 ): [before: JsonObject, after: JsonObject] {
-  const former = { renamed: new Map(), owners: new Map(), renewed: new Set<string>() };
-  const old = folded(before.inputs, { ...former, names: names.before });
-  const now = folded(after.inputs, { names: names.after, renamed, owners, renewed });
-  return [old, withIgnored(now, old, after.lifecycle?.ignored ?? [])];
+  const empty = { renamed: new Map(), keysByName: new Map(), replaced: new Set<string>() };
+  const oldInputs = normalize(before.inputs, { ...empty, names: names.before });
+  const newInputs = normalize(after.inputs, { names: names.after, renamed, keysByName, replaced });
+  return [oldInputs, withIgnored(newInputs, oldInputs, after.lifecycle?.ignored ?? [])];
 }
 
-interface Fold extends Pick<Meanings, "renamed" | "owners" | "renewed"> {
+interface NameIndex extends Pick<Meanings, "renamed" | "keysByName" | "replaced"> {
   readonly names: ReadonlyMap<string, string>;
 }
 
-/** The inputs with a resource in the place of each generated name and value. */
-function folded(inputs: JsonObject, fold: Fold): JsonObject {
-  const folded = replaceIn(inputs, (part) => {
-    if (typeof part === "string") return foldedText(part, fold);
+function normalize(inputs: JsonObject, index: NameIndex): JsonObject {
+  const normalized = replaceIn(inputs, (part) => {
+    if (typeof part === "string") return normalizeString(part, index);
     if (!isFingerprint(part)) return undefined;
-    const made = textsAt(part, "made").map((text) => foldedPlaceholders(text, fold));
+    const made = textsAt(part, "made").map((text) => normalizePlaceholders(text, index));
     return { ...asObject(part), made };
   });
-  return asObject(folded);
+  return asObject(normalized);
 }
 
-function foldedText(text: string, fold: Fold): string {
-  const key = text.startsWith("urn:pulumi:") ? keyOf(text) : fold.names.get(text);
-  if (key === undefined) return foldedPlaceholders(text, fold);
-  return fold.renewed.has(key)
+function normalizeString(text: string, index: NameIndex): string {
+  const key = text.startsWith("urn:pulumi:") ? keyOf(text) : index.names.get(text);
+  if (key === undefined) return normalizePlaceholders(text, index);
+  return index.replaced.has(key)
     ? `${shownKey(key)} (new)`
-    : shownKey(fold.renamed.get(key)?.key ?? key);
+    : shownKey(index.renamed.get(key)?.key ?? key);
 }
 
-// A placeholder has the name of its resource: the value changes if that is replaced, and stays if that is renamed.
-function foldedPlaceholders(text: string, { owners, renamed, renewed }: Fold): string {
+// A placeholder contains its resource's name. The value changes if the resource is replaced, but not if it is renamed.
+function normalizePlaceholders(text: string, { keysByName, renamed, replaced }: NameIndex): string {
   if (!text.includes(placeholderPrefix)) return text;
-  return text.replaceAll(identityEnd, "").replace(placeholderText, (found) => {
-    const rest = found.slice(placeholderPrefix.length);
-    // A resource's name may begin with another's.
-    const [owner = ""] = [...owners.keys()]
+  return text.replaceAll(identityEnd, "").replace(placeholderText, (placeholder) => {
+    const rest = placeholder.slice(placeholderPrefix.length);
+    // One resource's name can be a prefix of another's, so take the longest match.
+    const [owner = ""] = [...keysByName.keys()]
       .filter((name) => rest.startsWith(`${name}-`))
       .sort((a, b) => b.length - a.length);
-    const keys = owners.get(owner) ?? [];
-    if (keys.some((key) => renewed.has(key))) return `${found} (new)`;
-    const former = keys.map((key) => renamed.get(key)).find((one) => one !== undefined);
-    return former ? placeholderPrefix + former.name + rest.slice(owner.length) : found;
+    const keys = keysByName.get(owner) ?? [];
+    if (keys.some((key) => replaced.has(key))) return `${placeholder} (new)`;
+    const previous = keys.map((key) => renamed.get(key)).find((resource) => resource !== undefined);
+    return previous ? placeholderPrefix + previous.name + rest.slice(owner.length) : placeholder;
   });
 }

@@ -2,7 +2,10 @@ import { placeholderPrefix } from "../../evaluate/resources/secrets";
 import { signatureKey, signatures, unknownValue } from "../../evaluate/resources/signatures";
 import { isObject, mapObject, type Json } from "../../util/json";
 
-/** An input in readable form: a resource by its URN, an asset or archive by its source. Secrets stay marked. */
+/**
+ * Converts an input for display: a resource reference to its URN, an asset or archive to its source. Secrets stay
+ * marked.
+ */
 export function readable(value: Json): Json {
   if (typeof value === "string") {
     return value.replaceAll(unknownValue, `${placeholderPrefix}the-update`);

@@ -5,65 +5,70 @@ import { isObject, type Json, type JsonObject } from "../../util/json";
 import { type FieldChange, fieldChanges, segments } from "./fields";
 import { type Declared, isFingerprint } from "./snapshot";
 
-type Subject = Pick<Declared, "type" | "inputs" | "changesInPlace">;
+type ResourceInputs = Pick<Declared, "type" | "inputs" | "changesInPlace">;
 
-/** Paths of the changes for which Pulumi has to replace the resource. */
+/** Returns the changed paths that force Pulumi to replace the resource. */
 export function replacingPaths(
-  { type, inputs, changesInPlace = false }: Subject,
+  { type, inputs, changesInPlace = false }: ResourceInputs,
   changes: readonly FieldChange[],
 ): string[] {
   const paths = changes.map(({ path }) => path);
   if (isMadeWhole(type)) return paths;
-  if (type === kubernetesProvider) return movingPaths(inputs, changes);
+  if (type === kubernetesProvider) return findClusterChanges(inputs, changes);
   if (!type.startsWith("kubernetes:")) return [];
   const fields = fixedFields(inputs, changesInPlace);
   return paths.filter((path) => fields.some((field) => isBelow(path, field)));
 }
 
-/** Inputs of the Kubernetes provider that make it connect to another cluster, as far as they show it. */
-function movingPaths(inputs: JsonObject, changes: readonly FieldChange[]): string[] {
-  const at = (field: string): FieldChange[] => changes.filter(({ path }) => isBelow(path, field));
-  const others = (field: string): FieldChange[] =>
-    at(field).filter(({ before, after }) => before !== undefined && after !== undefined);
+/** Returns the changed inputs that may point the Kubernetes provider at a different cluster. */
+function findClusterChanges(inputs: JsonObject, changes: readonly FieldChange[]): string[] {
+  const findChanges = (field: string): FieldChange[] =>
+    changes.filter(({ path }) => isBelow(path, field));
+  const findUpdates = (field: string): FieldChange[] =>
+    findChanges(field).filter(({ before, after }) => before !== undefined && after !== undefined);
   const identifier = "clusterIdentifier";
-  if (inputs[identifier] !== undefined && at(identifier).length === 0) return [];
+  if (inputs[identifier] !== undefined && findChanges(identifier).length === 0) return [];
   const unknown = ["kubeconfig", "context", "cluster"].flatMap((field) =>
-    at(field).filter(({ after }) => isMade(after)),
+    findChanges(field).filter(({ after }) => isMade(after)),
   );
-  const known = [...others(identifier), ...others("activeCluster"), ...at("renderYamlToDirectory")];
+  const known = [
+    ...findUpdates(identifier),
+    ...findUpdates("activeCluster"),
+    ...findChanges("renderYamlToDirectory"),
+  ];
   return [...known, ...unknown].map(({ path }) => path);
 }
 
-/** Paths in `replaceOnChanges` at which inputs differ. */
+/** Returns a replacement reason for each `replaceOnChanges` path at which the inputs differ. */
 export function chosenPaths(
   { lifecycle }: Declared,
   before: JsonObject,
   after: JsonObject,
 ): string[] {
   return (lifecycle?.replacing ?? [])
-    .filter((path) => differAt(before, after, segments(path)))
+    .filter((path) => differsAt(before, after, segments(path)))
     .map((path) => `replaceOnChanges ${path}`);
 }
 
-function differAt(
+function differsAt(
   before: Json | undefined,
   after: Json | undefined,
   [first, ...rest]: readonly string[],
 ): boolean {
   if (first === undefined || isFingerprint(before)) return fieldChanges(before, after).length > 0;
-  const [old, now] = [membersOf(before), membersOf(after)];
-  // A parent that is added or removed as a whole doesn't count as a change of the path.
-  if (old === undefined || now === undefined) return false;
-  const keys = first === "*" ? Object.keys({ ...old, ...now }) : [first];
-  return keys.some((key) => differAt(old[key], now[key], rest));
+  const [oldChildren, newChildren] = [getChildren(before), getChildren(after)];
+  // Adding or removing a parent as a whole doesn't count as a change of the path.
+  if (oldChildren === undefined || newChildren === undefined) return false;
+  const keys = first === "*" ? Object.keys({ ...oldChildren, ...newChildren }) : [first];
+  return keys.some((key) => differsAt(oldChildren[key], newChildren[key], rest));
 }
 
-function membersOf(value: Json | undefined): JsonObject | undefined {
+function getChildren(value: Json | undefined): JsonObject | undefined {
   if (Array.isArray(value)) return Object.fromEntries(Object.entries(value));
   return isObject(value) ? value : undefined;
 }
 
-/** True if a path is a field, or something in it. */
+/** Returns true if `path` is `field` or nested in `field`. */
 export function isBelow(path: string, field: string): boolean {
   return path === field || (path.startsWith(field) && /^[.[ ]/.test(path.slice(field.length)));
 }

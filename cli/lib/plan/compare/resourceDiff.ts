@@ -8,55 +8,57 @@ import type { Declared } from "./snapshot";
 import type { Step } from "./step";
 
 /**
- * Differences of a resource that is on both sides, and the reasons for its replacement; none where it isn't replaced. Only
- * the first kind of reason is given; the engine looks no further either.
+ * Diffs two versions of a resource. `replacedBy` is empty for an in-place update. Like the Pulumi engine, this reports
+ * only the first kind of replacement reason that applies.
  */
 export function difference(
   before: Declared,
   after: Declared,
-  meanings: Meanings,
+  names: Meanings,
 ): Pick<Step, "changes" | "replacedBy" | "isMoved"> {
-  const [old, now] = foldedInputs(before, after, meanings);
-  const changes = fieldChanges(old, now);
-  const moved = providerReasons(before, after, meanings);
-  const cascaded = meanings.cascade.get(before.key);
+  const [oldInputs, newInputs] = foldedInputs(before, after, names);
+  const changes = fieldChanges(oldInputs, newInputs);
+  const moved = findProviderReasons(before, after, names);
+  const cascaded = names.cascade.get(before.key);
   const reasons = [
     moved,
-    optionReasons(before, after, meanings),
-    [...replacingPaths(after, changes), ...chosenPaths(after, old, now)],
+    findOptionReasons(before, after, names),
+    [...replacingPaths(after, changes), ...chosenPaths(after, oldInputs, newInputs)],
     cascaded === undefined ? [] : [cascaded],
   ];
-  const replacedBy = reasons.find((some) => some.length > 0) ?? [];
+  const replacedBy = reasons.find((candidates) => candidates.length > 0) ?? [];
   return { changes, replacedBy, isMoved: moved.length > 0 };
 }
 
-function optionReasons(before: Declared, after: Declared, meanings: Meanings): string[] {
+function findOptionReasons(before: Declared, after: Declared, names: Meanings): string[] {
   const { trigger, replacedWith = [], deletedWith = "" } = after.lifecycle ?? {};
-  const former = before.lifecycle?.trigger;
-  // Without a former trigger there is nothing to compare with.
-  const triggers = [former, trigger].flatMap((one) => (one === undefined ? [] : [one]));
-  const [old, now] = triggers.map((one) => ({ inputs: { trigger: one } }));
-  const isTriggered = old && now && inputChanges(old, now, meanings).length;
-  const named = (option: string, urns: readonly string[]): string[] =>
+  const previous = before.lifecycle?.trigger;
+  // Without a previous trigger, there is nothing to compare.
+  const triggers = [previous, trigger].flatMap((value) => (value === undefined ? [] : [value]));
+  const [oldTrigger, newTrigger] = triggers.map((value) => ({ inputs: { trigger: value } }));
+  const isTriggered =
+    oldTrigger && newTrigger && inputChanges(oldTrigger, newTrigger, names).length;
+  const describeOption = (option: string, urns: readonly string[]): string[] =>
     urns
       .map(keyOf)
-      .filter((key) => meanings.renewed.has(key))
+      .filter((key) => names.replaced.has(key))
       .map((key) => `${option} ${shownKey(key)}, which is replaced`);
   return [
     ...(isTriggered ? ["replacementTrigger"] : []),
-    ...named("replaceWith", replacedWith),
-    ...named("deletedWith", [deletedWith]),
+    ...describeOption("replaceWith", replacedWith),
+    ...describeOption("deletedWith", [deletedWith]),
   ];
 }
 
-function providerReasons(before: Declared, after: Declared, meanings: Meanings): string[] {
-  const { provider: old = unset } = before;
-  const { provider: now = unset } = after;
-  if (!after.type.startsWith("kubernetes:") || (old === unset && now === unset)) return [];
-  const changes = inputChanges(old, now, meanings);
-  const paths = replacingPaths({ type: kubernetesProvider, inputs: now.inputs }, changes);
-  const text = `its provider ${now.name} differs in ${enumerated(paths)}`;
+function findProviderReasons(before: Declared, after: Declared, names: Meanings): string[] {
+  const { provider: oldProvider = defaultProvider } = before;
+  const { provider = defaultProvider } = after;
+  const isDefault = oldProvider === defaultProvider && provider === defaultProvider;
+  if (!after.type.startsWith("kubernetes:") || isDefault) return [];
+  const changes = inputChanges(oldProvider, provider, names);
+  const paths = replacingPaths({ type: kubernetesProvider, inputs: provider.inputs }, changes);
+  const text = `its provider ${provider.name} differs in ${enumerated(paths)}`;
   return paths.length === 0 ? [] : [text];
 }
 
-const unset: Pick<Declared, "name" | "inputs"> = { name: "default", inputs: {} };
+const defaultProvider: Pick<Declared, "name" | "inputs"> = { name: "default", inputs: {} };

@@ -1,8 +1,7 @@
 import { className } from "../../evaluate/resources/resource";
 
 /**
- * The key of the resource that a URN stands for, by which it is found in any stack: its chain of types below the stack, and
- * its name, such as "a:b:C$d:e:F::one".
+ * Returns a URN without its stack and project, such as "a:b:C$d:e:F::one", which identifies the resource in any stack.
  */
 export function keyOf(urn: string): string {
   return urn
@@ -12,25 +11,27 @@ export function keyOf(urn: string): string {
     .replace(/^pulumi:pulumi:Stack\$/, "");
 }
 
-/** A resource as sentences call it, such as "ConfigMap settings". */
+/** Formats a key for a plan, such as "ConfigMap settings". */
 export function shownKey(key: string): string {
-  const [chain, name] = parts(key);
+  const [chain, name] = splitKey(key);
   return `${className(chain)} ${name}`;
 }
 
-/** The former key of a child whose parent was renamed, as the engine infers it. */
-export function inheritedKey(child: string, parent: string, formerParent: string): string {
-  const [[chain, name], [, above], [formerChain, formerAbove]] = [
-    parts(child),
-    parts(parent),
-    parts(formerParent),
+/** Returns the previous key of a child whose parent has an alias, as the Pulumi engine infers it. */
+export function inheritedKey(child: string, parent: string, oldParent: string): string {
+  const [[chain, name], [, parentName], [oldChain, oldParentName]] = [
+    splitKey(child),
+    splitKey(parent),
+    splitKey(oldParent),
   ];
   const type = chain.slice(chain.lastIndexOf("$") + 1);
-  const formerName = name.startsWith(above) ? formerAbove + name.slice(above.length) : name;
-  return `${formerChain}$${type}::${formerName}`;
+  const oldName = name.startsWith(parentName)
+    ? oldParentName + name.slice(parentName.length)
+    : name;
+  return `${oldChain}$${type}::${oldName}`;
 }
 
-function parts(key: string): [typeChain: string, name: string] {
+function splitKey(key: string): [typeChain: string, name: string] {
   const end = key.indexOf("::");
   return [key.slice(0, end), key.slice(end + 2)];
 }

@@ -30,155 +30,157 @@ import {
 import { readable } from "./readableValues";
 import { keyOf } from "./resourceKey";
 
-/** A resource as one side of a comparison declares it. */
+/** A resource in a stack snapshot. */
 export interface Declared {
-  /** By which it is found on the other side. */
+  /** Identifies the resource across snapshots. */
   readonly key: string;
   readonly type: string;
   readonly name: string;
-  /** With a `Fingerprint` in the place of each secret. */
+  /** The inputs, with each secret replaced by its fingerprint. */
   readonly inputs: JsonObject;
-  /** The name that the rehearsal gave to an object without one; a deployment gives another. */
+  /** The name generated for an auto-named object. A real deployment generates a different name. */
   readonly generatedName?: string;
-  /** Keys of the resources that its inputs come from, by the inputs' names. */
+  /** For each input, the keys of the resources that it depends on. */
   readonly sources?: Readonly<Record<string, readonly string[]>>;
-  /** The program's options for its replacement and deletion, with a fingerprint for the trigger. */
+  /** The resource options that affect replacement and deletion. The replacement trigger is fingerprinted. */
   readonly lifecycle?: Lifecycle;
-  /** Its provider, if that is declared or configured. */
+  /** The provider, if it is explicit or configured. */
   readonly provider?: Pick<Declared, "key" | "name" | "inputs" | "lifecycle">;
-  /** True if its provider changes data of ConfigMaps and Secrets in place. */
+  /** True if the provider updates ConfigMap and Secret data in place. */
   readonly changesInPlace?: boolean;
-  /** Former keys, by its own aliases. */
+  /** The previous keys from the resource's aliases, excluding inherited aliases. */
   readonly aliases: readonly string[];
-  /** Key of its parent; undefined below the stack. */
+  /** The parent's key; undefined for a direct child of the stack. */
   readonly parent?: string;
-  /** Name of the component that it belongs to, or is. */
+  /** The name of the OpenNebula component that the resource is or belongs to. */
   readonly frontEnd?: string;
 }
 
-/** One side of a comparison: what a stack's program declares. */
+/** The resources of a stack on one side of a comparison. */
 export interface Side {
   readonly project: string;
   readonly stack: string;
   readonly resources: readonly Declared[];
-  /** Fingerprints of the encrypted values in the stack's file, by path: only an engine can read them. */
+  /** Fingerprints of the ciphertexts in the stack configuration file, by path. */
   readonly encrypted: Readonly<Record<string, string>>;
-  /** Version of this package that the program uses; undefined if it isn't known. */
+  /** The version of this package that the program uses, if known. */
   readonly release?: string;
-  /** Arguments that interrupted updates have changed since, by the front-ends' names. */
+  /** The inputs that interrupted updates have changed, by front-end name. */
   readonly open?: Readonly<Record<string, readonly string[]>>;
-  /** Seconds that their last restarts took in this cluster. */
+  /** The duration of the last restart in this cluster in seconds, by front-end name. */
   readonly restarts?: Readonly<Record<string, number>>;
-  /** Claims that never got a volume. */
+  /** The names of the PVCs that were never bound. */
   readonly unusedClaims?: readonly string[];
 }
 
 const fingerprintKey = "secret-fingerprint";
 
-/** Stands for a secret: two secrets are the same if their fingerprints are. The key lives as long as the comparison. */
+/** Returns a keyed hash that stands in for a secret. Use the same random key for both sides of a comparison. */
 export function fingerprint(text: string, key: string): JsonObject {
-  const made = text.match(placeholderText) ?? [];
-  // Placeholders are compared by themselves: they may have other names on the other side.
+  const placeholders = text.match(placeholderText) ?? [];
+  // Placeholders are compared separately, because an alias can rename them.
   const rest = text.replace(placeholderText, placeholderPrefix);
-  return secretMark(createHmac("sha256", key).update(rest).digest("hex"), made);
+  return secretMark(createHmac("sha256", key).update(rest).digest("hex"), placeholders);
 }
 
-/** Replaces a secret whose value isn't known: equal marks mean equal values. */
-export function secretMark(mark: string, made: string[] = []): JsonObject {
-  return { [fingerprintKey]: mark, made };
+/** Creates a stand-in for a secret. Equal marks mean equal values. */
+export function secretMark(mark: string, placeholders: string[] = []): JsonObject {
+  return { [fingerprintKey]: mark, made: placeholders };
 }
 
 export function isFingerprint(value: unknown): boolean {
   return isObject(value) && fingerprintKey in value;
 }
 
-/** Result of a rehearsal, without any secret. */
-export function sideOf(rehearsal: Rehearsal, encrypted: JsonObject, key: string): Side {
-  const { project, stack, resources, files } = rehearsal;
+/** Creates a snapshot without secrets from an offline evaluation. */
+export function sideOf(evaluation: Rehearsal, encrypted: JsonObject, key: string): Side {
+  const { project, stack, resources, files } = evaluation;
   const names = new Map(files.map(({ urn, manifest }) => [urn, nameOf(manifest.shown)]));
-  const declare = declaring(rehearsal, key);
-  const declared = resources.filter(isDeclared).map((resource): Declared => {
+  const convert = createConverter(evaluation, key);
+  const converted = resources.filter(isManaged).map((resource): Declared => {
     const isNamed = nameOf(resource.inputs) !== undefined;
-    return { ...declare(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
+    return { ...convert(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
   });
-  return { project, stack, resources: declared, encrypted: encryptedValues(encrypted, key) };
+  return { project, stack, resources: converted, encrypted: hashCiphertexts(encrypted, key) };
 }
 
-/** True if the program declares a resource itself. It doesn't declare the stack, or resources that it only reads. */
-function isDeclared({ existing, type }: Registration): boolean {
+/** Returns false for the stack itself, and for resources that the program only reads. */
+function isManaged({ existing, type }: Registration): boolean {
   return !existing && type !== "pulumi:pulumi:Stack";
 }
 
-/** Converts one resource after the other, and covers its secrets. Parents and providers come first. */
-function declaring(stage: Rehearsal, key: string): (resource: Registration) => Declared {
-  const made = new Map<string, Declared>();
-  const standard = defaultProvider(stage, key);
+/**
+ * Returns a function that converts resources and hides their secrets. Parents and providers must be converted first.
+ */
+function createConverter(evaluation: Rehearsal, key: string): (resource: Registration) => Declared {
+  const byUrn = new Map<string, Declared>();
+  const fallbackProvider = getDefaultProvider(evaluation, key);
   return (resource) => {
     const { urn, type, name } = resource;
-    const parent = made.get(resource.parent);
-    const declared = {
+    const parent = byUrn.get(resource.parent);
+    const converted = {
       ...{ key: keyOf(urn), type, name },
-      inputs: withoutSecrets(comparedInputs(resource, stage), key),
+      inputs: hideSecrets(getComparableInputs(resource, evaluation), key),
       frontEnd: type === componentType ? name : parent?.frontEnd,
       parent: parent?.key,
-      provider: resource.provider === "" ? standard : made.get(providerUrn(resource)),
-      lifecycle: shownLifecycle(resource, key),
+      provider: resource.provider === "" ? fallbackProvider : byUrn.get(providerUrn(resource)),
+      lifecycle: getLifecycle(resource, key),
       changesInPlace: resource.changesInPlace,
       sources: Object.fromEntries(
         Object.entries(resource.sources).map(([input, urns]) => [input, urns.map(keyOf)]),
       ),
-      aliases: formerUrns(resource, stage.stack, stage.project).map(keyOf),
+      aliases: formerUrns(resource, evaluation.stack, evaluation.project).map(keyOf),
     };
-    made.set(urn, declared);
-    return declared;
+    byUrn.set(urn, converted);
+    return converted;
   };
 }
 
-function defaultProvider(stage: Rehearsal, key: string): Declared["provider"] {
-  const inputs = stage.defaultProvider;
+function getDefaultProvider(evaluation: Rehearsal, key: string): Declared["provider"] {
+  const inputs = evaluation.defaultProvider;
   if (Object.keys(inputs).length === 0) return undefined;
-  const compared = comparedInputs({ type: kubernetesProvider, inputs }, stage);
+  const compared = getComparableInputs({ type: kubernetesProvider, inputs }, evaluation);
   const name = "default";
-  return { key: `${kubernetesProvider}::${name}`, name, inputs: withoutSecrets(compared, key) };
+  return { key: `${kubernetesProvider}::${name}`, name, inputs: hideSecrets(compared, key) };
 }
 
-/** Kind of a Kubernetes object, else the class. */
+/** Returns the kind of a Kubernetes object, or the class name of any other resource. */
 export function kindOf({ type, inputs }: Pick<Declared, "type" | "inputs">): string {
   const name = type.startsWith("pulumi:providers:") ? "Provider" : className(type);
   return textAt(inputs, "kind") ?? name;
 }
 
-function shownLifecycle({ custom, lifecycle = {} }: Registration, key: string): Lifecycle {
+function getLifecycle({ custom, lifecycle = {} }: Registration, key: string): Lifecycle {
   const { isProtected, isRetained, trigger } = lifecycle;
-  // The cluster comes from the kubeconfig.
+  // `activeCluster` is derived from the kubeconfig.
   const ignored = lifecycle.ignored?.flatMap((path) =>
     path === "kubeconfig" ? [path, "activeCluster"] : path,
   );
-  // The engine ignores the rest for a component.
+  // Pulumi ignores the other options on a component.
   if (!custom) return { isProtected, isRetained, ignored };
-  const shown = trigger === undefined ? trigger : fingerprint(JSON.stringify(trigger), key);
-  return { ...lifecycle, ignored, trigger: shown };
+  const hashed = trigger === undefined ? trigger : fingerprint(JSON.stringify(trigger), key);
+  return { ...lifecycle, ignored, trigger: hashed };
 }
 
-function comparedInputs(
+function getComparableInputs(
   { type, inputs }: Pick<Registration, "type" | "inputs">,
-  { projectFolder: folder }: Rehearsal,
+  { projectFolder: directory }: Rehearsal,
 ): JsonObject {
-  // The provider compares clusters, not kubeconfigs, which differ by user and token.
+  // The provider compares clusters rather than kubeconfigs, which differ by user and token.
   const isProvider = type === kubernetesProvider;
-  const cluster = isProvider ? activeCluster(asObject(revealed(inputs)), folder) : undefined;
+  const cluster = isProvider ? activeCluster(asObject(revealed(inputs)), directory) : undefined;
   const all = cluster ? { ...inputs, activeCluster: marked(cluster) } : inputs;
-  return mapObject(withoutFolder(all, folder), readable);
+  return mapObject(omitDirectory(all, directory), readable);
 }
 
-// Each side has its own folder, which is no difference.
-function withoutFolder(inputs: JsonObject, folder: string): JsonObject {
-  const shown = JSON.stringify(folder).slice(1, -1);
-  const text = JSON.stringify(inputs).replaceAll(shown, ".");
+// Each side is checked out in a different directory, which must not count as a change.
+function omitDirectory(inputs: JsonObject, directory: string): JsonObject {
+  const escaped = JSON.stringify(directory).slice(1, -1);
+  const text = JSON.stringify(inputs).replaceAll(escaped, ".");
   return asObject(JSON.parse(text) as Json);
 }
 
-function withoutSecrets(inputs: JsonObject, key: string): JsonObject {
+function hideSecrets(inputs: JsonObject, key: string): JsonObject {
   const isKubernetesSecret = textAt(inputs, "kind") === "Secret";
   return mapObject(inputs, (value, name) =>
     isKubernetesSecret && (name === "data" || name === "stringData")
@@ -187,14 +189,14 @@ function withoutSecrets(inputs: JsonObject, key: string): JsonObject {
   );
 }
 
-/** Digests of the values that Pulumi has encrypted, by path. */
-function encryptedValues(config: JsonObject, key: string): Record<string, string> {
-  const found: Record<string, string> = {};
+/** Returns hashes of the ciphertexts in a stack configuration, by path. */
+function hashCiphertexts(config: JsonObject, key: string): Record<string, string> {
+  const hashes: Record<string, string> = {};
   replaceIn(config, (part, path) => {
     const secure = textAt(part, "secure");
     if (secure === undefined) return undefined;
-    found[path.join(".")] = createHmac("sha256", key).update(secure).digest("hex");
+    hashes[path.join(".")] = createHmac("sha256", key).update(secure).digest("hex");
     return part;
   });
-  return found;
+  return hashes;
 }

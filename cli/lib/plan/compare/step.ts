@@ -1,31 +1,33 @@
 import type { FieldChange } from "./fields";
 import { type Declared, kindOf } from "./snapshot";
 
-/** "rename": only the name or the parent changes, by an alias, and the object stays. */
+/** What an update does to a resource. "rename" means that an alias changes only the name or parent. */
 export type Operation = "create" | "update" | "replace" | "delete" | "rename";
 
-/** Change of one resource. */
+/** The change of one resource. */
 export interface Step {
-  /** Key of the resource; the former one if it is deleted. */
+  /** The resource's key; the previous key if the resource is deleted. */
   readonly key: string;
   readonly operation: Operation;
   readonly type: string;
-  /** Kind of the Kubernetes object, else the class. */
+  /** The kind of a Kubernetes object, or the class name of any other resource. */
   readonly kind: string;
   readonly name: string;
   readonly before?: Declared;
   readonly after?: Declared;
   readonly changes: readonly FieldChange[];
-  /** Reasons of a replacement: fields that can't change in place, or others. */
+  /** The reasons for a replacement, such as the paths of immutable fields. */
   readonly replacedBy: readonly string[];
-  /** Its provider connects to another cluster now: it is created there, then deleted in the former one. */
+  /**
+   * True if the provider now targets another cluster. The object is created in the new cluster, then deleted from the
+   * old one.
+   */
   readonly isMoved?: boolean;
-  /** The engine refuses this step, because the resource is protected. */
+  /** True if Pulumi rejects the step because the resource is protected. */
   readonly isRefused?: boolean;
 }
 
-/** Subject of a step. */
-export function subjectOf(declared: Declared): Pick<Step, "key" | "type" | "name" | "kind"> {
-  const { key, type, name } = declared;
-  return { key, type, name, kind: kindOf(declared) };
+export function subjectOf(resource: Declared): Pick<Step, "key" | "type" | "name" | "kind"> {
+  const { key, type, name } = resource;
+  return { key, type, name, kind: kindOf(resource) };
 }

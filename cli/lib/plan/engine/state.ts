@@ -15,27 +15,26 @@ import { readable } from "../compare/readableValues";
 import { keyOf } from "../compare/resourceKey";
 import { type Declared, secretMark } from "../compare/snapshot";
 
-/** Side of a step. */
 export type End = "before" | "after";
 
-// Text that the engine writes instead of each secret, in all its messages.
-const coveredValue = "[secret]";
-const autonamedSuffix = "pulumi.com/autonamed";
+// The Pulumi engine writes this in place of every secret in its events.
+const maskedValue = "[secret]";
+const autonamedAnnotation = "pulumi.com/autonamed";
 
-/** A resource as the engine reports it, in the form of a rehearsal's. */
+/** Converts the old or new state of an engine event to a snapshot resource. */
 export function declaredBy(
   step: StepEventMetadata,
-  end: End,
+  side: End,
   frontEnd: string | undefined,
 ): Declared | undefined {
-  const state = end === "before" ? step.old : step.new;
-  // The engine writes null where its type says that there is nothing.
+  const state = side === "before" ? step.old : step.new;
+  // The engine sends null where its type declares undefined.
   if (!state) return undefined;
-  const { inputs, generatedName } = withoutGeneratedName(
-    presented(asObject(state.inputs), end, changedPaths(step)),
+  const { inputs, generatedName } = extractGeneratedName(
+    sanitizeInputs(asObject(state.inputs), side, listChangedPaths(step)),
   );
   return {
-    ...{ key: keyOf(state.urn), type: state.type, name: nameIn(state.urn) },
+    ...{ key: keyOf(state.urn), type: state.type, name: getUrnName(state.urn) },
     inputs,
     aliases: [],
     lifecycle: { isProtected: state.protect, isRetained: state.retainOnDelete },
@@ -44,58 +43,60 @@ export function declaredBy(
   };
 }
 
-/** Name of the front-end that a state belongs to, or is. */
+/** Returns the name of the front-end that a resource is or belongs to. */
 export function frontEndOf(
   urn: string,
   states: ReadonlyMap<string, StepEventStateMetadata>,
 ): string | undefined {
   const state = states.get(urn);
   if (state === undefined) return undefined;
-  if (state.type === componentType) return nameIn(urn);
+  if (state.type === componentType) return getUrnName(urn);
   return frontEndOf(state.parent, states);
 }
 
-function nameIn(urn: string): string {
+function getUrnName(urn: string): string {
   return urn.split("::").slice(3).join("::");
 }
 
-/** Inputs from the engine with marks for secrets, and without the provider's internal fields. */
-function presented(inputs: JsonObject, end: End, changed: readonly string[][]): JsonObject {
-  // A map that is encrypted as a whole: the engine's list has the fields of it that change.
-  const sealed = (path: readonly string[]): Json => {
-    const below = changed.filter((one) => one.length > path.length && isAmong(one, [path]));
-    const fields = below.map((one) => [one[path.length] ?? "", secretMark(end)] as const);
+/** Replaces the secrets in an event's inputs with marks, and removes the provider's internal fields. */
+function sanitizeInputs(inputs: JsonObject, side: End, changed: readonly string[][]): JsonObject {
+  // If a map is encrypted as a whole, only the engine's diff shows which of its keys change.
+  const markSecret = (path: readonly string[]): Json => {
+    const below = changed.filter(
+      (other) => other.length > path.length && overlapsAny(other, [path]),
+    );
+    const fields = below.map((other) => [other[path.length] ?? "", secretMark(side)] as const);
     return fields.length === 0
-      ? secretMark(isAmong(path, changed) ? end : "same")
+      ? secretMark(overlapsAny(path, changed) ? side : "same")
       : Object.fromEntries(fields);
   };
-  const show = (value: Json, path: readonly string[]): Json => {
-    if (isSecret(value)) return sealed(path);
-    if (value === coveredValue) return secretMark(isAmong(path, changed) ? end : "same");
-    if (Array.isArray(value)) return value.map((item, i) => show(item, [...path, String(i)]));
-    return isObject(value) ? members(value, path) : value;
+  const sanitize = (value: Json, path: readonly string[]): Json => {
+    if (isSecret(value)) return markSecret(path);
+    if (value === maskedValue) return secretMark(overlapsAny(path, changed) ? side : "same");
+    if (Array.isArray(value)) return value.map((item, i) => sanitize(item, [...path, String(i)]));
+    return isObject(value) ? sanitizeObject(value, path) : value;
   };
-  const members = (value: JsonObject, path: readonly string[]): JsonObject => {
-    // The provider drops the empty value of a variable, but not while another one is unknown.
+  const sanitizeObject = (value: JsonObject, path: readonly string[]): JsonObject => {
+    // The provider drops an environment variable's empty value, except while another value is unknown.
     const isDropped = (key: string): boolean =>
       key.startsWith("__") || (key === "value" && value[key] === "" && "name" in value);
-    const own = Object.entries(value).filter(([key]) => !isDropped(key));
-    return mapObject(Object.fromEntries(own), (item, key) => show(item, [...path, key]));
+    const kept = Object.entries(value).filter(([key]) => !isDropped(key));
+    return mapObject(Object.fromEntries(kept), (item, key) => sanitize(item, [...path, key]));
   };
-  const shown = members(mapObject(inputs, readable), []);
-  // The provider keeps what the program gives as text.
-  const { data, ...rest } = shown;
-  const isText = textAt(inputs, "kind") === "Secret" && isSecret(inputs["data"]);
-  return isText && data !== undefined ? { ...rest, stringData: data } : shown;
+  const sanitized = sanitizeObject(mapObject(inputs, readable), []);
+  // The provider stores as `data` what the program passed as `stringData`.
+  const { data, ...rest } = sanitized;
+  const isStringData = textAt(inputs, "kind") === "Secret" && isSecret(inputs["data"]);
+  return isStringData && data !== undefined ? { ...rest, stringData: data } : sanitized;
 }
 
 function isSecret(value: Json | undefined): boolean {
   return isObject(value) && value[signatureKey] === signatures.secret;
 }
 
-// A secret is covered on both sides, so only the engine's own list says whether it is another one. The provider
-// compares what a Secret's stringData becomes in the cluster, its data.
-function changedPaths({ detailedDiff, diffs }: StepEventMetadata): string[][] {
+// Secrets are masked on both sides, so only the engine's diff shows whether they changed. The provider reports changes
+// to a Secret's `stringData` under `data`.
+function listChangedPaths({ detailedDiff, diffs }: StepEventMetadata): string[][] {
   const listed = detailedDiff ? Object.keys(detailedDiff) : (diffs ?? []);
   return listed.map(segments).flatMap((path) => {
     const [first, ...rest] = path;
@@ -103,19 +104,20 @@ function changedPaths({ detailedDiff, diffs }: StepEventMetadata): string[][] {
   });
 }
 
-function isAmong(path: readonly string[], changed: readonly (readonly string[])[]): boolean {
-  return changed.some((one) => {
-    const length = Math.min(one.length, path.length);
-    return one.slice(0, length).every((part, i) => part === path[i]);
+function overlapsAny(path: readonly string[], changed: readonly (readonly string[])[]): boolean {
+  return changed.some((other) => {
+    const length = Math.min(other.length, path.length);
+    return other.slice(0, length).every((part, i) => part === path[i]);
   });
 }
 
-function withoutGeneratedName(inputs: JsonObject): { inputs: JsonObject; generatedName?: string } {
+function extractGeneratedName(inputs: JsonObject): { inputs: JsonObject; generatedName?: string } {
   const metadata = objectAt(inputs, "metadata");
-  const { [autonamedSuffix]: generated, ...annotations } = objectAt(metadata, "annotations");
+  const { [autonamedAnnotation]: generated, ...annotations } = objectAt(metadata, "annotations");
   const generatedName = textAt(metadata, "name");
   if (generated === undefined || generatedName === undefined) return { inputs };
   const { name: _, annotations: __, ...rest } = metadata;
-  const left: JsonObject = Object.keys(annotations).length === 0 ? rest : { ...rest, annotations };
-  return { inputs: { ...inputs, metadata: left }, generatedName };
+  const remaining: JsonObject =
+    Object.keys(annotations).length === 0 ? rest : { ...rest, annotations };
+  return { inputs: { ...inputs, metadata: remaining }, generatedName };
 }

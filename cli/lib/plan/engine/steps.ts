@@ -6,7 +6,7 @@ import type { Declared, Side } from "../compare/snapshot";
 import { type Operation, type Step, subjectOf } from "../compare/step";
 import { declaredBy, type End, frontEndOf } from "./state";
 
-// Other operations only read resources or clean up the state.
+// The other operations only read resources or clean up the state.
 const operations: Readonly<Partial<Record<OpType, Operation>>> = {
   create: "create",
   import: "create",
@@ -18,29 +18,31 @@ const operations: Readonly<Partial<Record<OpType, Operation>>> = {
   "import-replacement": "replace",
 };
 
-/** Both sides of the engine's plan and the steps in between, as a comparison of two rehearsals has them. */
+/** Converts the events of a Pulumi preview or update to the snapshots and steps that an offline comparison produces. */
 export function engineSteps(
   project: string,
   stack: string,
-  announced: readonly StepEventMetadata[],
+  events: readonly StepEventMetadata[],
 ): { before: Side; after: Side; steps: Step[] } {
-  const own = announced.filter(({ op, type, urn }) => isOwn(type, urn) && op !== "refresh");
-  const changed = resourceChanges(own);
-  const side = (end: End): Side => ({
+  const relevant = events.filter(
+    ({ op, type, urn }) => isProgramResource(type, urn) && op !== "refresh",
+  );
+  const changed = mergeEvents(relevant);
+  const toSnapshot = (side: End): Side => ({
     project,
     stack,
     encrypted: {},
-    resources: changed.map((change) => change[end]).filter((one) => one !== undefined),
+    resources: changed.map((change) => change[side]).filter((resource) => resource !== undefined),
   });
-  const [before, after] = [side("before"), side("after")];
-  const meanings = new Meanings().add(...changed);
+  const [before, after] = [toSnapshot("before"), toSnapshot("after")];
+  const names = new Meanings().add(...changed);
   const replaced = changed.filter(({ operation }) => operation === "replace");
-  replaced.forEach(({ after }) => meanings.renewed.add(after?.key ?? ""));
-  return { before, after, steps: changed.flatMap((change) => stepOf(change, meanings)) };
+  replaced.forEach(({ after }) => names.replaced.add(after?.key ?? ""));
+  return { before, after, steps: changed.flatMap((change) => toStep(change, names)) };
 }
 
-function isOwn(type: string, urn: string): boolean {
-  // A default provider comes and goes with the resources that need it.
+function isProgramResource(type: string, urn: string): boolean {
+  // Pulumi creates and deletes default providers along with the resources that use them.
   const isDefault = type.startsWith("pulumi:providers:") && /::default(_[^:]*)?$/.test(urn);
   return type !== "pulumi:pulumi:Stack" && !isDefault;
 }
@@ -49,26 +51,26 @@ interface ResourceChange {
   readonly operation: Operation | undefined;
   readonly before?: Declared;
   readonly after?: Declared;
-  /** Inputs that the engine names as the cause of a replacement. */
+  /** The inputs that the engine reports as the reason for a replacement. */
   readonly keys: readonly string[];
 }
 
-/** One for each resource: a replacement is announced in up to three steps. */
-function resourceChanges(announced: readonly StepEventMetadata[]): ResourceChange[] {
-  const [old, now] = [
+/** Merges the events by resource. The engine reports a replacement in up to three events. */
+function mergeEvents(events: readonly StepEventMetadata[]): ResourceChange[] {
+  const [oldStates, newStates] = [
     new Map<string, StepEventStateMetadata>(),
     new Map<string, StepEventStateMetadata>(),
   ];
-  for (const step of announced) {
-    if (step.old) old.set(step.old.urn, step.old);
-    if (step.new) now.set(step.new.urn, step.new);
+  for (const step of events) {
+    if (step.old) oldStates.set(step.old.urn, step.old);
+    if (step.new) newStates.set(step.new.urn, step.new);
   }
   const changed = new Map<string, ResourceChange>();
-  for (const step of announced) {
+  for (const step of events) {
     if (step.op === "read") continue;
     const known = changed.get(step.urn);
-    const before = declaredBy(step, "before", frontEndOf(step.old?.urn ?? "", old));
-    const after = declaredBy(step, "after", frontEndOf(step.new?.urn ?? "", now));
+    const before = declaredBy(step, "before", frontEndOf(step.old?.urn ?? "", oldStates));
+    const after = declaredBy(step, "after", frontEndOf(step.new?.urn ?? "", newStates));
     changed.set(step.urn, {
       before: before ?? known?.before,
       after: after ?? known?.after,
@@ -79,21 +81,21 @@ function resourceChanges(announced: readonly StepEventMetadata[]): ResourceChang
   return [...changed.values()];
 }
 
-function stepOf(change: ResourceChange, meanings: Meanings): Step[] {
+function toStep(change: ResourceChange, names: Meanings): Step[] {
   const { before, after, keys } = change;
   const operation = change.operation ?? (isRenamed(change) ? "rename" : undefined);
-  const declared = after ?? before;
-  if (operation === undefined || declared === undefined) return [];
-  const about = {
-    ...{ ...subjectOf(declared), operation },
+  const resource = after ?? before;
+  if (operation === undefined || resource === undefined) return [];
+  const step = {
+    ...{ ...subjectOf(resource), operation },
     before: operation === "create" ? undefined : before,
     after: operation === "delete" ? undefined : after,
   };
-  const isWhole = operation === "create" || operation === "delete" || operation === "rename";
-  if (before === undefined || after === undefined || isWhole) {
-    return [{ ...about, changes: [], replacedBy: [] }];
+  const hasNoDiff = operation === "create" || operation === "delete" || operation === "rename";
+  if (before === undefined || after === undefined || hasNoDiff) {
+    return [{ ...step, changes: [], replacedBy: [] }];
   }
-  const changes = inputChanges(before, after, meanings);
+  const changes = inputChanges(before, after, names);
   const paths = operation === "replace" ? replacingPaths(after, changes) : [];
-  return [{ ...about, changes, replacedBy: paths.length > 0 ? paths : keys }];
+  return [{ ...step, changes, replacedBy: paths.length > 0 ? paths : keys }];
 }

@@ -3,28 +3,28 @@ import { type Plan, verdictOf } from "../plan";
 import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "./text";
 
 /**
- * The comment's first line, by which it is found again. It isn't shown. Jobs that compare other stacks or projects have
- * comments of their own.
+ * Returns the hidden first line that identifies the pull request comment. Each scope (project, program and stacks) has
+ * a separate comment.
  */
-export function markerOf(subject = ""): string {
-  const shown = encodeURIComponent(subject).replaceAll("-", "%2D");
-  return ["<!-- opennebula-diff", shown, "-->"].filter((part) => part !== "").join(" ");
+export function markerOf(scope = ""): string {
+  const encoded = encodeURIComponent(scope).replaceAll("-", "%2D");
+  return ["<!-- opennebula-diff", encoded, "-->"].filter((part) => part !== "").join(" ");
 }
 
 const headings = {
-  nothing: "Nothing changes",
-  changes: "What this change does",
-  grave: "What this change does: it deletes, replaces or touches data",
+  nothing: "No changes",
+  changes: "Planned changes",
+  grave: "Planned changes, including destructive ones",
 };
 
-/** Limits of a comment. */
+/** The size limit of a comment. */
 export interface Room {
   readonly bytes: number;
-  /** Link to the whole plan, in Markdown. */
+  /** A Markdown link to the full plan. */
   readonly rest?: string;
 }
 
-/** Parts under one title. A part is shown whole or not at all. */
+/** Parts that share a title. A part is shown in full or omitted. */
 interface Section {
   readonly title: string;
   readonly parts: readonly Part[];
@@ -32,23 +32,23 @@ interface Section {
 
 interface Part {
   readonly text: string;
-  /** Parts of the lowest rank come first if not all fit. */
+  /** If not all parts fit, those with the lowest rank are kept. */
   readonly rank: number;
 }
 
-const ranks = { grave: 0, sentence: 1, fields: 2 } as const;
+const ranks = { destructive: 0, item: 1, fields: 2 } as const;
 
-/** The plans as one comment. If it would be too long, the gravest sentences stay, and the fields go first. */
+/** Renders the plans as one comment. If it is too long, field diffs are dropped first and destructive items last. */
 export function markdownText(
   plans: readonly Plan[],
-  room: Room = { bytes: 65_000 },
-  subject = "",
+  limit: Room = { bytes: 65_000 },
+  scope = "",
 ): string {
-  const head = `${markerOf(subject)}\n### OpenNebula: ${headings[verdictOf(plans)]}\n\n`;
-  const rest = room.rest === undefined ? "" : ` The whole plan is in ${room.rest}.`;
-  const note = `_Not all of the plan fits into this comment._${rest}\n`;
-  const sections = [...plans.flatMap(sectionsOf), ...plans.flatMap(fieldsOf)];
-  const kept = fitting(sections, room.bytes - Buffer.byteLength(head + note));
+  const head = `${markerOf(scope)}\n### OpenNebula: ${headings[verdictOf(plans)]}\n\n`;
+  const rest = limit.rest === undefined ? "" : ` See ${limit.rest} for the full plan.`;
+  const note = `_The plan is truncated._${rest}\n`;
+  const sections = [...plans.flatMap(buildSections), ...plans.flatMap(buildDiffSections)];
+  const kept = selectParts(sections, limit.bytes - Buffer.byteLength(head + note));
   const all = sections.flatMap(({ parts }) => parts);
   const text = sections
     .map(({ title, parts }) => {
@@ -59,110 +59,115 @@ export function markdownText(
   return visible(`${(head + text + (kept.size < all.length ? note : "")).trimEnd()}\n`);
 }
 
-function fitting(sections: readonly Section[], bytes: number): ReadonlySet<Part> {
+function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<Part> {
   const kept = new Set<Part>();
-  const begun = new Set<Section>();
-  let left = bytes;
-  const all = sections.flatMap((section) => section.parts.map((part) => ({ section, part })));
-  for (const { section, part } of all.sort((a, b) => a.part.rank - b.part.rank)) {
-    const title = begun.has(section) ? "" : `${section.title}\n`;
+  const started = new Set<Section>();
+  let remaining = bytes;
+  const all = sections.flatMap((buildSection) =>
+    buildSection.parts.map((part) => ({ section: buildSection, part })),
+  );
+  for (const { section: buildSection, part } of all.sort((a, b) => a.part.rank - b.part.rank)) {
+    const title = started.has(buildSection) ? "" : `${buildSection.title}\n`;
     const length = Buffer.byteLength(title + part.text);
-    if (length > left) continue;
-    left -= length;
+    if (length > remaining) continue;
+    remaining -= length;
     kept.add(part);
-    begun.add(section);
+    started.add(buildSection);
   }
   return kept;
 }
 
-function sectionsOf(plan: Plan): Section[] {
+function buildSections(plan: Plan): Section[] {
   const { stack, dangers = [], twin, outlook = [] } = plan;
-  const copy = `**Stack ${escaped(stack)}, tried on a copy of the cloud**\n\n`;
+  const cloneTitle = `**Stack ${escaped(stack)}, upgrade test on a clone**\n\n`;
   return [
-    section(`**${dangersLead}**\n\n`, listed("⚠️ ", dangers), "grave"),
-    section(copy, twin === undefined ? [] : [`${escaped(twin)}\n`], "grave"),
-    ...chaptersOf(plan),
-    ...engineSections(plan),
-    section(`**${outlookLead}**\n\n`, listed("", outlook), "sentence"),
+    buildSection(`**${dangersLead}**\n\n`, formatList("⚠️ ", dangers), "destructive"),
+    buildSection(cloneTitle, twin === undefined ? [] : [`${escaped(twin)}\n`], "destructive"),
+    ...buildItemSections(plan),
+    ...buildPreviewSections(plan),
+    buildSection(`**${outlookLead}**\n\n`, formatList("", outlook), "item"),
   ];
 }
 
-function section(title: string, texts: readonly string[], rank: keyof typeof ranks): Section {
+function buildSection(title: string, texts: readonly string[], rank: keyof typeof ranks): Section {
   return { title, parts: texts.map((text) => ({ text, rank: ranks[rank] })) };
 }
 
-function engineSections(plan: Plan): Section[] {
+function buildPreviewSections(plan: Plan): Section[] {
   const part = enginePart(plan);
   if (part === undefined) return [];
-  if ("sentence" in part) return [section("", [`_${escaped(part.sentence)}_\n`], "grave")];
-  // The title stands above the engine's plan even without disagreements.
-  const texts = ["", ...listed("≠ ", part.disagreements)];
-  return [section("#### What Pulumi's engine says\n\n", texts, "grave"), ...chaptersOf(part.plan)];
+  if ("summary" in part) return [buildSection("", [`_${escaped(part.summary)}_\n`], "destructive")];
+  // The empty part keeps the title even if there are no mismatches.
+  const texts = ["", ...formatList("≠ ", part.disagreements)];
+  return [
+    buildSection("#### Pulumi preview\n\n", texts, "destructive"),
+    ...buildItemSections(part.plan),
+  ];
 }
 
-function listed(sign: string, texts: readonly string[]): string[] {
+function formatList(sign: string, texts: readonly string[]): string[] {
   return texts.map((text) => `- ${sign}${escaped(text)}\n`);
 }
 
-function chaptersOf(plan: Plan): Section[] {
+function buildItemSections(plan: Plan): Section[] {
   if (plan.steps.length === 0 && plan.chapters.length === 0) {
-    return [section("", [`Stack ${code(plan.stack)}: nothing changes.\n`], "sentence")];
+    return [buildSection("", [`Stack ${formatCode(plan.stack)}: no changes.\n`], "item")];
   }
-  return plan.chapters.map(({ frontEnd, sentences }) => ({
+  return plan.chapters.map(({ frontEnd, sentences: items }) => ({
     title: `**${escaped(chapterTitle(plan, frontEnd))}**\n\n`,
-    parts: sentences.map(({ grave, text }) => ({
-      text: `- ${grave ? "⚠️ " : ""}${escaped(text)}\n`,
-      rank: grave ? ranks.grave : ranks.sentence,
+    parts: items.map(({ grave: destructive, text }) => ({
+      text: `- ${destructive ? "⚠️ " : ""}${escaped(text)}\n`,
+      rank: destructive ? ranks.destructive : ranks.item,
     })),
   }));
 }
 
-function fieldsOf(plan: Plan): Section[] {
+function buildDiffSections(plan: Plan): Section[] {
   const part = enginePart(plan);
-  const isSaid = part === undefined || "sentence" in part;
-  const engine = isSaid ? [] : fieldSections(part.plan, ", as Pulumi's engine sees it");
-  return [...fieldSections(plan), ...engine];
+  const isSummary = part === undefined || "summary" in part;
+  const engine = isSummary ? [] : buildFieldSection(part.plan, " in the Pulumi preview");
+  return [...buildFieldSection(plan), ...engine];
 }
 
-function fieldSections(plan: Plan, suffix = ""): Section[] {
+function buildFieldSection(plan: Plan, suffix = ""): Section[] {
   const { steps } = plan;
   if (steps.length === 0) return [];
   const lines = resourceLines(plan);
-  const title = `Stack ${inHtml(plan.stack)}: ${String(steps.length)} resources, field by field${suffix}`;
-  const fence = fenceFor(lines.join("\n"), 3);
+  const title = `Stack ${escapeHtml(plan.stack)}: field diff of ${String(steps.length)} resources${suffix}`;
+  const fence = getFence(lines.join("\n"), 3);
   const opening = ["<details>", `<summary>${title}</summary>`, "", `${fence}diff`];
   const text = [...opening, ...lines, fence, "", "</details>", ""].join("\n");
   return [{ title: "", parts: [{ text, rank: ranks.fields }] }];
 }
 
-/** Backticks that don't end within the text. */
-function fenceFor(text: string, least: number): string {
+/** Returns a run of backticks that is longer than any run in the text. */
+function getFence(text: string, minLength: number): string {
   const longest = Math.max(0, ...(text.match(/`+/g) ?? []).map(({ length }) => length));
-  return "`".repeat(Math.max(least, longest + 1));
+  return "`".repeat(Math.max(minLength, longest + 1));
 }
 
-function code(text: string): string {
-  const [line, fence] = [inOneLine(text), fenceFor(text, 1)];
+function formatCode(text: string): string {
+  const [line, fence] = [inOneLine(text), getFence(text, 1)];
   return fence === "`" ? `\`${line}\`` : `${fence} ${line} ${fence}`;
 }
 
-/** Text between tags, where Markdown isn't read. */
-function inHtml(text: string): string {
-  const named = inOneLine(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-  return unlinked(named.replaceAll(">", "&gt;"));
+/** Escapes text for an HTML element, in which Markdown isn't parsed. */
+function escapeHtml(text: string): string {
+  const escapedText = inOneLine(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  return breakLinks(escapedText.replaceAll(">", "&gt;"));
 }
 
-/** Text that neither mentions people nor links to other issues: platforms look for these after Markdown. */
-function unlinked(text: string): string {
+/** Breaks @mentions and issue references, which GitHub and GitLab detect after rendering Markdown. */
+function breakLinks(text: string): string {
   return text.replaceAll("@", "@\u200b").replace(/([#!])(?=\d)/g, "$1\u200b");
 }
 
-/** Text of users, none of which becomes markup. Names of arguments are shown as code. */
+/** Escapes untrusted text for Markdown. Input names in backticks remain code spans. */
 export function escaped(text: string): string {
   return inOneLine(text)
     .split(/((?<!`)`[A-Za-z][\w.]*`(?!`))/)
     .map((part, index) =>
-      index % 2 === 1 ? part : unlinked(part).replace(/[\\`*_[\]<>#|~&]/g, "\\$&"),
+      index % 2 === 1 ? part : breakLinks(part).replace(/[\\`*_[\]<>#|~&]/g, "\\$&"),
     )
     .join("");
 }

@@ -147,12 +147,10 @@ function formatPortChanges(service: Step): string[] {
     .filter(({ path }) => !path.endsWith(".targetPort"))
     .map(({ path, before, after }) => {
       const name = /\[([^\]]+)\]/.exec(path)?.[1] ?? "";
-      const [oldPort, newPort] = [formatPortNumber(before), formatPortNumber(after)];
-      if (path.endsWith("]") && before === undefined)
-        return { verb: "opens", name, number: newPort };
-      if (path.endsWith("]") && after === undefined)
-        return { verb: "closes", name, number: oldPort };
-      return { verb: "changes", name, number: "" };
+      const isWholePort = path.endsWith("]") && (before === undefined || after === undefined);
+      if (!isWholePort) return { verb: "changes", name, number: "" };
+      const verb = before === undefined ? "opens" : "closes";
+      return { verb, name, number: formatPortNumber(before ?? after) };
     });
   return ["closes", "changes", "opens"].flatMap((verb) => {
     const matching = changes.filter((port) => port.verb === verb);

@@ -19,6 +19,8 @@ import {
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;
 
+type ReplicaForecast = Omit<Restart, "code" | "services">;
+
 /** Reports a restart of the front-end pods, and its reason. */
 export const restartRule: Rule = (change) => {
   const statefulSet = stepAt(change, "StatefulSet", "");
@@ -101,27 +103,12 @@ function forecastReplicaRestart(
   change: FrontEndChange,
   statefulSet: Step,
   reason: RestartReason | undefined,
-): Omit<Restart, "code" | "services"> | undefined {
+): ReplicaForecast | undefined {
   const [before = 1, after = 1] = [statefulSet.before, statefulSet.after].map((resource) =>
     Math.max(Number(valueAt(resource?.inputs, "spec", "replicas") ?? 1), 1),
   );
   if (before === 1 && after === 1) return undefined;
-  if (before === 1 || after === 1) {
-    const inputs = findChangedInputs(change, "replicas");
-    const because = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
-    const [direction, seconds, note] =
-      before === 1
-        ? [`up from 1 to ${after} replicas`, 45, "the new pods copy the first pod's database"]
-        : [
-            `down from ${before} replicas to the first pod`,
-            30,
-            "the other pods' volumes remain if they are retained",
-          ];
-    return {
-      head: `the front-end scales ${direction}${because}`,
-      ...{ inputs, time: `${seconds} s`, seconds, work: [], notes: [note] },
-    };
-  }
+  if (before === 1 || after === 1) return forecastScaling(change, before, after);
   if (reason === undefined) return undefined;
   const { text, inputs } = reason;
   const blockers = listRollingUpdateBlockers(change, statefulSet);
@@ -139,6 +126,24 @@ function forecastReplicaRestart(
         : `the front-end scales from ${before} to ${after} replicas, which restart together, because ${text}`,
     ...{ inputs, time: "a minute", seconds: 60, work: ["upgrading or copying the database"] },
     notes: blockers.length === 0 ? [] : [`a rolling update can't apply ${enumerated(blockers)}`],
+  };
+}
+
+/** Forecasts scaling from or to a single replica. */
+function forecastScaling(change: FrontEndChange, before: number, after: number): ReplicaForecast {
+  const inputs = findChangedInputs(change, "replicas");
+  const because = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
+  const [direction, seconds, note] =
+    before === 1
+      ? [`up from 1 to ${after} replicas`, 45, "the new pods copy the first pod's database"]
+      : [
+          `down from ${before} replicas to the first pod`,
+          30,
+          "the other pods' volumes remain if they are retained",
+        ];
+  return {
+    head: `the front-end scales ${direction}${because}`,
+    ...{ inputs, time: `${seconds} s`, seconds, work: [], notes: [note] },
   };
 }
 

@@ -37,8 +37,9 @@ export function causeOf(change: FrontEndChange, changes: readonly FieldChange[])
 
 function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange[]): string {
   const [before, after] = change.releases ?? [];
-  if (before !== after)
+  if (before !== after) {
     return `opennebula-kubernetes changes from ${before ?? ""} to ${after ?? ""}`;
+  }
   // The cause is a transform, or a release change that the comparison can't see.
   if (changes.every(isImageChange)) return "the image changes";
   return `the pod spec changes (${enumeratedBriefly([...new Set(changes.map(formatPodField))])})`;

@@ -20,7 +20,7 @@ const frontEndUrn = `urn:pulumi:dev::cloud::${componentType}::one`;
 
 type State = StepEventStateMetadata;
 
-/** A Kubernetes object of the front-end, as the engine has it. */
+/** The engine's state of one of the front-end's Kubernetes objects. */
 function state(kind: string, inputs: object = {}, name = "one"): State {
   const type = `kubernetes:core/v1:${kind}`;
   const urn = `urn:pulumi:dev::cloud::${componentType}$${type}::${name}`;
@@ -31,15 +31,15 @@ function state(kind: string, inputs: object = {}, name = "one"): State {
 function step(
   op: StepEventMetadata["op"],
   old: State | undefined,
-  now: State | undefined,
+  next: State | undefined,
   more: Partial<StepEventMetadata> = {},
 ): StepEventMetadata {
-  const { urn = "", type = "" } = now ?? old ?? {};
-  return { op, urn, type, provider: "", ...(old && { old }), ...(now && { new: now }), ...more };
+  const { urn = "", type = "" } = next ?? old ?? {};
+  return { op, urn, type, provider: "", ...(old && { old }), ...(next && { new: next }), ...more };
 }
 
 const component = { ...state(""), type: componentType, urn: frontEndUrn, parent: "", inputs: {} };
-const standing = step("same", component, component);
+const unchangedComponent = step("same", component, component);
 
 const service = (port: number, type = "NodePort"): State =>
   state("Service", {
@@ -47,17 +47,17 @@ const service = (port: number, type = "NodePort"): State =>
     spec: { type, ports: [{ name: "xmlrpc", port }] },
   });
 
-function planOf(...events: StepEventMetadata[]): Plan {
-  const { before, after, steps } = engineSteps("cloud", "dev", [standing, ...events]);
+function planFromEvents(...events: StepEventMetadata[]): Plan {
+  const { before, after, steps } = engineSteps("cloud", "dev", [unchangedComponent, ...events]);
   expect(before.stack).to.equal(after.stack);
   return { stack: "dev", chapters: [], steps };
 }
 
-const linesOf = (plan: Plan): string[] => plan.steps.flatMap(fieldLines);
+const listFieldChanges = (plan: Plan): string[] => plan.steps.flatMap(fieldLines);
 
-describe("the engine's steps", () => {
-  it("have nothing of what stays, is read or refreshed", () => {
-    const plan = planOf(
+describe("convertEngineSteps", () => {
+  it("omits same, refresh and read steps", () => {
+    const plan = planFromEvents(
       step("same", service(1), service(1)),
       step("refresh", service(1), service(2)),
       step("read", undefined, state("Namespace")),
@@ -65,23 +65,23 @@ describe("the engine's steps", () => {
     expect(plan.steps).to.deep.equal([]);
   });
 
-  it("belong to their front-end and name the field", () => {
-    const plan = planOf(step("update", service(1), service(2)));
+  it("assigns a step to its front-end and lists the changed field", () => {
+    const plan = planFromEvents(step("update", service(1), service(2)));
     expect(stepNames(plan)).to.deep.equal(["update Service one"]);
     expect(plan.steps[0]?.after?.frontEnd).to.equal("one");
-    expect(linesOf(plan)).to.deep.equal(["spec.ports[xmlrpc].port: 1 → 2"]);
+    expect(listFieldChanges(plan)).to.deep.equal(["spec.ports[xmlrpc].port: 1 → 2"]);
   });
 
-  it("take the empty value of a variable for none", () => {
+  it("treats an environment variable's empty value as absent", () => {
     const pod = (env: object[]): State => state("Pod", { spec: { env } });
     const [host, port] = [{ name: "HOST", value: "" }, { name: "PORT" }];
-    const plan = planOf(step("update", pod([{ name: "HOST" }, port]), pod([host, port])));
-    expect(linesOf(plan)).to.deep.equal([]);
+    const plan = planFromEvents(step("update", pod([{ name: "HOST" }, port]), pod([host, port])));
+    expect(listFieldChanges(plan)).to.deep.equal([]);
   });
 
-  it("make one of the three that a replacement is announced in", () => {
+  it("merges the three events of a replacement", () => {
     const keys = ["spec.clusterIP"];
-    const plan = planOf(
+    const plan = planFromEvents(
       step("delete-replaced", service(1), undefined),
       step("replace", service(1), service(2), { keys }),
       step("create-replacement", service(1), service(2), { keys }),
@@ -90,30 +90,33 @@ describe("the engine's steps", () => {
     expect(plan.steps[0]?.replacedBy).to.deep.equal(keys);
   });
 
-  it("rename what stays under another name", () => {
-    const plan = planOf(step("same", state("Service"), state("Service", {}, "other")));
+  it("reports an unchanged resource with a new name as a rename", () => {
+    const plan = planFromEvents(step("same", state("Service"), state("Service", {}, "other")));
     expect(stepNames(plan)).to.deep.equal(["rename Service other"]);
   });
 
-  it("leave out providers that nobody declares", () => {
+  it("omits default providers", () => {
     const type = "pulumi:providers:tls";
     const event = step("create", undefined, state("Pod"));
     const provider = { ...event, type, urn: `urn:pulumi:dev::cloud::${type}::default_5_6_1` };
-    expect(planOf(provider).steps).to.deep.equal([]);
+    expect(planFromEvents(provider).steps).to.deep.equal([]);
   });
 
-  it("leave what is known at the update only to the update", () => {
+  it("reports an unknown value without the engine's sentinel", () => {
     const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
-    const [old, now] = ["x", `${unknown}:1`].map((text) => state("ConfigMap", { data: { text } }));
-    const view = viewOf("cloud", planOf(), [standing, step("replace", old, now)]);
+    const [old, next] = ["x", `${unknown}:1`].map((text) => state("ConfigMap", { data: { text } }));
+    const view = viewOf("cloud", planFromEvents(), [
+      unchangedComponent,
+      step("replace", old, next),
+    ]);
     const text = JSON.stringify(view);
-    expect(text).to.contain("Only the update knows the value of data.text");
+    expect(text).to.contain('"code":"UnknownValue"').and.contain("data.text");
     expect(text).not.to.contain(unknown);
   });
 });
 
-describe("a resource as the engine reports it", () => {
-  const shown = (inputs: object, more: Partial<StepEventMetadata> = {}) => {
+describe("toSnapshotResource", () => {
+  const convert = (inputs: object, more: Partial<StepEventMetadata> = {}) => {
     const found = declaredBy(
       step("update", undefined, state("Secret", inputs), more),
       "after",
@@ -123,116 +126,126 @@ describe("a resource as the engine reports it", () => {
     return { ...found, inputs: others };
   };
 
-  it("is none at an end of the step that has no state", () => {
-    const event = { ...standing, old: null } as unknown as StepEventMetadata;
+  it("returns undefined for a side without a state", () => {
+    const event = { ...unchangedComponent, old: null } as unknown as StepEventMetadata;
     expect(declaredBy(event, "before", "one")).to.equal(undefined);
-    expect(shown({})).to.include({ name: "one", frontEnd: "one" });
+    expect(convert({})).to.include({ name: "one", frontEnd: "one" });
   });
 
-  it("loses what a provider keeps for itself, however deep", () => {
+  it("removes the provider's internal fields at any depth", () => {
     const inputs = { __defaults: [], spec: { __internal: {}, a: [{ __b: 1, c: 2 }] } };
-    expect(shown(inputs).inputs).to.deep.equal({ spec: { a: [{ c: 2 }] } });
+    expect(convert(inputs).inputs).to.deep.equal({ spec: { a: [{ c: 2 }] } });
   });
 
-  // The engine covers secrets on both sides, and says which of them differ.
+  // The engine masks secrets on both sides, and lists the paths that differ.
   const [same, other] = [secretMark("same"), secretMark("after")];
   const detailedDiff = { "data.key": { diffKind: DiffKind.update, inputDiff: false } };
   for (const [title, inputs, more, expected] of [
     [
-      "one by one",
+      "in individual keys",
       { data: { "a.b": "[secret]", c: "[secret]" }, open: "x" },
       { diffs: ['data["a.b"]'] },
       { data: { "a.b": other, c: same }, open: "x" },
     ],
     [
-      "by the data that a Secret's text becomes",
+      "in stringData, which the diff reports as data",
       { stringData: { key: "[secret]" } },
       { detailedDiff },
       { stringData: { key: other } },
     ],
     [
-      "by a field of what is encrypted whole",
+      "in a key of a map that is encrypted as a whole",
       { data: { [signatureKey]: signatures.secret, ciphertext: "[secret]" } },
       { detailedDiff },
       { stringData: { key: other } },
     ],
     [
-      "by an item of a list",
+      "in an array item",
       { list: ["[secret]", "[secret]"] },
       { diffs: ["list[1]"] },
       { list: [same, other] },
     ],
-    ["by the whole list", { list: ["[secret]"] }, { diffs: ["list"] }, { list: [other] }],
+    ["in a whole array", { list: ["[secret]"] }, { diffs: ["list"] }, { list: [other] }],
   ] as const) {
-    it(`has marks in the place of secrets, which differ ${title}`, () => {
-      expect(shown(inputs, more as Partial<StepEventMetadata>).inputs).to.deep.equal(expected);
+    it(`marks a changed secret ${title}`, () => {
+      expect(convert(inputs, more as Partial<StepEventMetadata>).inputs).to.deep.equal(expected);
     });
   }
 
-  it("has a name that the provider made apart, and its annotations otherwise", () => {
+  it("extracts an auto-generated name and keeps the other annotations", () => {
     const annotations = { "pulumi.com/autonamed": "true", mine: "yes" };
-    const found = shown({ metadata: { name: "one-login-ab12cd34", annotations } });
+    const found = convert({ metadata: { name: "one-login-ab12cd34", annotations } });
     expect(found.generatedName).to.equal("one-login-ab12cd34");
     expect(found.inputs).to.deep.equal({ metadata: { annotations: { mine: "yes" } } });
   });
 });
 
-describe("a disagreement of commits and engine", () => {
-  const none = planOf();
-  const updated = planOf(step("update", service(1), service(2)));
-  const replaced = planOf(step("replace", service(1), service(2)));
-  const moved = planOf(step("update", service(1), service(2, "ClusterIP")));
-  const cases: readonly [title: string, commits: Plan, engine: Plan, sentence: string][] = [
-    ["is what the engine changes alone", none, updated, "The engine also changes Service one"],
-    ["is what is deployed already", updated, none, "The engine doesn't touch Service one"],
-    ["is another operation", updated, replaced, "The engine replaces Service one, which the ch"],
-    ["is a further field of an object", updated, moved, "The engine also changes spec.type of"],
+describe("mismatches between the commits and the Pulumi preview", () => {
+  const none = planFromEvents();
+  const updated = planFromEvents(step("update", service(1), service(2)));
+  const replaced = planFromEvents(step("replace", service(1), service(2)));
+  const moved = planFromEvents(step("update", service(1), service(2, "ClusterIP")));
+  const cases: readonly [title: string, commits: Plan, engine: Plan, message: string][] = [
+    ["include a change only in the preview", none, updated, "preview also updates Service one"],
+    ["include an already deployed change", updated, none, "preview doesn't change Service one"],
+    [
+      "include a different operation",
+      updated,
+      replaced,
+      "replaces Service one, which the diff upd",
+    ],
+    ["include an extra field", updated, moved, "also updates spec.type of Service one"],
   ];
-  for (const [title, commits, engine, sentence] of cases) {
+  for (const [title, commits, engine, message] of cases) {
     it(title, () => {
       const found = disagreements(commits.steps, engine.steps);
       expect(found).to.have.lengthOf(1);
-      expect(found[0]).to.contain(sentence);
+      expect(found[0]).to.contain(message);
     });
   }
 
-  it("isn't what a replacement is for that only the program can explain", () => {
+  it("exclude a replacement reason that only the offline comparison knows", () => {
     const event = step("replace", service(1), service(1), { keys: ["spec"] });
-    const [planned] = planOf(event).steps;
+    const [planned] = planFromEvents(event).steps;
     expect(planned?.replacedBy).to.deep.equal(["spec"]);
     const steps = planned === undefined ? [] : [{ ...planned, replacedBy: ["takes spec"] }];
-    const view = viewOf("cloud", { ...none, steps }, [standing, event]);
+    const view = viewOf("cloud", { ...none, steps }, [unchangedComponent, event]);
     expect(JSON.stringify(view)).to.contain("(takes spec)").and.not.to.contain("(spec)");
   });
 
-  it("isn't there where both say the same", () => {
+  it("are empty if both have the same steps", () => {
     expect(disagreements(updated.steps, updated.steps)).to.deep.equal([]);
   });
 
-  it("has a line of its own in the comment", () => {
+  it("are listed in the pull request comment", () => {
     const event = step("update", service(1), service(2));
-    const engine = viewOf("cloud", none, [standing, event]);
+    const engine = viewOf("cloud", none, [unchangedComponent, event]);
     const text = markdownText([{ ...none, engine }]);
-    expect(text).to.contain("#### What Pulumi's engine says");
-    expect(text).to.contain("- ≠ The engine also changes Service one");
-    expect(text).to.contain("The Service one changes port xmlrpc: nothing restarts.");
-    expect(text).to.contain("as Pulumi's engine sees it");
+    expect(text).to.contain("#### Pulumi preview");
+    expect(text).to.contain("- ≠ The preview also updates Service one");
+    expect(text).to.contain("Service one changes port xmlrpc. No pods restart.");
+    expect(text).to.contain("resources in the Pulumi preview");
   });
 });
 
-describe("an engine that can't be asked", () => {
-  it("is one sentence of the comment, below the plan", () => {
-    const text = markdownText([{ ...planOf(), engine: { missing: "it is away" } }]);
-    expect(text).to.contain("Pulumi's engine wasn't asked about stack dev: it is away.");
+describe("a failed Pulumi preview", () => {
+  it("is reported in the pull request comment", () => {
+    const text = markdownText([{ ...planFromEvents(), engine: { missing: "no backend" } }]);
+    expect(text).to.contain("The Pulumi preview of stack dev failed: no backend.");
   });
 
-  for (const [title, message, reason, ...said] of [
-    ["names its absence", "spawn pulumi ENOENT", "there is no pulumi command on PATH"],
-    ["gives the command's error", "code: 1\nstderr: error: no stack\nmore", "no stack"],
-    ["prefers what it diagnosed", "code: 255", "no cluster", "<{%reset%}>no cluster<{%reset%}>\n"],
+  for (const [title, message, reason, ...diagnostics] of [
+    ["reports a missing executable", "spawn pulumi ENOENT", "pulumi was not found on PATH"],
+    ["reports the command's error line", "code: 1\nstderr: error: no stack\nmore", "no stack"],
+    [
+      "prefers the engine's diagnostics",
+      "code: 255",
+      "no cluster",
+      "<{%reset%}>no cluster<{%reset%}>\n",
+    ],
   ] as const) {
     it(title, () => {
-      expect(reasonOf(new Error(message), said)).to.equal(reason);
+      expect(reasonOf(new Error(message), diagnostics)).to.equal(reason);
     });
   }
 });

@@ -3,49 +3,51 @@ import { planBetween, verdictOf } from "../../../../../cli/lib/plan/plan";
 import { planOf, quietPlan, roleStep, texts } from "../../../../support/plans";
 import { declared, frontEnd, objectIn, sideOf } from "../../../../support/sides";
 
-describe("the plan of a stack", () => {
-  it("is empty where nothing changes", () => {
+describe("computePlan", () => {
+  it("is empty if nothing changes", () => {
     expect(planBetween(sideOf(frontEnd), sideOf(frontEnd))).to.deep.equal(quietPlan);
   });
 
-  it("has a chapter for each front-end, and one for the rest, the gravest sentence first", () => {
+  it("has a section per front-end and one for other resources, with destructive items first", () => {
     const before = sideOf(frontEnd, objectIn("Role"), objectIn("Service"));
     const role = objectIn("Role", { rules: "b" });
     const after = sideOf(frontEnd, role, declared("a:b:C::other"));
     const { chapters } = planBetween(before, after);
     expect(chapters.map(({ frontEnd }) => frontEnd)).to.deep.equal(["one", undefined]);
     expect(texts({ chapters })).to.deep.equal([
-      "!The Service one is deleted, and its address with it.",
-      "Role one changes in place (rules).",
+      "!Service one is deleted, and its address is released.",
+      "Role one is updated in place (rules).",
       "C other is created.",
     ]);
   });
 
-  it("says of a front-end that is deleted what becomes of it, and nothing of its parts", () => {
+  it("reports a deleted front-end in one item, without its objects", () => {
     const inputs = { recovery: {}, backup: {}, hypervisors: [{ name: "kvm1" }] };
     const parts = ["Deployment one-recovery", "CronJob one-backup", "Service one"].map((part) => {
       const [kind = "", name] = part.split(" ");
       return objectIn(kind, {}, name);
     });
-    const said = texts(planBetween(sideOf({ ...frontEnd, inputs }, ...parts), sideOf()));
-    expect(said).to.have.lengthOf(1);
-    expect(said[0]).to.match(/^!The front-end one is deleted\. Virtual machines go on/);
+    const plan = planBetween(sideOf({ ...frontEnd, inputs }, ...parts), sideOf());
+    const items = plan.chapters.flatMap((section) => section.sentences);
+    expect(items.map((item) => [item.code, item.grave])).to.deep.equal([["FrontEndDeleted", true]]);
+    expect(items[0]?.text).to.contain("Front-end one is deleted. VMs keep running");
   });
 
-  it("says the same thing once", () => {
+  it("removes duplicate items", () => {
     const inputs = { kind: "Namespace", metadata: { name: "n" } };
     const patch = (name: string) => declared(`kubernetes:core/v1:NamespacePatch::${name}`, inputs);
     const { chapters } = planBetween(sideOf(patch("a"), patch("b")), sideOf());
     expect(chapters[0]?.sentences).to.have.lengthOf(1);
   });
 
-  it("says that nobody here can read an encrypted value", () => {
-    const sideWith = (mark: string) => ({ ...sideOf(), encrypted: { "cloud:x": mark } });
-    const [said] = texts(planBetween(sideWith("a"), sideWith("b")));
-    expect(said).to.contain("The encrypted value of cloud:x differs");
+  it("reports a changed ciphertext as an unknown value", () => {
+    const snapshotWith = (mark: string) => ({ ...sideOf(), encrypted: { "cloud:x": mark } });
+    const item = planBetween(snapshotWith("a"), snapshotWith("b")).chapters[0]?.sentences[0];
+    expect(item?.code).to.equal("UnknownValue");
+    expect(item?.text).to.contain("cloud:x");
   });
 
-  it("is as grave as its worst sentence, the engine's among them", () => {
+  it("has the verdict of its most severe item, including the preview's items", () => {
     expect(verdictOf([quietPlan])).to.equal("nothing");
     expect(verdictOf([quietPlan, planOf("a")])).to.equal("changes");
     expect(verdictOf([{ ...quietPlan, steps: [roleStep("a", "b")] }])).to.equal("changes");

@@ -6,46 +6,59 @@ import { planBetween } from "../../../../../../cli/lib/plan/plan";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { declared, sideOf } from "../../../../../support/sides";
 
-const called = (key: string, ...aliases: string[]): Declared => declared(key, {}, { aliases });
-const below = (parent: string, key: string, ...aliases: string[]): Declared =>
+const resourceAt = (key: string, ...aliases: string[]): Declared => declared(key, {}, { aliases });
+const childOf = (parent: string, key: string, ...aliases: string[]): Declared =>
   declared(key, {}, { aliases, parent });
 
-describe("what a resource was before", () => {
+describe("ResourceMatcher", () => {
   for (const [title, before, after, pairs] of [
-    ["is nothing without an alias", ["A::one"], [called("A::two")], [" > A::two", "A::one > "]],
-    ["is what an alias names", ["A::a"], [called("A::b", "A::x", "A::a")], ["A::a > A::b"]],
     [
-      "is its own name before an alias, and nobody's twice",
+      "doesn't match a renamed resource without an alias",
+      ["A::one"],
+      [resourceAt("A::two")],
+      [" > A::two", "A::one > "],
+    ],
+    [
+      "matches a resource by its alias",
+      ["A::a"],
+      [resourceAt("A::b", "A::x", "A::a")],
+      ["A::a > A::b"],
+    ],
+    [
+      "prefers a resource's key to its aliases, and matches each resource once",
       ["A::one", "A::two"],
-      [called("A::two", "A::one"), called("A::one")],
+      [resourceAt("A::two", "A::one"), resourceAt("A::one")],
       ["A::two > A::two", "A::one > A::one"],
     ],
     [
-      "is inherited from the parent's alias, and from that one's parent",
+      "inherits aliases from the parent and grandparent",
       ["P::old", "P$C::old-x", "P$C$G::old-x-y"],
       [
-        called("P::new", "P::old"),
-        below("P::new", "P$C::new-x"),
-        below("P$C::new-x", "P$C$G::new-x-y"),
+        resourceAt("P::new", "P::old"),
+        childOf("P::new", "P$C::new-x"),
+        childOf("P$C::new-x", "P$C$G::new-x-y"),
       ],
       ["P::old > P::new", "P$C::old-x > P$C::new-x", "P$C$G::old-x-y > P$C$G::new-x-y"],
     ],
     [
-      "is inherited together with an alias of its own",
+      "combines an inherited alias with the resource's alias",
       ["P::old", "P$C::old-a"],
-      [called("P::new", "P::old"), below("P::new", "P$C::new-b", "P$C::new-a")],
+      [resourceAt("P::new", "P::old"), childOf("P::new", "P$C::new-b", "P$C::new-a")],
       ["P::old > P::new", "P$C::old-a > P$C::new-b"],
     ],
   ] as const) {
     it(title, () => {
-      const pairing = new Pairing(sideOf(...before.map((key) => declared(key))));
-      const found = [...after.map((one) => pairing.pair(one)), ...pairing.rest()];
+      const matcher = new Pairing(sideOf(...before.map((key) => declared(key))));
+      const found = [
+        ...after.map((resource) => matcher.match(resource)),
+        ...matcher.listUnmatched(),
+      ];
       const keys = found.map((pair) => `${pair.before?.key ?? ""} > ${pair.after?.key ?? ""}`);
       expect(keys).to.deep.equal(pairs);
     });
   }
 
-  it("is found by the URN's types and name, whatever the stack", () => {
+  it("identifies a resource by the types and name in its URN, in any stack", () => {
     for (const [urn, text] of [
       ["urn:pulumi:dev::cloud::a:b:C$d:e:F::one", "a:b:C$d:e:F::one"],
       ["urn:pulumi:dev::cloud::pulumi:pulumi:Stack$a:b:C::a::b", "a:b:C::a::b"],
@@ -55,61 +68,78 @@ describe("what a resource was before", () => {
   });
 });
 
-const aliased = (type: string, name: string, former: string, inputs: JsonObject, more = {}) =>
-  declared(`${type}::${name}`, inputs, { aliases: [`${type}::${former}`], ...more });
-const key = (rsaBits: number, name = "one-key", former = name): Declared =>
-  aliased("tls:index/privateKey:PrivateKey", name, former, { rsaBits });
-const map = (generatedName: string, text = "a", name = "settings", former = name): Declared => {
+const aliased = (type: string, name: string, oldName: string, inputs: JsonObject, more = {}) =>
+  declared(`${type}::${name}`, inputs, { aliases: [`${type}::${oldName}`], ...more });
+const key = (rsaBits: number, name = "one-key", oldName = name): Declared =>
+  aliased("tls:index/privateKey:PrivateKey", name, oldName, { rsaBits });
+const map = (generatedName: string, text = "a", name = "settings", oldName = name): Declared => {
   const inputs = { kind: "ConfigMap", data: { text } };
-  return aliased("kubernetes:core/v1:ConfigMap", name, former, inputs, { generatedName });
+  return aliased("kubernetes:core/v1:ConfigMap", name, oldName, inputs, { generatedName });
 };
 const pod = (value: Json): Declared => declared("a:b:Pod::pod", { value });
-const made = "placeholder-for-one-key-pem";
+const placeholder = "placeholder-for-one-key-pem";
 const secret = (text: string): Json => secretMark("a mark", [text]);
 
-/** Fields of the Pod that differ. */
-function changed(before: Declared[], after: Declared[]): string[] {
+/** Returns the Pod's changed values. */
+function listPodChanges(before: Declared[], after: Declared[]): string[] {
   const { steps } = planBetween(sideOf(...before), sideOf(...after));
   const { changes = [] } = steps.find(({ kind }) => kind === "Pod") ?? {};
   return changes.map(({ before: from, after: to }) => JSON.stringify([from, to]));
 }
 
-describe("names and values that only a deployment makes", () => {
+describe("generated names and values in a plan", () => {
   for (const [title, before, after, ...expected] of [
-    ["stay with the object", [map("s-1"), pod("s-1")], [map("s-2"), pod("s-2")]],
     [
-      "are others where it is replaced",
+      "are unchanged if the object is unchanged",
+      [map("s-1"), pod("s-1")],
+      [map("s-2"), pod("s-2")],
+    ],
+    [
+      "change if the object is replaced",
       [map("s-1"), pod("s-1")],
       [map("s-2", "b"), pod("s-2")],
       '["ConfigMap settings","ConfigMap settings (new)"]',
     ],
-    ["follow an alias", [map("s-1"), pod("s-1")], [map("n-2", "a", "new", "settings"), pod("n-2")]],
     [
-      "follow it to a new object",
+      "are unchanged if an alias renames the object",
+      [map("s-1"), pod("s-1")],
+      [map("n-2", "a", "new", "settings"), pod("n-2")],
+    ],
+    [
+      "change if an aliased object is replaced",
       [map("s-1"), pod("s-1")],
       [map("n-2", "b", "new", "settings"), pod("n-2")],
       '["ConfigMap settings","ConfigMap new (new)"]',
     ],
-    ["stay with the key", [key(1), pod(made)], [key(1), pod(made)]],
     [
-      "stay where a resource is replaced whose name begins the same",
-      [key(1, "one"), key(1), pod(made)],
-      [key(2, "one"), key(1), pod(made)],
+      "are unchanged if the private key is unchanged",
+      [key(1), pod(placeholder)],
+      [key(1), pod(placeholder)],
     ],
     [
-      "follow an alias in a secret",
-      [key(1), pod(secret(made))],
+      "are unchanged if a resource whose name is a prefix is replaced",
+      [key(1, "one"), key(1), pod(placeholder)],
+      [key(2, "one"), key(1), pod(placeholder)],
+    ],
+    [
+      "are unchanged inside a secret if an alias renames the private key",
+      [key(1), pod(secret(placeholder))],
       [key(1, "two-key", "one-key"), pod(secret("placeholder-for-two-key-pem"))],
     ],
   ] as const) {
     it(title, () => {
-      expect(changed([...before], [...after])).to.deep.equal(expected);
+      expect(listPodChanges([...before], [...after])).to.deep.equal(expected);
     });
   }
 
-  it("are others with another key, in a secret too", () => {
-    expect(changed([key(1), pod(made)], [key(2), pod(made)])).to.have.lengthOf(1);
-    const [before, after] = [key(1), key(2)].map((one) => [one, pod(secret(made))]);
-    expect(changed(before ?? [], after ?? [])).to.have.lengthOf(1);
+  it("change if the private key is replaced, also inside a secret", () => {
+    expect(listPodChanges([key(1), pod(placeholder)], [key(2), pod(placeholder)])).to.have.lengthOf(
+      1,
+    );
+    const [before, after] = [key(1), key(2)].map((privateKey) => [
+      privateKey,
+      pod(secret(placeholder)),
+    ]);
+    expect(listPodChanges(before ?? [], after ?? [])).to.have.lengthOf(1);
   });
 });

@@ -19,7 +19,7 @@ const signed = (kind: keyof typeof signatures, more: JsonObject): JsonObject => 
 });
 const urn = "urn:pulumi:dev::cloud::aws:ec2:Vpc::net";
 
-it("an encrypted value is told from another one wherever it is, also in a list", () => {
+it("createSnapshot distinguishes ciphertexts at any path, including in arrays", () => {
   const encrypted = (secure: string) =>
     sideOf(rehearsalOf(), { a: { b: { secure } }, list: ["x", { secure }], c: "d" }, "key")
       .encrypted;
@@ -28,39 +28,43 @@ it("an encrypted value is told from another one wherever it is, also in a list",
   expect(encrypted("v1")["list.1"]).not.to.equal(encrypted("v2")["list.1"]);
 });
 
-describe("an input in the plan", () => {
+describe("toReadableValue", () => {
   const cases: readonly [title: string, given: Json, shown: Json][] = [
-    ["a text", "a", "a"],
+    ["a string", "a", "a"],
     ["a list", [1, null, true], [1, null, true]],
-    ["a secret, still marked", marked(signed("asset", { text: "a" })), marked({ text: "a" })],
-    ["a resource", signed("resource", { urn, id: "vpc-1" }), urn],
+    [
+      "a secret and keeps its signature",
+      marked(signed("asset", { text: "a" })),
+      marked({ text: "a" }),
+    ],
+    ["a resource reference", signed("resource", { urn, id: "vpc-1" }), urn],
     ["an asset", signed("asset", { path: "./a" }), { path: "./a" }],
     [
       "an archive",
       signed("archive", { assets: { a: signed("asset", { text: "b" }) } }),
       { assets: { a: { text: "b" } } },
     ],
-    ["an unknown", `http://${unknownValue}`, "http://placeholder-for-the-update"],
+    ["an unknown value", `http://${unknownValue}`, "http://placeholder-for-the-update"],
   ];
-  for (const [title, given, shown] of cases) {
-    it(`is ${title}`, () => {
-      expect(readable(given)).to.deep.equal(shown);
+  for (const [title, input, expected] of cases) {
+    it(`converts ${title}`, () => {
+      expect(readable(input)).to.deep.equal(expected);
     });
   }
 
-  it("of another package's component has no secret and no mark of the SDK", () => {
-    const sideWith = (word: string): ReturnType<typeof sideOf> => {
-      const found = new Monitor(siteOf());
+  it("hides secrets and SDK signatures in the inputs of a remote component", () => {
+    const snapshotWith = (word: string): ReturnType<typeof sideOf> => {
+      const monitor = new Monitor(siteOf());
       const inputs = {
         password: signed("outputValue", { value: `canary-${word}`, secret: true }),
         users: [signed("outputValue", { value: { name: word, key: marked(`canary-${word}`) } })],
         vpc: signed("outputValue", { value: signed("resource", { urn: urn + word, id: word }) }),
         later: word === "a" ? "now" : signed("outputValue", {}),
       };
-      found.register(requestOf("eks:index:Cluster", "eks", { custom: false, inputs }));
-      return sideOf(rehearsalOf({ resources: [...found.registrations.values()] }), {}, "key");
+      monitor.register(requestOf("eks:index:Cluster", "eks", { custom: false, inputs }));
+      return sideOf(rehearsalOf({ resources: [...monitor.registrations.values()] }), {}, "key");
     };
-    const text = terminalText([planBetween(sideWith("a"), sideWith("b"))]);
+    const text = terminalText([planBetween(snapshotWith("a"), snapshotWith("b"))]);
     expect(text).to.contain("password: secret, changed").and.contain("vpc: Vpc neta → Vpc netb");
     expect(text).to.contain("later: now → placeholder-for-the-update");
     expect(text).not.to.match(/canary|4dabf18|04da6b54/);

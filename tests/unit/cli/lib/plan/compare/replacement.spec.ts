@@ -14,7 +14,7 @@ const changed = (path: string, more: Partial<FieldChange> = {}): FieldChange => 
   ...more,
 });
 
-describe("what can't be changed in place", () => {
+describe("findReplacingPaths", () => {
   for (const [kind, path] of [
     ["ConfigMap", "data.text"],
     ["Job", "spec.template.spec.containers[a].image"],
@@ -25,15 +25,15 @@ describe("what can't be changed in place", () => {
     ["StatefulSet", "spec.selector.matchLabels.a"],
     ["Role", "metadata.name"],
   ] as const) {
-    it(`is ${path} of a ${kind}`, () => {
+    it(`replaces a ${kind} if ${path} changes`, () => {
       const others = ["metadata.labels.a", "spec.replicas", "spec.clusterIPs"];
-      const changes = [path, ...others].map((one) => changed(one));
+      const changes = [path, ...others].map((field) => changed(field));
       const found = replacingPaths({ type: "kubernetes:x/v1:Y", inputs: { kind } }, changes);
       expect(found).to.deep.equal([path]);
     });
   }
 
-  it("is the type alone of a Secret whose content changes in place", () => {
+  it("replaces a mutable Secret only if its type changes", () => {
     const secret = { type: "kubernetes:core/v1:Secret", inputs: { kind: "Secret" } };
     const changes = ["type", "data.a", "stringData.a"].map((path) => changed(path));
     expect(replacingPaths({ ...secret, changesInPlace: true }, changes)).to.deep.equal(["type"]);
@@ -41,18 +41,39 @@ describe("what can't be changed in place", () => {
 
   const cluster = changed("activeCluster");
   const text = changed("kubeconfig");
-  const made = changed("kubeconfig", { after: "placeholder-for-c (new)" });
+  const unknown = changed("kubeconfig", { after: "placeholder-for-c (new)" });
   const identifier = changed("clusterIdentifier");
-  const folder = changed("renderYamlToDirectory", { before: undefined });
+  const directory = changed("renderYamlToDirectory", { before: undefined });
   const providers: readonly [title: string, FieldChange[], paths: string[], of?: JsonObject][] = [
-    ["is another cluster of a provider", [cluster, text], ["activeCluster"]],
-    ["isn't another user of a provider", [text, changed("namespace")], []],
-    ["isn't a provider's first kubeconfig", [{ ...cluster, before: undefined }, text], []],
-    ["is a kubeconfig that only the update knows", [made], ["kubeconfig"]],
-    ["is another folder for manifests", [folder], ["renderYamlToDirectory"]],
-    ["is another name of the cluster", [identifier, text], ["clusterIdentifier"]],
-    ["isn't the cluster's first name", [{ ...identifier, before: undefined }], []],
-    ["is nothing else under one name", [cluster, made, folder], [], { clusterIdentifier: "a" }],
+    ["replaces a provider that targets another cluster", [cluster, text], ["activeCluster"]],
+    ["keeps a provider whose user changes", [text, changed("namespace")], []],
+    [
+      "keeps a provider that gets its first kubeconfig",
+      [{ ...cluster, before: undefined }, text],
+      [],
+    ],
+    ["replaces a provider whose kubeconfig is unknown until the update", [unknown], ["kubeconfig"]],
+    [
+      "replaces a provider that starts rendering manifests to a directory",
+      [directory],
+      ["renderYamlToDirectory"],
+    ],
+    [
+      "replaces a provider whose clusterIdentifier changes",
+      [identifier, text],
+      ["clusterIdentifier"],
+    ],
+    [
+      "keeps a provider that gets its first clusterIdentifier",
+      [{ ...identifier, before: undefined }],
+      [],
+    ],
+    [
+      "keeps a provider whose clusterIdentifier is unchanged",
+      [cluster, unknown, directory],
+      [],
+      { clusterIdentifier: "a" },
+    ],
   ];
   for (const [title, changes, paths, inputs = {}] of providers) {
     it(title, () => {
@@ -62,8 +83,8 @@ describe("what can't be changed in place", () => {
   }
 });
 
-// lifecycleProgram has paths with and without "*" that lead to what changes.
-describe("what the program wants replaced", () => {
+// The lifecycleProgram fixture covers the basic paths, with and without "*".
+describe("replaceOnChanges", () => {
   const a = { b: "x", list: [{ c: 1 }] };
   for (const [path, after, isReplaced] of [
     ["a.*", { a, other: 1 }, false],
@@ -75,12 +96,12 @@ describe("what the program wants replaced", () => {
     ["a.bb", { a: { ...a, b: "y" } }, false],
     ["a.b.c", { a: { ...a, b: secretMark("y") } }, true],
   ] as const) {
-    it(`is ${isReplaced ? "" : "not "}${JSON.stringify(after)} at ${path}`, () => {
+    it(`${path} ${isReplaced ? "matches" : "doesn't match"} a change to ${JSON.stringify(after)}`, () => {
       const before: JsonObject = { a: path === "a.b.c" && isReplaced ? { b: secretMark("x") } : a };
       const resource = declared("a:b:C::c", {}, { lifecycle: { replacing: [path] } });
       const found = isReplaced ? [`replaceOnChanges ${path}`] : [];
-      const now = JSON.parse(JSON.stringify(after)) as JsonObject;
-      expect(chosenPaths(resource, before, now)).to.deep.equal(found);
+      const newInputs = JSON.parse(JSON.stringify(after)) as JsonObject;
+      expect(chosenPaths(resource, before, newInputs)).to.deep.equal(found);
     });
   }
 });
@@ -89,7 +110,7 @@ const named = { name: "kept", namespace: "one" };
 const secretKey = "kubernetes:core/v1:Secret::kept";
 const deletedWith = `urn:pulumi:dev::cloud::${secretKey}`;
 
-function secretOf(
+function buildSecret(
   text: string,
   lifecycle: Declared["lifecycle"] = {},
   metadata: JsonObject = named,
@@ -97,8 +118,8 @@ function secretOf(
   return declared(secretKey, { kind: "Secret", metadata, stringData: { text } }, { lifecycle });
 }
 
-/** An object that takes one of its inputs from the Secret. */
-function taker(
+/** An object whose first input depends on the Secret. */
+function dependent(
   kind: string,
   inputs: JsonObject,
   lifecycle: Declared["lifecycle"] = {},
@@ -108,25 +129,43 @@ function taker(
   return declared(`kubernetes:x/v1:${type}::it`, { kind, ...inputs }, { sources, lifecycle });
 }
 
-const job = taker("Job", { spec: { template: {} } });
+const job = dependent("Job", { spec: { template: {} } });
 const rules = { rules: [{ verbs: [] }] };
 
-// cascadingProgram has the most usual ones, as the SDK declares them.
-describe("with a Secret that is deleted first", () => {
-  for (const [title, resource, isReplaced, secret = secretOf("b")] of [
+// The cascadingProgram fixture covers the common cases with the real SDK.
+describe("a cascading replacement from a Secret", () => {
+  for (const [title, resource, isReplaced, secret = buildSecret("b")] of [
     ["a Job", job, true],
-    ["a CronJob", taker("CronJob", { spec: { jobTemplate: {} } }), false],
-    ["a patch", taker("Job", { spec: { template: {} } }, {}, "JobPatch"), false],
-    ["what is to be replaced", taker("Role", rules, { replacing: ["rules"] }), true],
-    ["one for a part of it", taker("Role", rules, { replacing: ["rules[*].verbs"] }), false],
-    ["what is deleted with it", taker("Role", {}, { deletedWith }), true],
-    ["a Job, but not with one of another name", job, false, secretOf("a", {}, { name: "new" })],
-    ["a Job, but not if it is made first", job, false, secretOf("b", { deletedFirst: false })],
-    ["a Job, but not if its name is generated", job, false, secretOf("b", {}, {})],
-    ["a Job, if that is wanted all the same", job, true, secretOf("b", { deletedFirst: true }, {})],
+    ["a CronJob", dependent("CronJob", { spec: { jobTemplate: {} } }), false],
+    ["a patch", dependent("Job", { spec: { template: {} } }, {}, "JobPatch"), false],
+    [
+      "a Role with replaceOnChanges on the dependent input",
+      dependent("Role", rules, { replacing: ["rules"] }),
+      true,
+    ],
+    [
+      "a Role with replaceOnChanges on a nested path",
+      dependent("Role", rules, { replacing: ["rules[*].verbs"] }),
+      false,
+    ],
+    ["a Role with deletedWith", dependent("Role", {}, { deletedWith }), true],
+    ["a Job if the Secret is renamed", job, false, buildSecret("a", {}, { name: "new" })],
+    [
+      "a Job if the Secret has deleteBeforeReplace: false",
+      job,
+      false,
+      buildSecret("b", { deletedFirst: false }),
+    ],
+    ["a Job if the Secret is auto-named", job, false, buildSecret("b", {}, {})],
+    [
+      "a Job if an auto-named Secret has deleteBeforeReplace: true",
+      job,
+      true,
+      buildSecret("b", { deletedFirst: true }, {}),
+    ],
   ] as const) {
-    it(`${title} is ${isReplaced ? "" : "not "}replaced`, () => {
-      const before = sideOf(secretOf("a"), resource);
+    it(`${isReplaced ? "replaces" : "doesn't replace"} ${title}`, () => {
+      const before = sideOf(buildSecret("a"), resource);
       const steps = stepNames(planBetween(before, sideOf(secret, resource)));
       expect(steps.some((step) => / it$/.test(step))).to.equal(isReplaced, steps.join());
     });

@@ -1,0 +1,33 @@
+import { expect } from "chai";
+import type { PlanItemCode } from "../../cli/lib/plan/planItem";
+import { changeOf, type Given, texts } from "./plans";
+import { expectSnapshot } from "./snapshot";
+
+/** A change to a front-end's resources, and the codes of its plan items in order. "!" marks a destructive item. */
+export type PlanItemCase = readonly [
+  change: string,
+  before: Given,
+  after: Given,
+  ...codes: (PlanItemCode | `!${PlanItemCode}`)[],
+];
+
+/** Defines a test for the item codes of each case, and one that snapshots the text of all cases. */
+export function describePlanItems(topic: string, cases: readonly PlanItemCase[]): void {
+  describe(`plan items for ${topic}`, () => {
+    for (const [change, before, after, ...codes] of cases) {
+      it(`reports ${change} as ${codes.join(", ")}`, () => {
+        const items = changeOf(before, after).chapters.flatMap((section) => section.sentences);
+        expect(items.map((item) => `${item.grave ? "!" : ""}${item.code ?? ""}`)).to.deep.equal(
+          codes,
+        );
+      });
+    }
+
+    it("matches the reviewed text", () => {
+      const blocks = cases.map(([change, before, after]) =>
+        [`# ${change}`, ...texts(changeOf(before, after)), ""].join("\n"),
+      );
+      expectSnapshot(`plan/${topic.replaceAll(" ", "-")}`, blocks.join("\n"));
+    });
+  });
+}
