@@ -6,7 +6,7 @@ import { commandName, readArguments } from "../../lib/args/parse";
 import { type Plan, type Verdict, verdictOf } from "../../lib/plan/plan";
 import { markdownText } from "../../lib/plan/render/markdown";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { errorText, Failure } from "../../lib/util/errors";
+import { errorText, UsageError } from "../../lib/util/errors";
 import { compare, type Comparison } from "./compare";
 import { isDirty, placeOf } from "./git/checkout";
 import { githubDiscussion, gitlabDiscussion, postComment } from "./pullRequestComment";
@@ -15,122 +15,122 @@ import { terminalText } from "./renderText";
 
 const declaration = {
   verb: "diff",
-  does: `Says what a change to a Pulumi program does to the OpenNebula front-ends that it declares,
-without an engine, a cluster or credentials.`,
+  does: `Show how a change to a Pulumi program affects its OpenNebula front-ends. Needs no Pulumi engine,\ncluster or credentials.`,
   example: "--base main",
   options: {
-    base: option("REF", "what the change is compared with"),
-    head: option("REF", "the change (default: the working tree)"),
+    base: option("REF", "git revision to compare against"),
+    head: option("REF", "git revision with the change (default: the working tree)"),
     stack: {
-      ...option("NAME", "a stack; may be repeated (default: all)"),
+      ...option("NAME", "stack to compare; can be repeated (default: all stacks)"),
       short: "s",
       multiple: true,
     },
-    format: { ...option("FORMAT", "terminal (default), markdown or json"), default: "terminal" },
+    format: {
+      ...option("FORMAT", "output format: terminal (default), markdown or json"),
+      default: "terminal",
+    },
     comment: option(
       "PLATFORM",
-      `github or gitlab: write the comment of the pull or merge request, or edit it.
-What doesn't fit, or may not be written, is in the summary of GitHub's job`,
+      "create or update a pull request comment on github or gitlab; if the plan is too long or the token " +
+        "is read-only, also write the plan to the GitHub job summary",
     ),
-    engine: flag(`also ask Pulumi's engine, which knows the state and the cluster, and say where
-it disagrees; needs what pulumi preview needs`),
-    twin: flag(`also try the upgrade on a copy of the cloud, if there is one to try; needs what
-${commandName} twin needs`),
+    engine: flag(
+      "also run pulumi preview against the state and the cluster, and report mismatches",
+    ),
+    twin: flag(
+      `also test an upgrade on a clone of the front-end; has the same prerequisites as ${commandName} twin`,
+    ),
     "fail-on": {
       ...option(
         "WHAT",
-        "changes (default), grave or never: which of the exit codes 3 and 4 remain",
+        "when to exit with 3 or 4: changes (default), grave (destructive changes only) or never",
       ),
       default: "changes",
     },
     program: programOption,
     cwd: folderOption,
   },
-  notes: `Exit code: 0 nothing changes, 3 something does, 4 something is deleted or replaced, or data is
-touched, 2 an error.`,
+  notes:
+    "Exit codes: 0 no changes, 3 changes, 4 destructive changes (deletion, replacement or data affected), 2 error.",
 } as const;
 
 const formats = { terminal: terminalText, markdown: markdownText, json: jsonText } as const;
-const discussions = { github: githubDiscussion, gitlab: gitlabDiscussion } as const;
-const limits = { changes: ["changes", "grave"], grave: ["grave"], never: [] } as const;
+const platforms = { github: githubDiscussion, gitlab: gitlabDiscussion } as const;
+const failingVerdicts = { changes: ["changes", "grave"], grave: ["grave"], never: [] } as const;
 const exitCodes: Readonly<Record<Verdict, number>> = { nothing: 0, changes: 3, grave: 4 };
 
-// GitHub refuses a summary of more than 1 MiB.
-const longestSummary = { bytes: 1_000_000 };
+// GitHub rejects a job summary larger than 1 MiB.
+const summaryLimit = { bytes: 1_000_000 };
 
-interface Request extends Comparison {
+interface DiffOptions extends Comparison {
   readonly format: keyof typeof formats;
-  readonly comment: keyof typeof discussions | undefined;
-  readonly failOn: keyof typeof limits;
+  readonly comment: keyof typeof platforms | undefined;
+  readonly failOn: keyof typeof failingVerdicts;
 }
 
-/** Runs the verb `diff`. */
+/** Runs the `diff` command. */
 export async function diff(
   args: readonly string[],
-  { place: { env }, say }: Pick<Tools, "place" | "say">,
-  plansOf = compare,
+  { place: { env }, say: log }: Pick<Tools, "place" | "say">,
+  computePlans = compare,
 ): Promise<Answer> {
   try {
-    const request = requestIn(args, env);
-    if (request === undefined) return { text: usageOf(declaration), code: 0 };
-    if (request.head === undefined && isDirty(request.cwd)) {
-      say("The working tree has uncommitted changes; they are compared, too.");
+    const options = parseOptions(args, env);
+    if (options === undefined) return { text: usageOf(declaration), code: 0 };
+    if (options.head === undefined && isDirty(options.cwd)) {
+      log("Including uncommitted changes from the working tree.");
     }
-    const plans = await saying(plansOf(request), () => {
-      say(`Runs the program of each stack, as it is and as it was in ${request.base}.`);
+    const timer = setTimeout(() => {
+      log(`Evaluating each stack's program before and after the change (base: ${options.base}).`);
+    }, 2000);
+    const plans = await computePlans(options).finally(() => {
+      clearTimeout(timer);
     });
-    if (request.comment !== undefined) {
-      await comment(plans, request.comment, subjectOf(request), env, say);
+    if (options.comment !== undefined) {
+      await publishPlan(plans, options.comment, getCommentScope(options), env, log);
     }
     const verdict = verdictOf(plans);
-    const counts: readonly Verdict[] = limits[request.failOn];
-    const code = counts.includes(verdict) ? exitCodes[verdict] : 0;
-    return { text: formats[request.format](plans), code };
+    const failing: readonly Verdict[] = failingVerdicts[options.failOn];
+    const code = failing.includes(verdict) ? exitCodes[verdict] : 0;
+    return { text: formats[options.format](plans), code };
   } catch (error) {
-    // Whatever fails has the same exit code.
-    throw new Failure(errorText(error));
+    // Every failure exits with 2.
+    throw error instanceof UsageError ? error : new UsageError("DiffFailed", errorText(error));
   }
 }
 
-/** The answer. If it takes longer than two seconds, `tell` is called once. */
-async function saying<T>(answer: Promise<T>, tell: () => void): Promise<T> {
-  const timer = setTimeout(tell, 2000);
-  try {
-    return await answer;
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-async function comment(
+async function publishPlan(
   plans: readonly Plan[],
-  platform: keyof typeof discussions,
-  subject: string,
+  platform: keyof typeof platforms,
+  scope: string,
   env: NodeJS.ProcessEnv,
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<void> {
-  const whole = markdownText(plans, longestSummary, subject);
+  const fullPlan = markdownText(plans, summaryLimit, scope);
   const summary = env["GITHUB_STEP_SUMMARY"] ?? "";
   try {
-    const discussion = discussions[platform](env);
-    const text = markdownText(plans, discussion.room, subject);
-    const isNewest = await postComment(discussion, text);
-    if (!isNewest) say("There is a newer commit, so the run of that commit writes the comment.");
-    if (text === whole) return;
+    const thread = platforms[platform](env);
+    const text = markdownText(plans, thread.room, scope);
+    const isNewest = await postComment(thread, text);
+    if (!isNewest) log("Skipping the comment, because the pull request has a newer commit.");
+    if (text === fullPlan) return;
   } catch (error) {
-    // The token of a fork may only read: its reviewers find the plan in the job's summary.
+    // A fork's token is read-only, so reviewers find the plan in the job summary instead.
     if (summary === "") throw error;
-    say(`${errorText(error)} The plan is in the job's summary.`);
+    log(`${errorText(error)} The plan is in the job summary.`);
   }
-  if (summary !== "") appendFileSync(summary, whole);
+  if (summary !== "") appendFileSync(summary, fullPlan);
 }
 
-/** What one job compares and another may not; empty for all stacks of the repository's own project. */
-function subjectOf({ cwd, stacks, program = "" }: Request): string {
+/**
+ * Returns what distinguishes this job's comment from other jobs'. Empty for all stacks of the repository's root
+ * project.
+ */
+function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
   return [placeOf(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
 }
 
-function requestIn(args: readonly string[], env: NodeJS.ProcessEnv): Request | undefined {
+function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): DiffOptions | undefined {
   const {
     help,
     base,
@@ -142,7 +142,10 @@ function requestIn(args: readonly string[], env: NodeJS.ProcessEnv): Request | u
   } = readArguments(declaration, args, env);
   if (help) return undefined;
   if (base === undefined) {
-    throw new Failure("--base is missing; name what to compare with, such as --base main.");
+    throw new UsageError(
+      "MissingOption",
+      "--base is required. Specify a revision, such as --base main.",
+    );
   }
   return {
     base,
@@ -150,24 +153,27 @@ function requestIn(args: readonly string[], env: NodeJS.ProcessEnv): Request | u
     stacks: stack ?? [],
     engine: values.engine,
     twin: values.twin,
-    format: oneOf("--format", values.format, formats),
-    comment: comment === undefined ? undefined : oneOf("--comment", comment, discussions),
-    failOn: oneOf("--fail-on", values["fail-on"], limits),
-    program: program === undefined ? undefined : programIn(path.resolve(cwd), program),
+    format: parseChoice("--format", values.format, formats),
+    comment: comment === undefined ? undefined : parseChoice("--comment", comment, platforms),
+    failOn: parseChoice("--fail-on", values["fail-on"], failingVerdicts),
+    program: program === undefined ? undefined : resolveProgram(path.resolve(cwd), program),
     cwd: path.resolve(cwd),
   };
 }
 
-// Each side has its own copy of a program in the project's folder.
-function programIn(folder: string, program: string): string {
+// A program inside the project directory stays relative, because each checkout has a copy of it.
+function resolveProgram(directory: string, program: string): string {
   const file = path.resolve(program);
-  const within = path.relative(folder, file);
-  return within.startsWith("..") ? file : within;
+  const relative = path.relative(directory, file);
+  return relative.startsWith("..") ? file : relative;
 }
 
-function oneOf<T extends object>(flag: string, value: string, choices: T): keyof T {
+function parseChoice<T extends object>(flag: string, value: string, choices: T): keyof T {
   const names = Object.keys(choices) as (keyof T & string)[];
   const found = names.find((name) => name === value);
   if (found !== undefined) return found;
-  throw new Failure(`${flag} ${value}: must be ${names.join(", ")}; choose one of them.`);
+  throw new UsageError(
+    "InvalidOption",
+    `Invalid ${flag} ${value}. Use one of: ${names.join(", ")}.`,
+  );
 }

@@ -7,33 +7,33 @@ import { stackNames, writtenConfig } from "../../lib/evaluate/config/stackConfig
 import { rehearse } from "../../lib/evaluate/evaluate";
 import { type Side, sideOf } from "../../lib/plan/compare/snapshot";
 import { type Plan, planBetween } from "../../lib/plan/plan";
-import { Failure, errorText } from "../../lib/util/errors";
+import { UsageError, errorText } from "../../lib/util/errors";
 import { limits } from "../../lib/util/inputLimits";
 import { jsonIn, textAt } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/projectFile";
 import { checkOut, type Checkout } from "./git/checkout";
 import { askingIn, dangersBefore, outlookAfter, trialOf } from "./liveChecks";
 
-/** The two sides of a comparison, and its options. */
+/** The revisions to compare, and how to compare them. */
 export interface Comparison {
-  /** Folder of the project. */
+  /** The project directory. */
   readonly cwd: string;
   readonly base: string;
-  /** Commit; without it, the working tree. */
+  /** Default: the working tree. */
   readonly head?: string;
-  /** Stacks; without any, all that either side has a file for. */
+  /** If empty, every stack that has a configuration file in either revision. */
   readonly stacks: readonly string[];
-  /** The program, if it isn't the project's own. */
+  /** A program to evaluate instead of the project's program. */
   readonly program?: string;
-  /** Also ask Pulumi's engine about the head. */
+  /** Also run a Pulumi preview of the head revision. */
   readonly engine: boolean;
-  /** Also try an upgrade on a copy of the cloud. Default: false. */
+  /** Also test an upgrade on a clone of the front-end. Default: false. */
   readonly twin?: boolean;
 }
 
-/** Rehearses both sides and compares them. Deletes its temporary files. */
-export async function compare(comparison: Comparison): Promise<Plan[]> {
-  const { cwd, base, head } = comparison;
+/** Evaluates both revisions offline and returns a plan for each stack. Removes its temporary checkouts. */
+export async function compare(options: Comparison): Promise<Plan[]> {
+  const { cwd, base, head } = options;
   const checkouts: Checkout[] = [];
   const removeAll = (): void => {
     for (const checkout of checkouts) checkout.remove();
@@ -46,14 +46,17 @@ export async function compare(comparison: Comparison): Promise<Plan[]> {
   try {
     checkouts.push(checkOut(cwd, base));
     if (head !== undefined) checkouts.push(checkOut(cwd, head));
-    const [before, after = cwd] = checkouts.map(({ folder }) => folder);
+    const [before, after = cwd] = checkouts.map(({ folder: directory }) => directory);
     if (head !== undefined && checkouts[1]?.folder === undefined) {
-      throw new Failure(`${head} doesn't have this project; name a commit that has it.`);
+      throw new UsageError(
+        "ProjectNotFound",
+        `${head} doesn't contain this project. Specify a commit that does.`,
+      );
     }
     const plans: Plan[] = [];
-    // One after the other: an engine locks the stack, and a copy of the cloud needs as much as the cloud.
-    for (const plan of await plansOf(comparison, before, after)) {
-      plans.push(await withAnswers(plan, comparison, after));
+    // Sequential, because a preview locks the stack and a clone needs as much capacity as the original.
+    for (const plan of await computePlans(options, before, after)) {
+      plans.push(await addLiveResults(plan, options, after));
     }
     return plans;
   } finally {
@@ -62,59 +65,67 @@ export async function compare(comparison: Comparison): Promise<Plan[]> {
   }
 }
 
-/** A side that doesn't have the stack. */
-const nothing = { project: "", resources: [], encrypted: {} };
+/** The snapshot of a revision that doesn't have the stack. */
+const emptySnapshot = { project: "", resources: [], encrypted: {} };
 
-async function plansOf(
+async function computePlans(
   { base, head = "the working tree", stacks, program }: Comparison,
   before: string | undefined,
   after: string,
 ): Promise<Plan[]> {
   const key = randomBytes(32).toString("hex");
-  const old = await naming(base, () =>
+  const baseStacks = await withErrorContext(base, () =>
     before === undefined ? [] : stackNames(readProject(before)),
   );
-  const now = await naming(head, () => stackNames(readProject(after)));
-  const known = [...new Set([...old, ...now])].sort();
+  const headStacks = await withErrorContext(head, () => stackNames(readProject(after)));
+  const known = [...new Set([...baseStacks, ...headStacks])].sort();
   const all = stacks.length > 0 ? stacks : known;
   if (all.length > limits.stacks) {
-    throw new Failure(
-      `There are ${all.length} stacks, and at most ${limits.stacks} are compared at once; name some with --stack.`,
+    throw new UsageError(
+      "TooManyStacks",
+      `Found ${all.length} stacks, but at most ${limits.stacks} can be compared at once. Select stacks with --stack.`,
     );
   }
   const plans: Plan[] = [];
   for (const stack of all.length > 0 ? all : ["dev"]) {
     if (all.length > 0 && !known.includes(stack)) {
-      throw new Failure(
-        `--stack ${stack}: neither side has a file Pulumi.${stack}.yaml; there is ${now.join(", ") || "none"}.`,
+      throw new UsageError(
+        "StackNotFound",
+        `--stack ${stack}: Pulumi.${stack}.yaml exists in neither revision. Available stacks: ${headStacks.join(", ") || "none"}.`,
       );
     }
-    const sideIn = async (
+    const evaluateRevision = async (
       cwd: string | undefined,
       ref: string,
       names: readonly string[],
     ): Promise<Side> => {
-      const isThere = all.length === 0 || names.includes(stack);
-      if (cwd === undefined || !isThere) return { ...nothing, stack };
+      const hasStack = all.length === 0 || names.includes(stack);
+      if (cwd === undefined || !hasStack) return { ...emptySnapshot, stack };
       const work = () => evaluate(cwd, stack, key, program);
-      return naming(`Stack ${stack} of ${ref} can't be rehearsed`, work);
+      return withErrorContext(`Failed to evaluate stack ${stack} at ${ref}`, work);
     };
-    const sides = [sideIn(before, base, old), sideIn(after, head, now)] as const;
-    plans.push(planBetween(...(await Promise.all(sides))));
+    const snapshots = [
+      evaluateRevision(before, base, baseStacks),
+      evaluateRevision(after, head, headStacks),
+    ] as const;
+    plans.push(planBetween(...(await Promise.all(snapshots))));
   }
   return plans;
 }
 
-/** Does some work, and says what it was if it fails. */
-async function naming<T>(what: string, work: () => Promise<T> | T): Promise<T> {
+/** Runs `work`, and prefixes the message of any error with `context`. */
+async function withErrorContext<T>(context: string, work: () => Promise<T> | T): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    throw new Failure(`${what}: ${errorText(error)}`);
+    throw new UsageError("EvaluationFailed", `${context}: ${errorText(error)}`);
   }
 }
 
-/** Rehearses one side. `program` is relative to its folder, and both sides have the same key. */
+/**
+ * Evaluates one revision of a stack. `program` is relative to `cwd`. Both revisions must use the same fingerprint
+ * `key`.
+ */
 export async function evaluate(
   cwd: string,
   stack: string,
@@ -122,35 +133,35 @@ export async function evaluate(
   program?: string,
 ): Promise<Side> {
   const config = writtenConfig(readProject(cwd), stack);
-  const own = program === undefined ? undefined : resolve(cwd, program);
-  const side = sideOf(await rehearse({ cwd, stack, program: own, key }), config, key);
-  return { ...side, release: releaseIn(cwd) };
+  const programPath = program === undefined ? undefined : resolve(cwd, program);
+  const snapshot = sideOf(await rehearse({ cwd, stack, program: programPath, key }), config, key);
+  return { ...snapshot, release: readPackageVersion(cwd) };
 }
 
-/** Version of this package in a project; undefined for a clone, whose commits have no versions, and for other languages. */
-function releaseIn(folder: string): string | undefined {
+/** Returns the installed version of this package; undefined in a git clone of the package, and for other languages. */
+function readPackageVersion(directory: string): string | undefined {
   try {
-    const file = createRequire(join(folder, "index.js")).resolve(`${packageName}/package.json`);
+    const file = createRequire(join(directory, "index.js")).resolve(`${packageName}/package.json`);
     return textAt(jsonIn(readFileSync(file, "utf8")), "version");
   } catch {
     return undefined;
   }
 }
 
-/** The plan with what Pulumi's engine and the running cloud say about it, as far as they are asked. */
-async function withAnswers(
+/** Adds the Pulumi preview and the live checks to a plan, if the options request them. */
+async function addLiveResults(
   plan: Plan,
   { engine, twin = false }: Comparison,
-  folder: string,
+  directory: string,
 ): Promise<Plan> {
-  const ask = askingIn(folder, plan.stack);
-  // Loaded only when needed: the SDK's Automation API takes longer to load than everything else.
-  const view = engine && (await import("./enginePreview.js"));
+  const run = askingIn(directory, plan.stack);
+  // Imported lazily, because the Automation API takes longer to load than everything else.
+  const preview = engine && (await import("./enginePreview.js"));
   return {
     ...plan,
-    ...(view && { engine: await view.engineView(folder, plan) }),
-    ...(engine && (await outlookAfter(plan, ask))),
-    ...(engine && (await dangersBefore(plan, ask))),
-    ...(twin && (await trialOf(plan, ask))),
+    ...(preview && { engine: await preview.engineView(directory, plan) }),
+    ...(engine && (await outlookAfter(plan, run))),
+    ...(engine && (await dangersBefore(plan, run))),
+    ...(twin && (await trialOf(plan, run))),
   };
 }

@@ -5,53 +5,52 @@ import { enumeratedBriefly } from "../../lib/util/text";
 
 const verbs: Readonly<Record<Operation, string>> = {
   create: "creates",
-  update: "changes",
+  update: "updates",
   replace: "replaces",
   delete: "deletes",
   rename: "renames",
 };
-const drift = "the cluster has drifted, or what is deployed isn't the base";
+const drift = "The cluster has drifted, or the base revision isn't the deployed one.";
 
-/** One sentence for each way in which the engine's steps differ from those between the commits. */
-export function disagreements(commits: readonly Step[], engine: readonly Step[]): string[] {
-  const byKey = (steps: readonly Step[]) => new Map(steps.map((step) => [step.key, step]));
-  const [planned, announced] = [byKey(commits), byKey(engine)];
+/** Describes each way in which Pulumi's preview differs from the diff between the commits. */
+export function disagreements(commits: readonly Step[], preview: readonly Step[]): string[] {
+  const indexByKey = (steps: readonly Step[]) => new Map(steps.map((step) => [step.key, step]));
+  const [diffSteps, previewSteps] = [indexByKey(commits), indexByKey(preview)];
   const fields: string[] = [];
-  const groups = new Map<string, string[]>();
-  for (const key of new Set([...announced.keys(), ...planned.keys()])) {
-    const [plan, step] = [planned.get(key), announced.get(key)];
-    const object = step ?? plan;
-    if (object === undefined) continue;
-    const name = `${object.kind} ${objectName(object)}`;
-    const sentence = differentOperation(plan?.operation, step?.operation);
-    if (sentence !== undefined) groups.set(sentence, [...(groups.get(sentence) ?? []), name]);
-    else if (plan && step) fields.push(...furtherFields(name, plan, step));
+  // Objects with the same pair of operations share a message.
+  const groups = new Map<string, { diffed?: Step; previewed?: Step; names: string[] }>();
+  for (const [key, step] of new Map([...diffSteps, ...previewSteps])) {
+    const [diffed, previewed] = [diffSteps.get(key), previewSteps.get(key)];
+    const name = `${step.kind} ${objectName(step)}`;
+    const pair = [diffed?.operation, previewed?.operation].join();
+    if (diffed && diffed.operation === previewed?.operation) {
+      fields.push(...describeExtraFields(name, diffed, previewed));
+    } else {
+      groups.set(pair, { diffed, previewed, names: [...(groups.get(pair)?.names ?? []), name] });
+    }
   }
-  const sentences = [...groups].map(([sentence, names]) =>
-    sentence.replace("%", enumeratedBriefly(names.sort())),
+  const operations = [...groups.values()].map(({ diffed, previewed, names }) =>
+    describeMismatch(enumeratedBriefly(names.sort()), diffed?.operation, previewed?.operation),
   );
-  return [...sentences, ...fields].sort();
+  return [...operations, ...fields].sort();
 }
 
-/** A sentence with "%" for the objects; undefined if both do the same. */
-function differentOperation(planned?: Operation, announced?: Operation): string | undefined {
-  if (planned === announced) return undefined;
-  if (planned === undefined) {
-    return `The engine also ${verbs[announced ?? "update"]} %, in which the commits don't differ: ${drift}.`;
+function describeMismatch(objects: string, diffed?: Operation, previewed?: Operation): string {
+  if (diffed === undefined) {
+    return `The preview also ${verbs[previewed ?? "update"]} ${objects}, which the commits don't change. ${drift}`;
   }
-  return announced === undefined
-    ? `The engine doesn't touch %, which the change between the commits ${verbs[planned]}: that is deployed already.`
-    : `The engine ${verbs[announced]} %, which the change between the commits ${verbs[planned]}: ${drift}.`;
+  return previewed === undefined
+    ? `The preview doesn't change ${objects}, which the diff ${verbs[diffed]}. That change is already deployed.`
+    : `The preview ${verbs[previewed]} ${objects}, which the diff ${verbs[diffed]}. ${drift}`;
 }
 
-/** Fields that the engine changes and the commits don't. */
-function furtherFields(name: string, planned: Step, announced: Step): string[] {
-  const known = planned.changes.map(({ path }) => path);
-  const further = announced.changes
+/** Describes the fields that only the preview changes. */
+function describeExtraFields(name: string, diffed: Step, previewed: Step): string[] {
+  const extra = previewed.changes
     .map(({ path }) => path)
-    .filter((path) => !known.some((one) => isBelow(one, path) || isBelow(path, one)));
-  if (further.length === 0) return [];
-  return [
-    `The engine also changes ${enumeratedBriefly(further.sort())} of ${name}, in which the commits don't differ: ${drift}.`,
-  ];
+    .filter(
+      (field) => !diffed.changes.some(({ path }) => isBelow(path, field) || isBelow(field, path)),
+    );
+  if (extra.length === 0) return [];
+  return [describeMismatch(`${enumeratedBriefly(extra.sort())} of ${name}`)];
 }

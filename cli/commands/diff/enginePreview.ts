@@ -8,37 +8,37 @@ import { installedFirst } from "../../lib/util/pulumiBinaries";
 import { readProject } from "../../lib/yaml/projectFile";
 import { disagreements } from "./engineMismatch";
 
-/** Asks Pulumi's engine what it would do with the project in a folder. Changes neither state nor cluster. */
-export async function engineView(folder: string, plan: Plan): Promise<EngineView> {
-  const announced: StepEventMetadata[] = [];
+/** Runs `pulumi preview` on the project in a directory. Changes neither the state nor the cluster. */
+export async function engineView(directory: string, plan: Plan): Promise<EngineView> {
+  const events: StepEventMetadata[] = [];
   const errors: string[] = [];
   try {
     process.env["PATH"] = installedFirst(process.env["PATH"]);
     const pulumiCommand = await PulumiCommand.get();
-    const place = { stackName: plan.stack, workDir: folder };
-    const stack = await LocalWorkspace.selectStack(place, { pulumiCommand });
+    const stackArgs = { stackName: plan.stack, workDir: directory };
+    const stack = await LocalWorkspace.selectStack(stackArgs, { pulumiCommand });
     await stack.preview({
-      // Without it the engine compares with its state only, and misses what was changed by hand.
+      // Without a refresh, the engine compares only with its state and misses drift.
       refresh: true,
       onEvent: ({ resourcePreEvent, diagnosticEvent }) => {
-        if (resourcePreEvent !== undefined) announced.push(resourcePreEvent.metadata);
+        if (resourcePreEvent !== undefined) events.push(resourcePreEvent.metadata);
         if (diagnosticEvent?.severity === "error") errors.push(diagnosticEvent.message);
       },
     });
   } catch (error) {
     return { missing: reasonOf(error, errors) };
   }
-  return viewOf(readProject(folder).name, plan, announced);
+  return viewOf(readProject(directory).name, plan, events);
 }
 
-/** The engine's part of a plan. */
+/** Converts a preview's events to plan sections, and lists their mismatches with `plan`. */
 export function viewOf(
   project: string,
   plan: Plan,
-  announced: readonly StepEventMetadata[],
+  events: readonly StepEventMetadata[],
 ): EngineView {
-  const { before, after, steps: announcedSteps } = engineSteps(project, plan.stack, announced);
-  const steps = withReasons(announcedSteps, plan.steps);
+  const { before, after, steps: previewSteps } = engineSteps(project, plan.stack, events);
+  const steps = addReplacementReasons(previewSteps, plan.steps);
   return {
     chapters: chaptersOf(before, after, steps),
     steps,
@@ -46,30 +46,30 @@ export function viewOf(
   };
 }
 
-// The engine doesn't say why it replaces what could change in place. The comparison of the commits knows the reason.
-function withReasons(steps: readonly Step[], planned: readonly Step[]): Step[] {
+// The engine gives no reason for a cascading replacement, so take the reason from the offline comparison.
+function addReplacementReasons(steps: readonly Step[], planned: readonly Step[]): Step[] {
   const known = new Map(planned.map((step) => [step.key, step]));
   return steps.map((step) => {
     const { after, operation, changes } = step;
     const isCascaded =
       operation === "replace" && after && replacingPaths(after, changes).length === 0;
-    const same = isCascaded ? known.get(step.key) : undefined;
-    if (same?.operation !== "replace") return step;
-    return { ...step, replacedBy: same.replacedBy, isMoved: same.isMoved };
+    const plannedStep = isCascaded ? known.get(step.key) : undefined;
+    if (plannedStep?.operation !== "replace") return step;
+    return { ...step, replacedBy: plannedStep.replacedBy, isMoved: plannedStep.isMoved };
   });
 }
 
-/** Reason why the engine has no answer, in one line. The engine covers secrets in its messages. */
-export function reasonOf(error: unknown, diagnosed: readonly string[]): string {
+/** Returns why a preview failed, in one line. The engine masks secrets in its messages. */
+export function reasonOf(error: unknown, diagnostics: readonly string[]): string {
   const message = errorText(error);
-  if (message.includes("ENOENT")) return "there is no pulumi command on PATH";
-  const lines = [...diagnosed, ...message.split("\n").filter((line) => /\berror: /.test(line))];
-  const [line = "it fails without a reason"] = lines;
+  if (message.includes("ENOENT")) return "pulumi was not found on PATH";
+  const lines = [...diagnostics, ...message.split("\n").filter((line) => /\berror: /.test(line))];
+  const [line = "unknown error"] = lines;
   const text = line
     .replace(/<\{%[^%]*%\}>/g, "")
     .replace(/^.*?\berror: /, "")
     .trim();
-  return text.split("\n")[0]?.slice(0, longestText) ?? text;
+  return text.split("\n")[0]?.slice(0, maxReasonLength) ?? text;
 }
 
-const longestText = 200;
+const maxReasonLength = 200;

@@ -1,26 +1,33 @@
 import { type EngineView, type Plan, verdictOf } from "../../lib/plan/plan";
 import { fieldLines, orderedSteps } from "../../lib/plan/render/text";
 
-/** The plans for a program to read. What isn't known has no key. */
+/** Renders the plans as JSON. Keys with unknown values are omitted. */
 export function jsonText(plans: readonly Plan[]): string {
   const stacks = plans.map((plan) => ({
     stack: plan.stack,
-    ...content(plan),
-    engine: plan.engine && engineContent(plan.engine),
+    ...serializePlan(plan),
+    engine: plan.engine && serializePreview(plan.engine),
     ...{ twin: plan.twin, outlook: plan.outlook, dangers: plan.dangers },
   }));
   return `${JSON.stringify({ verdict: verdictOf(plans), stacks }, null, 2)}\n`;
 }
 
-function engineContent(engine: EngineView): object {
-  return "missing" in engine ? engine : { disagreements: engine.disagreements, ...content(engine) };
+function serializePreview(engine: EngineView): object {
+  return "missing" in engine
+    ? engine
+    : { disagreements: engine.disagreements, ...serializePlan(engine) };
 }
 
-function content(plan: Pick<Plan, "chapters" | "steps">): object {
+function serializePlan(plan: Pick<Plan, "chapters" | "steps">): object {
   return {
-    plan: plan.chapters.map(({ frontEnd, sentences }) => ({
-      frontEnd: frontEnd ?? null,
-      sentences: sentences.map(({ grave, text, weight }) => ({ topic: weight, grave, text })),
+    plan: plan.chapters.map((section) => ({
+      frontEnd: section.frontEnd ?? null,
+      sentences: section.sentences.map((item) => ({
+        code: item.code,
+        topic: item.weight,
+        grave: item.grave,
+        text: item.text,
+      })),
     })),
     resources: orderedSteps(plan).map((step) => ({
       operation: step.operation,

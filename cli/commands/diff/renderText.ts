@@ -8,43 +8,45 @@ import {
 } from "../../lib/plan/render/text";
 import { inOneLine } from "../../lib/terminal/output";
 
-/** The plans for a reader at a terminal. */
+/** Renders the plans for a terminal. */
 export function terminalText(plans: readonly Plan[]): string {
   const texts = plans.map((plan) => [
-    planText(plan),
-    listed(outlookLead, "-", plan.outlook),
-    listed(dangersLead, "!", plan.dangers),
-    plan.twin === undefined ? "" : `\nOn a copy of the cloud: ${plan.twin}\n`,
-    engineText(plan),
+    formatPlan(plan),
+    formatList(outlookLead, "-", plan.outlook),
+    formatList(dangersLead, "!", plan.dangers),
+    plan.twin === undefined ? "" : `\nUpgrade test on a clone: ${plan.twin}\n`,
+    formatPreview(plan),
   ]);
   return texts.map((parts) => parts.join("")).join("\n");
 }
 
-function listed(lead: string, sign: string, lines: readonly string[] = []): string {
+function formatList(heading: string, sign: string, lines: readonly string[] = []): string {
   const items = lines.map((text) => `  ${sign} ${inOneLine(text)}\n`);
-  return items.length === 0 ? "" : `\n${lead}:\n${items.join("")}`;
+  return items.length === 0 ? "" : `\n${heading}:\n${items.join("")}`;
 }
 
-function engineText(plan: Plan): string {
+function formatPreview(plan: Plan): string {
   const part = enginePart(plan);
   if (part === undefined) return "";
-  if ("sentence" in part) return `\n${part.sentence}\n`;
+  if ("summary" in part) return `\n${part.summary}\n`;
   return [
-    "\nWhat Pulumi's engine says:",
+    "\nPulumi preview:",
     ...part.disagreements.map((text) => `  ≠ ${text}`),
-    planText(part.plan),
+    formatPlan(part.plan),
   ].join("\n");
 }
 
-function planText(plan: Plan): string {
+function formatPlan(plan: Plan): string {
   if (plan.steps.length === 0 && plan.chapters.length === 0) {
-    return `Stack ${plan.stack}: nothing changes.\n`;
+    return `Stack ${plan.stack}: no changes.\n`;
   }
-  const chapters = plan.chapters.flatMap(({ frontEnd, sentences }) => [
+  const sections = plan.chapters.flatMap(({ frontEnd, sentences: items }) => [
     `${chapterTitle(plan, frontEnd)}:`,
-    ...sentences.map(({ grave, text }) => `  ${grave ? "!" : "-"} ${inOneLine(text)}`),
+    ...items.map(
+      ({ grave: destructive, text }) => `  ${destructive ? "!" : "-"} ${inOneLine(text)}`,
+    ),
     "",
   ]);
   const fields = resourceLines(plan).map((line) => `  ${line}`);
-  return [...chapters, "Fields:", ...fields, ""].join("\n");
+  return [...sections, "Fields:", ...fields, ""].join("\n");
 }

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { errorText, Failure } from "../../../lib/util/errors";
+import { errorText, UsageError } from "../../../lib/util/errors";
 import { git } from "../../../lib/util/git";
 import { isObject } from "../../../lib/util/json";
 import { load } from "../../../lib/yaml/jsYaml";
@@ -9,76 +9,84 @@ import { readProject } from "../../../lib/yaml/projectFile";
 import { bringPackages } from "./dependencies";
 import { writeTree } from "./worktree";
 
-/** The same project at another commit, in a temporary folder that `remove` deletes. */
+/** A temporary checkout of the project at another commit. */
 export interface Checkout {
-  /** Folder of the project in it; undefined if the commit doesn't have the project yet. */
+  /** The project directory in the checkout; undefined if the commit doesn't contain the project. */
   readonly folder: string | undefined;
   readonly remove: () => void;
 }
 
-/** Writes a commit's files into a folder of their own, with the packages to run them. */
+/** Checks out a commit into a temporary directory, with the dependencies needed to run its program. */
 export function checkOut(cwd: string, ref: string): Checkout {
-  const root = topLevel(cwd);
-  const commit = commitOf(root, ref);
-  const within = commit === undefined ? undefined : projectAt(root, commit, cwd);
-  if (commit === undefined || within === undefined) {
+  const root = getRepositoryRoot(cwd);
+  const commit = resolveCommit(root, ref);
+  const projectDir = commit === undefined ? undefined : findProjectDirectory(root, commit, cwd);
+  if (commit === undefined || projectDir === undefined) {
     return { folder: undefined, remove: () => undefined };
   }
   const temporary = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "opennebula-diff-")));
-  const place = path.join(temporary, "files");
+  const checkoutDir = path.join(temporary, "files");
   const remove = (): void => {
     fs.rmSync(temporary, { recursive: true, force: true });
   };
   try {
-    fs.mkdirSync(place);
-    writeTree(root, commit, place, path.join(temporary, "git"));
-    const differs = (below: string): boolean =>
-      git(root, "diff", "--name-only", commit, "--", below || ".") !== "";
-    bringPackages({ root, place, ref, differs }, within);
-    const below = path.relative(readProject(cwd).folder, cwd);
-    const folder = path.join(place, within, below);
-    return { folder: fs.existsSync(folder) ? folder : path.join(place, within), remove };
+    fs.mkdirSync(checkoutDir);
+    writeTree(root, commit, checkoutDir, path.join(temporary, "git"));
+    const differs = (subdirectory: string): boolean =>
+      git(root, "diff", "--name-only", commit, "--", subdirectory || ".") !== "";
+    bringPackages({ root, place: checkoutDir, ref, differs }, projectDir);
+    const subdirectory = path.relative(readProject(cwd).folder, cwd);
+    const directory = path.join(checkoutDir, projectDir, subdirectory);
+    return {
+      folder: fs.existsSync(directory) ? directory : path.join(checkoutDir, projectDir),
+      remove,
+    };
   } catch (error) {
     remove();
     throw error;
   }
 }
 
-/** Folder of the project in a commit, relative to the repository's; undefined if it isn't there yet. It may have moved. */
-function projectAt(root: string, commit: string, cwd: string): string | undefined {
-  const { folder, name } = readProject(cwd);
-  const within = path.relative(root, fs.realpathSync(folder));
+/**
+ * Finds the project's directory in a commit, relative to the repository root. Matches by name if the project has moved.
+ */
+function findProjectDirectory(root: string, commit: string, cwd: string): string | undefined {
+  const { folder: directory, name } = readProject(cwd);
+  const projectDir = path.relative(root, fs.realpathSync(directory));
   const files = git(root, "ls-tree", "-r", "-z", "--name-only", "--full-tree", commit)
     .split("\0")
     .filter((file) => /(^|\/)Pulumi\.(ya?ml|json)$/.test(file));
-  const folders = files.map((file) => path.normalize(path.dirname(file)).replace(/^\.$/, ""));
-  if (folders.includes(within)) return within;
-  return folders.find(
-    (_, index) => nameIn(git(root, "show", `${commit}:${files[index] ?? ""}`)) === name,
+  const directories = files.map((file) => path.normalize(path.dirname(file)).replace(/^\.$/, ""));
+  if (directories.includes(projectDir)) return projectDir;
+  return directories.find(
+    (_, index) => parseProjectName(git(root, "show", `${commit}:${files[index] ?? ""}`)) === name,
   );
 }
 
-/** True if the working tree differs from its commit. */
+/** Returns true if tracked files have uncommitted changes. */
 export function isDirty(cwd: string): boolean {
-  return git(topLevel(cwd), "status", "--porcelain", "--untracked-files=no").trim() !== "";
+  return git(getRepositoryRoot(cwd), "status", "--porcelain", "--untracked-files=no").trim() !== "";
 }
 
-/** A folder's path in its repository; empty for the repository's own. */
+/** Returns a directory's path relative to its repository root; empty for the root itself. */
 export function placeOf(cwd: string): string {
-  return path.relative(topLevel(cwd), fs.realpathSync(cwd)).replaceAll("\\", "/");
+  return path.relative(getRepositoryRoot(cwd), fs.realpathSync(cwd)).replaceAll("\\", "/");
 }
 
-function topLevel(cwd: string): string {
+function getRepositoryRoot(cwd: string): string {
   try {
     return fs.realpathSync(git(cwd, "rev-parse", "--show-toplevel").trim());
   } catch (error) {
     if (!errorText(error).includes("not a git repository")) throw error;
-    throw new Failure(`${cwd} isn't in a git repository, so there is no base to compare with.`);
+    throw new UsageError(
+      "NotAGitRepository",
+      `${cwd} isn't in a git repository, so there is no base to compare with.`,
+    );
   }
 }
 
-/** The commit that a name means; undefined before the first one, as in its own pre-commit hook. */
-function commitOf(root: string, ref: string): string | undefined {
+/** Resolves a ref to a commit. Returns undefined if the repository has no commits, as in the first pre-commit hook. */
+function resolveCommit(root: string, ref: string): string | undefined {
   try {
     return git(
       root,
@@ -91,16 +99,16 @@ function commitOf(root: string, ref: string): string | undefined {
   } catch {
     if (git(root, "rev-list", "--max-count=1", "--all") === "") return undefined;
     const isShallow = git(root, "rev-parse", "--is-shallow-repository").trim() === "true";
-    const advice = /^0{40,}$/.test(ref)
-      ? "this stands for a new branch; name the one that it comes from, such as origin/main"
+    const hint = /^0{40,}$/.test(ref)
+      ? "An all-zero ID means a new branch. Specify the branch that it started from, such as origin/main"
       : isShallow
-        ? 'this clone is shallow, so fetch it first ("git fetch --unshallow", or fetch-depth: 0 of the checkout action)'
-        : 'name a branch, tag or commit that "git rev-parse" knows';
-    throw new Failure(`There is no commit "${ref}": ${advice}.`);
+        ? 'This clone is shallow. Run "git fetch --unshallow", or set fetch-depth: 0 on the checkout action'
+        : 'Specify a branch, tag or commit that "git rev-parse" accepts';
+    throw new UsageError("CommitNotFound", `Commit "${ref}" was not found. ${hint}.`);
   }
 }
 
-function nameIn(text: string): unknown {
+function parseProjectName(text: string): unknown {
   try {
     const content = load(text);
     return isObject(content) ? content["name"] : undefined;

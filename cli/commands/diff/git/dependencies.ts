@@ -3,51 +3,51 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { programEnvironment } from "../../../lib/evaluate/runtime/environment";
 import { warn } from "../../../lib/terminal/output";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import { withoutGit } from "../../../lib/util/git";
 import { dependencies, finds, linkModules, type OwnPackage, ownPackages } from "./workspaces";
 
-/** Another commit of a repository beside the working tree. */
+/** A checkout of another commit, and the working tree that it is compared with. */
 export interface Commit {
-  /** Folder of the working tree. */
+  /** The root of the working tree. */
   readonly root: string;
-  /** Folder of the other commit. */
+  /** The root of the checkout. */
   readonly place: string;
-  /** Name by which the user refers to the commit. */
+  /** The ref that the user specified. */
   readonly ref: string;
-  /** True if it differs from the working tree below a folder of the repository. */
-  readonly differs: (folder: string) => boolean;
+  /** Returns true if the commit differs from the working tree at a path of the repository. */
+  readonly differs: (directory: string) => boolean;
 }
 
 type Command = readonly [string, ...string[]];
 
-/** The files that name a language's packages, the folders that hold them, and how they are installed. */
-interface Packages {
-  /** The first that exists counts. */
+/** A language's lock files, dependency directories and install commands. */
+interface PackageEcosystem {
+  /** The first file that exists is used. */
   readonly locks: readonly string[];
   readonly folders: readonly [string, ...string[]];
   readonly install: (lock: string, text: string) => readonly Command[];
 }
 
-const node: Readonly<Record<string, Command>> = {
+const nodeInstallers: Readonly<Record<string, Command>> = {
   "package-lock.json": ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"],
   "pnpm-lock.yaml": ["pnpm", "install", "--frozen-lockfile", "--ignore-scripts"],
   "yarn.lock": ["yarn", "install", "--frozen-lockfile", "--ignore-scripts"],
   "bun.lock": ["bun", "install", "--frozen-lockfile", "--ignore-scripts"],
   "bun.lockb": ["bun", "install", "--frozen-lockfile", "--ignore-scripts"],
 };
-// Yarn 2 and newer have other options, and say in the lock file that it is theirs.
+// Yarn 2 and later take different options, and are recognized by `__metadata` in the lock file.
 const newerYarn: Command = ["yarn", "install", "--immutable", "--mode=skip-build"];
 
 const isWindows = process.platform === "win32";
 const python = isWindows ? "venv\\Scripts\\python.exe" : "venv/bin/python";
 
-const languages: readonly Packages[] = [
+const ecosystems: readonly PackageEcosystem[] = [
   {
-    locks: [...Object.keys(node), "package.json"],
+    locks: [...Object.keys(nodeInstallers), "package.json"],
     folders: ["node_modules"],
     install: (lock, text) => {
-      const command = /^__metadata:/m.test(text) ? newerYarn : node[lock];
+      const command = /^__metadata:/m.test(text) ? newerYarn : nodeInstallers[lock];
       return command === undefined ? [] : [command];
     },
   },
@@ -62,78 +62,84 @@ const languages: readonly Packages[] = [
 ];
 
 /**
- * Brings the packages of each folder from the top to `within`: those of the working tree where both need the same, else
- * the commit's. Packages of the repository itself are always the commit's.
+ * Provides the dependencies of each directory from the repository root down to `projectDir`. Links the working tree's
+ * dependencies if they are the same, and installs the commit's otherwise. Workspace packages always match the commit.
  */
-export function bringPackages(commit: Commit, within: string): void {
-  const parts = within === "" ? [] : within.split(path.sep);
-  const folders = ["", ...parts.map((_, i) => path.join(...parts.slice(0, i + 1)))];
-  const needed = ownPackages(commit.root, within);
-  const changed = changedPackages(commit, needed);
-  for (const packages of languages) {
-    const installed = folders.filter((folder) => bring(commit, packages, folder, changed));
-    // An installation at the top brings those of the packages below it as well.
+export function bringPackages(commit: Commit, projectDir: string): void {
+  const parts = projectDir === "" ? [] : projectDir.split(path.sep);
+  const directories = ["", ...parts.map((_, i) => path.join(...parts.slice(0, i + 1)))];
+  const needed = ownPackages(commit.root, projectDir);
+  const changed = listChangedPackages(commit, needed);
+  for (const ecosystem of ecosystems) {
+    const installed = directories.filter((directory) =>
+      linkOrInstall(commit, ecosystem, directory, changed),
+    );
+    // An install at the root also covers the workspace packages below it.
     if (installed.length > 0) continue;
-    for (const { folder } of changed) link(commit, path.join(folder, packages.folders[0]), changed);
+    for (const { folder: directory } of changed) {
+      link(commit, path.join(directory, ecosystem.folders[0]), changed);
+    }
   }
-  // SDKs that `pulumi package add` generates are rarely committed.
-  for (const folder of folders) link(commit, path.join(folder, "sdks"));
-  for (const own of needed) build(commit, own);
+  // The SDKs that `pulumi package add` generates are rarely committed.
+  for (const directory of directories) link(commit, path.join(directory, "sdks"));
+  for (const workspace of needed) build(commit, workspace);
 }
 
-/** Packages that differ, or need a package that does. */
-function changedPackages(commit: Commit, needed: readonly OwnPackage[]): OwnPackage[] {
-  const folders = new Set<string>();
-  for (const { folder } of needed) {
+/** Lists the workspace packages that differ, or that depend on a package that differs. */
+function listChangedPackages(commit: Commit, needed: readonly OwnPackage[]): OwnPackage[] {
+  const directories = new Set<string>();
+  for (const { folder: directory } of needed) {
     const isChanged =
-      commit.differs(folder) ||
-      needed.some((other) => other.neededBy === folder && folders.has(other.folder));
-    if (isChanged) folders.add(folder);
+      commit.differs(directory) ||
+      needed.some((other) => other.neededBy === directory && directories.has(other.folder));
+    if (isChanged) directories.add(directory);
   }
-  return needed.filter(({ folder }) => folders.has(folder));
+  return needed.filter(({ folder: directory }) => directories.has(directory));
 }
 
-/** Returns true if they had to be installed. */
-function bring(
+/** Links or installs one directory's dependencies. Returns true if they had to be installed. */
+function linkOrInstall(
   commit: Commit,
-  { locks, folders, install }: Packages,
-  folder: string,
+  { locks, folders: directories, install }: PackageEcosystem,
+  directory: string,
   changed: readonly OwnPackage[],
 ): boolean {
-  const there = path.join(commit.place, folder);
-  const lock = locks.find((name) => fs.existsSync(path.join(there, name)));
+  const cwd = path.join(commit.place, directory);
+  const lock = locks.find((name) => fs.existsSync(path.join(cwd, name)));
   if (lock === undefined) return false;
   const isSame = [lock, "package.json"].every((name) =>
-    sameDependencies(commit, path.join(folder, name)),
+    hasSameDependencies(commit, path.join(directory, name)),
   );
-  const linked = folders.filter((name) => isSame && link(commit, path.join(folder, name), changed));
+  const linked = directories.filter(
+    (name) => isSame && link(commit, path.join(directory, name), changed),
+  );
   if (linked.length > 0) return false;
-  const text = fs.readFileSync(path.join(there, lock), "utf8");
+  const text = fs.readFileSync(path.join(cwd, lock), "utf8");
   const commands = install(lock, text);
-  // It may take a minute, and the command has said nothing yet.
-  if (commands.length > 0) warn(`Installs the packages of ${commit.ref}.\n`);
-  for (const command of commands) run(command, there, commit.ref);
+  // Installing can take a minute, and `diff` has printed nothing yet.
+  if (commands.length > 0) warn(`Installing the dependencies of ${commit.ref}.\n`);
+  for (const command of commands) run(command, cwd, commit.ref);
   return commands.length > 0;
 }
 
-function link(commit: Commit, folder: string, changed: readonly OwnPackage[] = []): boolean {
-  const [from, to] = [path.join(commit.root, folder), path.join(commit.place, folder)];
+function link(commit: Commit, directory: string, changed: readonly OwnPackage[] = []): boolean {
+  const [from, to] = [path.join(commit.root, directory), path.join(commit.place, directory)];
   if (!fs.existsSync(from) || fs.existsSync(to)) return false;
-  const own = changed
-    .filter(({ linkedIn }) => path.join(linkedIn, "node_modules") === folder)
-    .map((one) => [one.name, path.join(commit.place, one.folder)] as const);
-  linkModules(from, to, new Map(own));
+  const overrides = changed
+    .filter(({ linkedIn }) => path.join(linkedIn, "node_modules") === directory)
+    .map((workspace) => [workspace.name, path.join(commit.place, workspace.folder)] as const);
+  linkModules(from, to, new Map(overrides));
   return true;
 }
 
-function sameDependencies({ root, place, differs }: Commit, file: string): boolean {
-  const [one, other] = [path.join(root, file), path.join(place, file)];
-  if (!fs.existsSync(one) || !fs.existsSync(other)) {
-    return fs.existsSync(one) === fs.existsSync(other);
+function hasSameDependencies({ root, place: checkoutDir, differs }: Commit, file: string): boolean {
+  const [current, committed] = [path.join(root, file), path.join(checkoutDir, file)];
+  if (!fs.existsSync(current) || !fs.existsSync(committed)) {
+    return fs.existsSync(current) === fs.existsSync(committed);
   }
-  const [a, b] = [fs.readFileSync(one, "utf8"), fs.readFileSync(other, "utf8")];
+  const [a, b] = [fs.readFileSync(current, "utf8"), fs.readFileSync(committed, "utf8")];
   if (path.basename(file) === "requirements.txt") {
-    // An environment has links to the working tree's copy of local packages.
+    // A virtual environment links to the working tree's copy of local packages.
     const local = b.matchAll(/^(?:-e\s+|--editable[\s=]+)?(\.{1,2}(?:\/[^\s[#;]*)?)(?=\s|\[|$)/gm);
     return a === b && ![...local].some(([, to = ""]) => differs(path.join(file, "..", to)));
   }
@@ -141,15 +147,15 @@ function sameDependencies({ root, place, differs }: Commit, file: string): boole
   return JSON.stringify(dependencies(a)) === JSON.stringify(dependencies(b));
 }
 
-// Compiled files are rarely committed.
-function build({ root, place, ref }: Commit, own: OwnPackage): void {
-  const { name, folder, neededBy, linkedIn } = own;
+// Build output is rarely committed.
+function build({ root, place: checkoutDir, ref }: Commit, workspace: OwnPackage): void {
+  const { name, folder: directory, neededBy, linkedIn } = workspace;
   const [link, source] = [
-    path.join(place, linkedIn, "node_modules", name),
-    path.join(place, folder),
+    path.join(checkoutDir, linkedIn, "node_modules", name),
+    path.join(checkoutDir, directory),
   ];
   if (!fs.existsSync(link) || fs.realpathSync(link) !== fs.realpathSync(source)) return;
-  const isMissing = !finds(path.join(place, neededBy), name);
+  const isMissing = !finds(path.join(checkoutDir, neededBy), name);
   if (isMissing && finds(path.join(root, neededBy), name)) {
     run(
       ["npm", "run", "build", "--if-present"],
@@ -160,18 +166,17 @@ function build({ root, place, ref }: Commit, own: OwnPackage): void {
   }
 }
 
-function run([command, ...args]: Command, folder: string, ref: string, env = process.env): void {
+function run([command, ...args]: Command, directory: string, ref: string, env = process.env): void {
   try {
     execFileSync(command, args, {
-      cwd: folder,
+      cwd: directory,
       env: withoutGit(env),
       stdio: ["ignore", "ignore", "pipe"],
-      // npm and its like are files for the shell there. No word of ours needs quotes.
+      // On Windows, npm and similar tools are batch files. None of the arguments need quoting.
       shell: isWindows,
     });
   } catch {
-    throw new Failure(
-      `The packages of ${ref} can't be installed: "${command} ${args.join(" ")}" fails there.`,
-    );
+    const failed = `"${command} ${args.join(" ")}" failed`;
+    throw new UsageError("InstallFailed", `Can't install the dependencies of ${ref}: ${failed}.`);
   }
 }

@@ -2,50 +2,50 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 
-/** A package of the same repository, to which node_modules has only a link. */
+/** A package in the same repository, which `node_modules` only links to. */
 export interface OwnPackage {
   readonly name: string;
-  /** Its folder, relative to the repository's. */
+  /** The package's directory, relative to the repository root. */
   readonly folder: string;
-  /** Folder of the `node_modules` that has the link, and of the package that needs it. */
+  /** The directory whose `node_modules` has the link, and the directory of the dependent package. */
   readonly linkedIn: string;
   readonly neededBy: string;
 }
 
 /**
- * The repository's own packages that the package in a folder needs. A package comes after the packages that it needs.
+ * Lists the workspace packages that the package in `directory` depends on, with dependencies before their dependents.
  */
-export function ownPackages(root: string, folder: string): OwnPackage[] {
+export function ownPackages(root: string, directory: string): OwnPackage[] {
   const found: OwnPackage[] = [];
-  const seen = new Set([folder]);
+  const seen = new Set([directory]);
   const visit = (neededBy: string): void => {
-    for (const name of dependenciesOf(path.join(root, neededBy))) {
-      const own = linkOf(root, neededBy, name);
-      if (own === undefined) continue;
-      if (!seen.has(own.folder)) {
-        seen.add(own.folder);
-        visit(own.folder);
+    for (const name of readDependencyNames(path.join(root, neededBy))) {
+      const link = findWorkspaceLink(root, neededBy, name);
+      if (link === undefined) continue;
+      if (!seen.has(link.folder)) {
+        seen.add(link.folder);
+        visit(link.folder);
       }
-      found.push({ ...own, name, neededBy });
+      found.push({ ...link, name, neededBy });
     }
   };
-  visit(folder);
+  visit(directory);
   return found;
 }
 
-/** Dependencies in package.json, whatever their kind. */
+/** Returns the dependencies of all kinds from the content of a package.json. */
 export function dependencies(text: string): Record<string, unknown> {
   const content = JSON.parse(text) as Record<string, object | undefined>;
   const kinds = ["dependencies", "devDependencies", "optionalDependencies", "peerDependencies"];
   return Object.assign({}, ...kinds.map((kind) => content[kind])) as Record<string, unknown>;
 }
 
-function dependenciesOf(folder: string): string[] {
-  const file = path.join(folder, "package.json");
+function readDependencyNames(directory: string): string[] {
+  const file = path.join(directory, "package.json");
   return fs.existsSync(file) ? Object.keys(dependencies(fs.readFileSync(file, "utf8"))) : [];
 }
 
-function linkOf(
+function findWorkspaceLink(
   root: string,
   from: string,
   name: string,
@@ -53,34 +53,40 @@ function linkOf(
   for (let linkedIn = from; ; linkedIn = path.dirname(linkedIn)) {
     const link = path.join(root, linkedIn, "node_modules", name);
     if (fs.existsSync(link)) {
-      const folder = path.relative(fs.realpathSync(root), fs.realpathSync(link));
-      const isOwn = !/(^|[\\/])(\.\.|node_modules)([\\/]|$)/.test(folder);
-      return isOwn ? { folder, linkedIn } : undefined;
+      const directory = path.relative(fs.realpathSync(root), fs.realpathSync(link));
+      const isWorkspace = !/(^|[\\/])(\.\.|node_modules)([\\/]|$)/.test(directory);
+      return isWorkspace ? { folder: directory, linkedIn } : undefined;
     }
     if (linkedIn === "." || linkedIn === "") return undefined;
   }
 }
 
-/** Links a `node_modules` into another folder. `own` has the packages that are linked from elsewhere, by name. */
-export function linkModules(from: string, to: string, own: ReadonlyMap<string, string>): void {
-  if (own.size === 0) {
+/** Links a `node_modules` directory into another location. `overrides` maps package names to different link targets. */
+export function linkModules(
+  from: string,
+  to: string,
+  overrides: ReadonlyMap<string, string>,
+): void {
+  if (overrides.size === 0) {
     fs.symlinkSync(from, to, "junction");
     return;
   }
   fs.mkdirSync(to, { recursive: true });
   for (const entry of fs.readdirSync(from)) {
     const [source, target] = [path.join(from, entry), path.join(to, entry)];
-    const scoped = [...own].filter(([name]) => name.startsWith(`${entry}/`));
-    const inScope = new Map(scoped.map(([name, place]) => [name.slice(entry.length + 1), place]));
+    const scoped = [...overrides].filter(([name]) => name.startsWith(`${entry}/`));
+    const inScope = new Map(
+      scoped.map(([name, linkTarget]) => [name.slice(entry.length + 1), linkTarget]),
+    );
     if (inScope.size > 0) linkModules(source, target, inScope);
-    else fs.symlinkSync(own.get(entry) ?? source, target, "junction");
+    else fs.symlinkSync(overrides.get(entry) ?? source, target, "junction");
   }
 }
 
-/** True if Node finds a package from this folder. A package that isn't compiled yet has no entry point. */
-export function finds(folder: string, name: string): boolean {
+/** Returns true if Node.js can resolve a package from a directory. An unbuilt package has no entry point. */
+export function finds(directory: string, name: string): boolean {
   try {
-    createRequire(path.join(folder, "package.json")).resolve(name);
+    createRequire(path.join(directory, "package.json")).resolve(name);
     return true;
   } catch {
     return false;

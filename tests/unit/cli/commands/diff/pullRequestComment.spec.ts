@@ -6,28 +6,29 @@ import {
 } from "../../../../../cli/commands/diff/pullRequestComment";
 import { markerOf } from "../../../../../cli/lib/plan/render/markdown";
 import { requestErrorText } from "../../../../../cli/lib/util/errors";
+import { expectError, expectRejection } from "../../../../support/errors";
 import { by, Forum } from "../../../../support/forum";
 import { scratchForEach } from "../../../../support/scratch";
 
 const issue = "/repos/cloud/infrastructure/issues";
-const [one, two] = [`${markerOf()}\none`, `${markerOf()}\ntwo`];
+const [first, second] = [`${markerOf()}\none`, `${markerOf()}\ntwo`];
 
-describe("the comment of a pull request", () => {
-  const folder = scratchForEach();
-  let forum: Forum;
+describe("postComment", () => {
+  const scratch = scratchForEach();
+  let platform: Forum;
 
   beforeEach(async () => {
-    forum = new Forum();
-    await forum.start(folder.write("event.json", '{ "pull_request": { "number": 7 } }'));
+    platform = new Forum();
+    await platform.start(scratch.write("event.json", '{ "pull_request": { "number": 7 } }'));
   });
   afterEach(() => {
-    forum.stop();
+    platform.stop();
   });
 
   const onGitHub = (body: string, more: object = {}): Promise<boolean> =>
-    postComment(githubDiscussion({ ...forum.github, ...more }), body);
+    postComment(githubDiscussion({ ...platform.github, ...more }), body);
   const onGitLab = (body: string, more: object = {}): Promise<boolean> =>
-    postComment(gitlabDiscussion({ ...forum.gitlab, ...more }), body);
+    postComment(gitlabDiscussion({ ...platform.gitlab, ...more }), body);
 
   for (const [title, post, requests] of [
     ["GitHub", onGitHub, [`POST ${issue}/7/comments`, `PATCH ${issue}/comments/2`]],
@@ -37,97 +38,98 @@ describe("the comment of a pull request", () => {
       ["POST /projects/5/merge_requests/9/notes", "PUT /projects/5/merge_requests/9/notes/2"],
     ],
   ] as const) {
-    it(`is written once on ${title}, edited where it differs, and left alone where it doesn't`, async () => {
-      for (const body of [one, one, two]) await post(body);
-      expect(forum.requests).to.deep.equal(requests);
-      expect(forum.comments.map(({ body }) => body)).to.deep.equal(["looks good", two]);
+    it(`creates one comment on ${title}, and updates it only if the text differs`, async () => {
+      for (const body of [first, first, second]) await post(body);
+      expect(platform.requests).to.deep.equal(requests);
+      expect(platform.comments.map(({ body }) => body)).to.deep.equal(["looks good", second]);
     });
 
-    it(`is never another user's on ${title}, whatever that begins with`, async () => {
-      forum.comments.push({ id: 2, body: one, ...by("maintainer") }, { id: 3, body: one });
-      await post(two);
-      await post(one);
-      expect(forum.requests).to.deep.equal([requests[0], requests[1].replace(/2$/, "4")]);
+    it(`never edits another user's comment on ${title}, even with the marker`, async () => {
+      platform.comments.push({ id: 2, body: first, ...by("maintainer") }, { id: 3, body: first });
+      await post(second);
+      await post(first);
+      expect(platform.requests).to.deep.equal([requests[0], requests[1].replace(/2$/, "4")]);
     });
   }
 
-  it("is another one for each job that compares other stacks", async () => {
-    const [dev, prod] = ["--stack dev", "--stack prod"].map((subject) => markerOf(subject));
+  it("keeps a separate comment for each set of stacks", async () => {
+    const [dev, prod] = ["--stack dev", "--stack prod"].map((scope) => markerOf(scope));
     for (const text of ["nothing changes", "a host is lost", "a host is lost"]) {
       await onGitHub(`${dev ?? ""}\nnothing changes`);
       await onGitHub(`${prod ?? ""}\n${text}`);
-      await onGitHub(one);
+      await onGitHub(first);
     }
-    const bodies = forum.comments.map(({ body }) => body).slice(1);
-    expect(bodies).to.deep.equal([`${dev}\nnothing changes`, `${prod}\na host is lost`, one]);
+    const bodies = platform.comments.map(({ body }) => body).slice(1);
+    expect(bodies).to.deep.equal([`${dev}\nnothing changes`, `${prod}\na host is lost`, first]);
     expect(markerOf("a --> b")).to.match(/^<!-- [^->]+-diff [^->]+ -->$/);
   });
 
-  it("is left alone by a run that ends after a newer commit has come", async () => {
+  it("doesn't comment if a newer commit has been pushed", async () => {
     const event = { pull_request: { number: 7, head: { sha: "a1" } } };
-    const GITHUB_EVENT_PATH = folder.write("older.json", JSON.stringify(event));
+    const GITHUB_EVENT_PATH = scratch.write("older.json", JSON.stringify(event));
     const older = { GITHUB_EVENT_PATH, CI_COMMIT_SHA: "a1" };
-    forum.head = "b2";
-    const written = [await onGitHub(one, older), await onGitLab(one, older)];
-    expect([written, forum.requests]).to.deep.equal([[false, false], []]);
-    forum.head = "a1";
-    expect(await onGitHub(one, older)).to.equal(true);
+    platform.head = "b2";
+    const written = [await onGitHub(first, older), await onGitLab(first, older)];
+    expect([written, platform.requests]).to.deep.equal([[false, false], []]);
+    platform.head = "a1";
+    expect(await onGitHub(first, older)).to.equal(true);
     const merged = { CI_COMMIT_SHA: "c3", CI_MERGE_REQUEST_SOURCE_BRANCH_SHA: "a1" };
-    expect(await onGitLab(two, merged)).to.equal(true);
+    expect(await onGitLab(second, merged)).to.equal(true);
   });
 
-  it("is found behind a hundred others, without GraphQL too", async () => {
-    for (let id = 2; id <= 120; id++) forum.comments.push({ id, body: "more" });
-    forum.comments.push({ id: 121, body: one, ...by("robot[bot]") });
-    await onGitHub(two, { GITHUB_GRAPHQL_URL: "" });
-    expect(forum.requests).to.deep.equal([`PATCH ${issue}/comments/121`]);
+  it("finds its comment on the second page, also without GraphQL", async () => {
+    for (let id = 2; id <= 120; id++) platform.comments.push({ id, body: "more" });
+    platform.comments.push({ id: 121, body: first, ...by("robot[bot]") });
+    await onGitHub(second, { GITHUB_GRAPHQL_URL: "" });
+    expect(platform.requests).to.deep.equal([`PATCH ${issue}/comments/121`]);
   });
 
-  it("is in the pipeline's own project where no other is named", async () => {
-    await onGitLab(one, { CI_MERGE_REQUEST_PROJECT_ID: undefined });
-    expect(forum.requests).to.deep.equal(["POST /projects/6/merge_requests/9/notes"]);
+  it("defaults to the pipeline's project on GitLab", async () => {
+    await onGitLab(first, { CI_MERGE_REQUEST_PROJECT_ID: undefined });
+    expect(platform.requests).to.deep.equal(["POST /projects/6/merge_requests/9/notes"]);
   });
 
-  for (const [status, advice] of [
-    [403, "give the token the right to write comments."],
-    [422, 'it says: {"message":"no room"}.'],
+  for (const [status, hint] of [
+    [403, "Grant the token permission to write comments."],
+    [422, 'Response: {"message":"no room"}'],
   ] as const) {
-    it(`fails with the platform's own status ${String(status)}, and the advice that fits it`, async () => {
-      forum.refuses = status;
-      const failure = await onGitHub(one).catch(String);
-      expect(failure).to.contain(`GitHub refuses the comment with ${String(status)}`);
-      expect(failure).to.contain(advice);
+    it(`reports status ${String(status)} with a matching hint`, async () => {
+      platform.refuses = status;
+      const { message } = await expectRejection(onGitHub(first), "CommentRejected");
+      expect(message).to.contain("GitHub").and.contain(String(status)).and.contain(hint);
     });
   }
 
-  it("waits where the platform has had too many requests", async () => {
-    forum.busy = 2;
-    expect(await onGitHub(one)).to.equal(true);
-    forum.busy = 9;
-    const failure = await onGitHub(two).catch(String);
-    expect(failure).to.contain("rate limit").and.not.to.contain("give the token");
+  it("retries after a rate limit", async () => {
+    platform.busy = 2;
+    expect(await onGitHub(first)).to.equal(true);
+    platform.busy = 9;
+    const { message } = await expectRejection(onGitHub(second), "CommentRejected");
+    expect(message).to.contain("rate limit").and.not.to.contain("Grant the token");
   });
 
-  it("names the variable for the certificate of a company's proxy", () => {
+  it("suggests NODE_EXTRA_CA_CERTS behind a TLS-inspecting proxy", () => {
     const cause = Object.assign(new Error("unknown issuer"), { code: "SELF_SIGNED_CERT_IN_CHAIN" });
     const text = requestErrorText(new Error("fetch failed", { cause }));
-    expect(text).to.match(/^unknown issuer; .* NODE_EXTRA_CA_CERTS$/);
+    expect(text).to.match(/^unknown issuer\b.* NODE_EXTRA_CA_CERTS\b/);
   });
 
-  it("fails in one sentence where the platform can't be reached", async () => {
-    forum.stop();
-    const failure = await onGitHub(one).catch(String);
-    expect(failure).to.match(/GitHub can't be reached at http:.* \(.*ECONNREFUSED.*\); check/);
+  it("reports an unreachable platform", async () => {
+    platform.stop();
+    const { message } = await expectRejection(onGitHub(first), "PlatformUnreachable");
+    expect(message).to.match(/GitHub at http:.* \(.*ECONNREFUSED.*\)/);
   });
 
-  it("has no place without a pull request, or without a token", () => {
-    const push = folder.write("push.json", '{ "push": {} }');
+  it("rejects a run without a pull request or a required variable", () => {
+    const push = scratch.write("push.json", '{ "push": {} }');
     for (const GITHUB_EVENT_PATH of [push, "/nowhere"]) {
-      const env = { ...forum.github, GITHUB_EVENT_PATH };
-      expect(() => githubDiscussion(env)).to.throw("This run isn't for a pull request");
+      const env = { ...platform.github, GITHUB_EVENT_PATH };
+      expectError(() => githubDiscussion(env), "NotAPullRequest");
     }
-    expect(() => gitlabDiscussion({ CI_PROJECT_ID: "5" })).to.throw(
-      "CI_MERGE_REQUEST_IID isn't set",
+    const error = expectError(
+      () => gitlabDiscussion({ CI_PROJECT_ID: "5" }),
+      "MissingEnvironmentVariable",
     );
+    expect(error.message).to.contain("CI_MERGE_REQUEST_IID");
   });
 });

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { checkOut, isDirty } from "../../../../../../cli/commands/diff/git/checkout";
 import { DiffProject } from "../../../../../support/diffProject";
+import { expectError } from "../../../../../support/errors";
 
-describe("a checkout of another commit", () => {
+describe("checkOutCommit", () => {
   let project: DiffProject;
 
   beforeEach(() => {
@@ -21,42 +22,42 @@ describe("a checkout of another commit", () => {
     expect(project.worktrees()).to.have.lengthOf(1);
   });
 
-  it("has that commit's files, and this side's packages where both need the same", () => {
-    const { folder = "", remove } = checkOut(project.folder, "first");
+  it("checks out the commit's files and links unchanged dependencies", () => {
+    const { folder: directory = "", remove } = checkOut(project.folder, "first");
     try {
-      expect(readdirSync(folder)).to.include("text");
-      expect(readlinkSync(join(folder, "node_modules"))).to.equal(
+      expect(readdirSync(directory)).to.include("text");
+      expect(readlinkSync(join(directory, "node_modules"))).to.equal(
         join(project.folder, "node_modules"),
       );
     } finally {
       remove();
     }
-    expect(existsSync(folder)).to.equal(false);
+    expect(existsSync(directory)).to.equal(false);
     expect(existsSync(join(project.folder, "node_modules"))).to.equal(true);
   });
 
-  it("is of the project's folder in the repository", () => {
+  it("returns the project's subdirectory", () => {
     project.write("cloud/Pulumi.yaml", "name: cloud\nruntime: nodejs\n");
     project.commit();
-    const { folder, remove } = checkOut(join(project.folder, "cloud"), "HEAD");
+    const { folder: directory, remove } = checkOut(join(project.folder, "cloud"), "HEAD");
     remove();
-    expect(folder).to.match(/\/cloud$/);
+    expect(directory).to.match(/\/cloud$/);
   });
 
-  it("finds the project where it was before it moved, and nothing before it began", () => {
+  it("finds a project that has moved, and no project before it was added", () => {
     project.write("old/Pulumi.yaml", "name: other\nruntime: nodejs\n");
     project.commit("began");
     project.git("mv", "old", "new");
     project.commit("moved");
     const found = ["HEAD~1", "first"].map((ref) => {
-      const { folder, remove } = checkOut(join(project.folder, "new"), ref);
+      const { folder: directory, remove } = checkOut(join(project.folder, "new"), ref);
       remove();
-      return folder?.split("/").at(-1);
+      return directory?.split("/").at(-1);
     });
     expect(found).to.deep.equal(["old", undefined]);
   });
 
-  it("opens files that git-crypt locks, and fetches none of Git LFS", () => {
+  it("decrypts git-crypt files and doesn't download Git LFS files", () => {
     project.write(".git/git-crypt/key", "opened");
     project.write(".gitattributes", "text filter=git-crypt\nlarge filter=lfs\n");
     project.write("large", "pointer");
@@ -69,18 +70,18 @@ describe("a checkout of another commit", () => {
       project.git("config", `filter.${name}.smudge`, smudge);
       project.git("config", `filter.${name}.required`, "true");
     }
-    const { folder = "", remove } = checkOut(project.folder, "HEAD");
-    const found = ["text", "large"].map((name) => readFileSync(join(folder, name), "utf8"));
+    const { folder: directory = "", remove } = checkOut(project.folder, "HEAD");
+    const found = ["text", "large"].map((name) => readFileSync(join(directory, name), "utf8"));
     remove();
     expect(found).to.deep.equal(["opened", "pointer"]);
   });
 
-  it("leaves the index, hooks and other worktrees of the user alone", () => {
+  it("leaves the user's index, hooks and other worktrees untouched", () => {
     const hook = project.write(".git/hooks/post-checkout", "#!/bin/sh\nexit 1\n", 0o755);
     const elsewhere = `${project.folder}-unplugged`;
     project.git("worktree", "add", "--quiet", "--no-checkout", elsewhere, "first");
     rmSync(elsewhere, { recursive: true });
-    // As `git commit -a` gives them to a hook.
+    // `git commit -a` passes these variables to a hook.
     const index = project.at(".git/next-index-7.lock");
     copyFileSync(project.at(".git/index"), index);
     Object.assign(process.env, { GIT_INDEX_FILE: index, GIT_DIR: project.at(".git") });
@@ -97,31 +98,31 @@ describe("a checkout of another commit", () => {
     rmSync(hook);
   });
 
-  it("writes nothing into the repository, and knows its own commit", () => {
+  it("writes nothing to the repository, and supports git commands in the checkout", () => {
     const all = () => readdirSync(project.at(".git"), { recursive: true }).sort();
     const before = all();
-    const { folder = "", remove } = checkOut(project.folder, "first");
-    const said = execFileSync("git", ["describe", "--tags"], { cwd: folder, encoding: "utf8" });
+    const { folder: directory = "", remove } = checkOut(project.folder, "first");
+    const tag = execFileSync("git", ["describe", "--tags"], { cwd: directory, encoding: "utf8" });
     expect(all()).to.deep.equal(before);
     remove();
-    expect(said.trim()).to.equal("first");
+    expect(tag.trim()).to.equal("first");
   });
 
-  it("is there if the repository is another user's, also with a git that only believes its files", () => {
-    // Ubuntu 22.04 has such a git.
+  it("works in another user's repository, even if git ignores safe.directory on the command line", () => {
+    // Ubuntu 22.04's git behaves like this.
     const script = `#!/bin/sh\nfor word; do case $word in safe.directory*) set -- "$@" core.pager=;; *) set -- "$@" "$word";; esac; shift; done\nGIT_TEST_ASSUME_DIFFERENT_OWNER=1 PATH=\${PATH#*:} exec git "$@"\n`;
     project.write("node_modules/tools/git", script, 0o755);
-    const former = process.env["PATH"] ?? "";
-    process.env["PATH"] = `${project.at("node_modules/tools")}:${former}`;
+    const originalPath = process.env["PATH"] ?? "";
+    process.env["PATH"] = `${project.at("node_modules/tools")}:${originalPath}`;
     try {
       expect(isDirty(project.folder)).to.equal(false);
       checkOut(project.folder, "first").remove();
     } finally {
-      process.env["PATH"] = former;
+      process.env["PATH"] = originalPath;
     }
   });
 
-  it("has the submodules as they were then", () => {
+  it("checks out submodules at their pinned commits", () => {
     const other = new DiffProject();
     other.write("address", "former");
     other.commit();
@@ -131,40 +132,42 @@ describe("a checkout of another commit", () => {
     other.commit();
     project.git("-C", "lib", "pull", "-q");
     project.commit();
-    const { folder = "", remove } = checkOut(project.folder, "HEAD~1");
-    const text = readFileSync(join(folder, "lib", "address"), "utf8");
+    const { folder: directory = "", remove } = checkOut(project.folder, "HEAD~1");
+    const text = readFileSync(join(directory, "lib", "address"), "utf8");
     remove();
     expect(text).to.equal("former");
   });
 
-  it("isn't there for what is no commit", () => {
-    expect(() => checkOut(project.folder, "nowhere")).to.throw(
-      'There is no commit "nowhere": name a branch',
-    );
-    expect(() => checkOut(project.folder, "--all")).to.throw('There is no commit "--all"');
-    expect(() => checkOut(project.folder, "0".repeat(40))).to.throw(
-      "name the one that it comes from",
-    );
+  it("rejects a ref that isn't a commit", () => {
+    for (const [ref, hint] of [
+      ["nowhere", "git rev-parse"],
+      ["--all", "git rev-parse"],
+      ["0".repeat(40), "new branch"],
+    ] as const) {
+      const { message } = expectError(() => checkOut(project.folder, ref), "CommitNotFound");
+      expect(message).to.contain(`"${ref}"`).and.contain(hint);
+    }
   });
 
-  it("has no project before the first commit", () => {
+  it("returns no project before the first commit", () => {
     const other = new DiffProject();
     other.git("init", "--quiet");
     expect(checkOut(other.folder, "HEAD").folder).to.equal(undefined);
   });
 
-  it("isn't there for a commit that a shallow clone lacks", () => {
+  it("suggests fetching a commit that a shallow clone lacks", () => {
     const clone = `${project.folder}-clone`;
     project.git("clone", "--quiet", "--depth=1", `file://${project.folder}`, clone);
-    expect(() => checkOut(clone, "HEAD~1")).to.throw("this clone is shallow, so fetch it first");
+    const { message } = expectError(() => checkOut(clone, "HEAD~1"), "CommitNotFound");
+    expect(message).to.contain("git fetch --unshallow");
     rmSync(clone, { recursive: true });
   });
 
-  it("isn't there outside of a repository", () => {
-    expect(() => checkOut(tmpdir(), "main")).to.throw("isn't in a git repository");
+  it("rejects a directory outside a git repository", () => {
+    expectError(() => checkOut(tmpdir(), "main"), "NotAGitRepository");
   });
 
-  it("knows whether the working tree is another than its commit", () => {
+  it("isDirty detects changes to tracked files only", () => {
     expect(isDirty(project.folder)).to.equal(false);
     project.write("untracked", "");
     expect(isDirty(project.folder)).to.equal(false);

@@ -3,57 +3,65 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect } from "chai";
 import { bringPackages } from "../../../../../../cli/commands/diff/git/dependencies";
+import { expectError } from "../../../../../support/errors";
 import { scratchForEach } from "../../../../../support/scratch";
 
-describe("the packages of another commit", () => {
-  const folder = scratchForEach();
-  let here: string;
-  let there: string;
+describe("provideDependencies", () => {
+  const scratch = scratchForEach();
+  let workingTree: string;
+  let checkout: string;
 
   beforeEach(() => {
-    [here, there] = [folder.at("here"), folder.at("there")];
-    for (const side of [here, there]) fs.mkdirSync(side);
+    [workingTree, checkout] = [scratch.at("here"), scratch.at("there")];
+    for (const tree of [workingTree, checkout]) fs.mkdirSync(tree);
   });
 
-  function write(side: string, name: string, content = "", mode?: number): void {
-    folder.write(join(side === here ? "here" : "there", name), content, mode);
+  function write(tree: string, name: string, content = "", mode?: number): void {
+    scratch.write(join(tree === workingTree ? "here" : "there", name), content, mode);
   }
 
-  /** Brings the packages of a folder; `different` are those whose content isn't the same on both sides. */
-  function bring(within = "", ...different: string[]): void {
-    const differs = (one: string): boolean => different.includes(one);
-    bringPackages({ root: here, place: there, ref: "other", differs }, within);
+  /**
+   * Provides the dependencies of a project directory. `different` lists the paths that differ between the two trees.
+   */
+  function provide(projectDir = "", ...different: string[]): void {
+    const differs = (path: string): boolean => different.includes(path);
+    bringPackages({ root: workingTree, place: checkout, ref: "other", differs }, projectDir);
   }
 
-  /** Commands that only note how they are called; answers with what they noted. */
-  function noting(...names: string[]): () => string {
-    const noted = join(here, "noted");
+  /** Puts fake commands on PATH, and returns a function that reads their recorded calls. */
+  function fakeCommands(...names: string[]): () => string {
+    const logFile = join(workingTree, "noted");
     for (const name of names) {
-      write(here, `commands/${name}`, `#!/bin/sh\necho "$PWD: ${name} $*" >>"${noted}"\n`, 0o755);
+      write(
+        workingTree,
+        `commands/${name}`,
+        `#!/bin/sh\necho "$PWD: ${name} $*" >>"${logFile}"\n`,
+        0o755,
+      );
     }
-    process.env["PATH"] = join(here, "commands");
-    return () => (fs.existsSync(noted) ? fs.readFileSync(noted, "utf8") : "");
+    process.env["PATH"] = join(workingTree, "commands");
+    return () => (fs.existsSync(logFile) ? fs.readFileSync(logFile, "utf8") : "");
   }
 
-  for (const [language, lock, folder] of [
+  for (const [language, lock, directory] of [
     ["Node", "package.json", "node_modules"],
     ["Python", "requirements.txt", "venv"],
     ["Python", "requirements.txt", ".venv"],
   ] as const) {
-    it(`are this side's where both need the same (${language}, ${folder})`, () => {
-      for (const side of [here, there]) write(side, lock, "{}");
-      write(here, `${folder}/x`);
-      bring();
-      expect(fs.readlinkSync(join(there, folder))).to.equal(join(here, folder));
+    it(`links unchanged dependencies (${language}, ${directory})`, () => {
+      for (const tree of [workingTree, checkout]) write(tree, lock, "{}");
+      write(workingTree, `${directory}/x`);
+      provide();
+      expect(fs.readlinkSync(join(checkout, directory))).to.equal(join(workingTree, directory));
     });
   }
 
-  it("are the same where package.json differs in something else", () => {
-    write(here, "package.json", '{ "version": "1", "dependencies": { "a": "1" } }');
-    write(there, "package.json", '{ "version": "2", "dependencies": { "a": "1" } }');
-    write(here, "node_modules/a/x");
-    bring();
-    expect(fs.existsSync(join(there, "node_modules", "a", "x"))).to.equal(true);
+  it("links dependencies if package.json differs only in other fields", () => {
+    write(workingTree, "package.json", '{ "version": "1", "dependencies": { "a": "1" } }');
+    write(checkout, "package.json", '{ "version": "2", "dependencies": { "a": "1" } }');
+    write(workingTree, "node_modules/a/x");
+    provide();
+    expect(fs.existsSync(join(checkout, "node_modules", "a", "x"))).to.equal(true);
   });
 
   for (const [lock, text, command] of [
@@ -64,98 +72,107 @@ describe("the packages of another commit", () => {
     ["bun.lock", "", "bun install --frozen-lockfile --ignore-scripts"],
     ["requirements.txt", "pulumi==2.0.0", "python3 -m venv venv"],
   ] as const) {
-    it(`are installed where they differ: ${command}`, () => {
-      const noted = noting(command.split(" ")[0] ?? "");
-      write(here, lock, "another");
-      write(there, lock, text);
-      write(there, "package.json", "{}");
-      write(there, "venv/bin/python", "#!/bin/sh\n", 0o755);
-      bring();
-      expect(noted()).to.equal(`${there}: ${command}\n`);
+    it(`installs changed dependencies with ${command}`, () => {
+      const readCalls = fakeCommands(command.split(" ")[0] ?? "");
+      write(workingTree, lock, "another");
+      write(checkout, lock, text);
+      write(checkout, "package.json", "{}");
+      write(checkout, "venv/bin/python", "#!/bin/sh\n", 0o755);
+      provide();
+      expect(readCalls()).to.equal(`${checkout}: ${command}\n`);
     });
   }
 
-  it("can't be used where the installation fails", () => {
-    noting();
-    write(there, "requirements.txt", "pulumi==2.0.0");
-    expect(() => {
-      bring();
-    }).to.throw('The packages of other can\'t be installed: "python3 -m venv venv" fails there.');
+  it("reports a failed install", () => {
+    fakeCommands();
+    write(checkout, "requirements.txt", "pulumi==2.0.0");
+    const { message } = expectError(provide, "InstallFailed");
+    expect(message).to.contain("of other").and.contain('"python3 -m venv venv"');
   });
 
-  it("are installed where a Python package of the repository differs, to which an environment links", () => {
-    const noted = noting("python3");
-    for (const side of [here, there]) {
-      write(side, "cloud/requirements.txt", "pulumi\n-e ../lib[x]\n");
+  it("installs dependencies if a local Python package differs", () => {
+    const readCalls = fakeCommands("python3");
+    for (const tree of [workingTree, checkout]) {
+      write(tree, "cloud/requirements.txt", "pulumi\n-e ../lib[x]\n");
     }
-    write(here, "cloud/venv/x");
-    bring("cloud");
-    expect(noted()).to.equal("");
-    fs.rmSync(join(there, "cloud", "venv"));
-    expect(() => {
-      bring("cloud", "lib");
-    }).to.throw("can't be installed");
-    expect(noted()).to.contain("python3 -m venv venv");
+    write(workingTree, "cloud/venv/x");
+    provide("cloud");
+    expect(readCalls()).to.equal("");
+    fs.rmSync(join(checkout, "cloud", "venv"));
+    expectError(() => {
+      provide("cloud", "lib");
+    }, "InstallFailed");
+    expect(readCalls()).to.contain("python3 -m venv venv");
   });
 
-  it("are brought to each folder down to the project's", () => {
-    for (const side of [here, there]) write(side, "cloud/one/package.json", "{}");
-    write(here, "cloud/one/node_modules/x");
-    bring(join("cloud", "one"));
-    expect(fs.existsSync(join(there, "cloud", "one", "node_modules", "x"))).to.equal(true);
+  it("provides dependencies in each directory down to the project", () => {
+    for (const tree of [workingTree, checkout]) write(tree, "cloud/one/package.json", "{}");
+    write(workingTree, "cloud/one/node_modules/x");
+    provide(join("cloud", "one"));
+    expect(fs.existsSync(join(checkout, "cloud", "one", "node_modules", "x"))).to.equal(true);
   });
 
-  it("have the SDK that was made of a component, which few commit", () => {
-    write(here, "sdks/opennebula-kubernetes/go.mod");
-    bring();
-    expect(fs.readlinkSync(join(there, "sdks"))).to.equal(join(here, "sdks"));
+  it("links the generated SDKs", () => {
+    write(workingTree, "sdks/opennebula-kubernetes/go.mod");
+    provide();
+    expect(fs.readlinkSync(join(checkout, "sdks"))).to.equal(join(workingTree, "sdks"));
   });
 
-  // npm and Yarn link a repository's own packages at its top, pnpm where they are needed.
+  // npm and Yarn link workspace packages at the root, and pnpm links them in each dependent package.
   for (const [manager, linkedIn, linkedBelow] of [
     ["npm", "", ""],
     ["pnpm", "app/", "lib/"],
   ] as const) {
-    describe(`of a repository of several packages (${manager})`, () => {
-      const say = (side: string): unknown =>
-        createRequire(join(side, "app", "index.js"))("@own/lib");
+    describe(`in a monorepo (${manager})`, () => {
+      const loadLibrary = (tree: string): unknown =>
+        createRequire(join(tree, "app", "index.js"))("@own/lib");
 
       beforeEach(() => {
         const manifest = (dependencies: object, main = "index.js"): string =>
           JSON.stringify({ main, dependencies, scripts: { build: "cp source.js index.js" } });
-        for (const side of [here, there]) {
-          write(side, "app/package.json", manifest({ "@own/lib": "*", outer: "*" }));
-          write(side, "lib/package.json", manifest({ deep: "*" }));
-          write(side, "deep/package.json", manifest({}));
-          write(side, "lib/index.js", `module.exports = "lib and " + require("deep");`);
-          write(side, "deep/index.js", `module.exports = "deep of ${side}";`);
+        for (const tree of [workingTree, checkout]) {
+          write(tree, "app/package.json", manifest({ "@own/lib": "*", outer: "*" }));
+          write(tree, "lib/package.json", manifest({ deep: "*" }));
+          write(tree, "deep/package.json", manifest({}));
+          write(tree, "lib/index.js", `module.exports = "lib and " + require("deep");`);
+          write(tree, "deep/index.js", `module.exports = "deep of ${tree}";`);
         }
-        write(here, `${linkedIn}node_modules/outer/index.js`);
-        fs.mkdirSync(join(here, `${linkedIn}node_modules`, "@own"));
-        fs.mkdirSync(join(here, `${linkedBelow}node_modules`), { recursive: true });
-        fs.symlinkSync(join(here, "lib"), join(here, `${linkedIn}node_modules`, "@own", "lib"));
-        fs.symlinkSync(join(here, "deep"), join(here, `${linkedBelow}node_modules`, "deep"));
-        if (manager === "npm") for (const side of [here, there]) write(side, "package.json", "{}");
+        write(workingTree, `${linkedIn}node_modules/outer/index.js`);
+        fs.mkdirSync(join(workingTree, `${linkedIn}node_modules`, "@own"));
+        fs.mkdirSync(join(workingTree, `${linkedBelow}node_modules`), { recursive: true });
+        fs.symlinkSync(
+          join(workingTree, "lib"),
+          join(workingTree, `${linkedIn}node_modules`, "@own", "lib"),
+        );
+        fs.symlinkSync(
+          join(workingTree, "deep"),
+          join(workingTree, `${linkedBelow}node_modules`, "deep"),
+        );
+        if (manager === "npm") {
+          for (const tree of [workingTree, checkout]) write(tree, "package.json", "{}");
+        }
       });
 
-      it("are the commit's own, and those from elsewhere this side's", () => {
-        bring("app", "deep");
-        expect(say(there)).to.equal(`lib and deep of ${there}`);
-        expect(say(here)).to.equal(`lib and deep of ${here}`);
-        const outer = join(there, `${linkedIn}node_modules`, "outer");
-        expect(fs.realpathSync(outer)).to.equal(join(here, `${linkedIn}node_modules`, "outer"));
+      it("uses the commit's workspace packages and the working tree's external packages", () => {
+        provide("app", "deep");
+        expect(loadLibrary(checkout)).to.equal(`lib and deep of ${checkout}`);
+        expect(loadLibrary(workingTree)).to.equal(`lib and deep of ${workingTree}`);
+        const outer = join(checkout, `${linkedIn}node_modules`, "outer");
+        expect(fs.realpathSync(outer)).to.equal(
+          join(workingTree, `${linkedIn}node_modules`, "outer"),
+        );
       });
 
-      it("are this side's where they are the same", () => {
-        bring("app");
-        expect(say(there)).to.equal(`lib and deep of ${here}`);
+      it("uses the working tree's workspace packages if they are unchanged", () => {
+        provide("app");
+        expect(loadLibrary(checkout)).to.equal(`lib and deep of ${workingTree}`);
       });
 
-      it("are compiled where that isn't committed", () => {
-        write(there, "deep/source.js", `module.exports = "compiled";`);
-        fs.rmSync(join(there, "deep", "index.js"));
-        bring("app", "deep");
-        expect(say(there)).to.equal("lib and compiled");
+      it("builds a workspace package whose output isn't committed", () => {
+        write(checkout, "deep/source.js", `module.exports = "compiled";`);
+        fs.rmSync(join(checkout, "deep", "index.js"));
+        provide("app", "deep");
+        expect(loadLibrary(checkout)).to.equal("lib and compiled");
       });
     });
   }
