@@ -7,21 +7,21 @@ import { diagnosis } from "./runChecks";
 
 const declaration = {
   verb: "doctor",
-  does: "Checks everything that `up` needs, and says what is missing and what to do. Changes nothing.",
+  does: "Check the prerequisites of `up`, and report what is missing and how to fix it. Changes nothing.",
   example: "--stack live",
   options: {
     stack: stackOption,
-    ldap: flag("have the running front-end log in to its LDAP servers, too"),
+    ldap: flag("also test the running front-end's connections to its LDAP servers"),
     json: jsonOption,
   },
-  notes: "Exit code: 0 without failed checks, 1 with one, 2 for wrong options.",
+  notes: "Exit codes: 0 no check failed, 1 a check failed, 2 invalid options.",
 } as const;
 
-/** Runs the verb `doctor`. */
-export async function doctor(args: readonly string[], tools: Tools): Promise<Answer> {
-  const options = await readOptions(declaration, args, tools);
+/** Runs the `doctor` command. */
+export async function doctor(args: readonly string[], context: Tools): Promise<Answer> {
+  const options = await readOptions(declaration, args, context);
   if (options === undefined) return { text: usageOf(declaration), code: 0 };
-  const findings = await diagnosis(options, tools);
+  const findings = await diagnosis(options, context);
   const text = options.json ? `${JSON.stringify(findings, null, 2)}\n` : findingLines(findings);
   return { text, code: exitCodeOf(findings) };
 }

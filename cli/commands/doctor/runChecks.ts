@@ -34,7 +34,7 @@ import type { Backend } from "../../lib/pulumi/state/backend";
 import { errorText } from "../../lib/util/errors";
 import { objectsAt, textAt } from "../../lib/util/json";
 
-type ClusterCheck = (subject: Subject) => Finding[] | Promise<Finding[]>;
+type ClusterCheck = (context: Subject) => Finding[] | Promise<Finding[]>;
 
 const clusterChecks: readonly (readonly [subject: string, check: ClusterCheck])[] = [
   ["Load balancer", balancerFindings],
@@ -52,69 +52,69 @@ const clusterChecks: readonly (readonly [subject: string, check: ClusterCheck])[
   ["Rights", accessFindings],
 ];
 
-interface Options extends StackOptions {
-  /** Also test the running front-end's logins to its LDAP servers. */
+interface DoctorOptions extends StackOptions {
+  /** Also test the running front-end's connections to its LDAP servers. */
   readonly ldap?: boolean;
 }
 
-/** Checks everything that `up` of a stack needs, and changes nothing. */
-export async function diagnosis(options: Options, tools: Tools): Promise<TitledFinding[]> {
-  const { pulumi, place } = tools;
-  const backend = backendOf(options, tools);
+/** Runs all preflight checks for a stack, without changing anything. */
+export async function diagnosis(options: DoctorOptions, context: Tools): Promise<TitledFinding[]> {
+  const { pulumi, place: execOptions } = context;
+  const backend = backendOf(options, context);
   const [engine, state, stack] = await Promise.all([
-    engineFinding(pulumi, place, options.requiredEngine),
+    engineFinding(pulumi, execOptions, options.requiredEngine),
     stateFinding(backend),
-    tools.rehearse(options),
+    context.rehearse(options),
   ]);
   const [images, cluster] = await Promise.all([
-    imageFindings(stack, await updateEnvironment(backend, place)),
-    clusterFindings(options, stack, backend, tools),
+    checkImages(stack, await getDockerEnvironment(backend, execOptions)),
+    checkCluster(options, stack, backend, context),
   ]);
   return [...about("Engine", engine), ...about("State", state), ...images, ...cluster];
 }
 
-/** Environment of Docker's provider in an update: its setting for the engine wins over DOCKER_HOST. */
-async function updateEnvironment(
+/** Returns the Docker provider's environment during an update. The `docker:host` setting overrides DOCKER_HOST. */
+async function getDockerEnvironment(
   backend: Promise<Backend | undefined>,
-  place: Place,
+  execOptions: Place,
 ): Promise<NodeJS.ProcessEnv> {
   const found = await backend.catch(() => undefined);
-  const { env, values } = found?.configuration ?? { env: place.env, values: {} };
+  const { env, values } = found?.configuration ?? { env: execOptions.env, values: {} };
   const host = textAt(values, "docker:host", "value");
   return host === undefined ? env : { ...env, DOCKER_HOST: host };
 }
 
-async function imageFindings(
+async function checkImages(
   { images, resources }: RehearsedStack,
   env: NodeJS.ProcessEnv,
 ): Promise<TitledFinding[]> {
   const { finding, insecure } = await askDocker(images, env);
   const pushed = await pushFindings(images, insecure, env);
-  const pods = objectsOf({ resources }, "StatefulSet").flatMap((one) =>
-    objectsAt(one, "spec", "template", "spec", "containers"),
+  const containers = objectsOf({ resources }, "StatefulSet").flatMap((statefulSet) =>
+    objectsAt(statefulSet, "spec", "template", "spec", "containers"),
   );
-  const existing = new Set(pods.flatMap((container) => textAt(container, "image") ?? []));
+  const existing = new Set(containers.flatMap((container) => textAt(container, "image") ?? []));
   for (const { name } of images) existing.delete(name);
   const found = await Promise.all([...existing].map((image) => imageFinding(image, env)));
   return [...about("Docker", finding), ...about("Registry", ...pushed, ...found)];
 }
 
-async function clusterFindings(
-  options: Options,
+async function checkCluster(
+  options: DoctorOptions,
   stack: RehearsedStack,
   backend: Promise<Backend | undefined>,
-  tools: Tools,
+  context: Tools,
 ): Promise<TitledFinding[]> {
-  const cluster = await openCluster(options, stack, backend, tools).catch(errorText);
+  const cluster = await openCluster(options, stack, backend, context).catch(errorText);
   if (typeof cluster === "string") return about("Cluster", fails(cluster));
-  const subject = { api: cluster.api, stack };
-  const asked: typeof clusterChecks = options.ldap === true ? [["LDAP", ldapFindings]] : [];
-  const found = [...clusterChecks, ...asked].map(async ([title, check]) => {
+  const preflight = { api: cluster.api, stack };
+  const optional: typeof clusterChecks = options.ldap === true ? [["LDAP", ldapFindings]] : [];
+  const found = [...clusterChecks, ...optional].map(async ([title, check]) => {
     try {
-      return about(title, ...(await check(subject)));
+      return about(title, ...(await check(preflight)));
     } catch (error) {
-      // The API server may refuse one request and answer the others.
-      return about(title, warning(`can't be checked: ${errorText(error)}`));
+      // The API server may reject one request and still serve the others.
+      return about(title, warning(`The check couldn't run: ${errorText(error)}`));
     }
   });
   return [
@@ -124,13 +124,15 @@ async function clusterFindings(
   ];
 }
 
-// Since then Kubernetes runs native sidecars, which the pod's SSH server and agent are.
-const least = "1.29";
+// The pod's SSH server and maintenance agent are native sidecars, which need this version.
+const minVersion = "1.29";
 
 /** Checks the cluster's version, such as "v1.34.1+k3s1". */
 export function versionFinding(name: string, gitVersion: string): Finding {
   const version = /[0-9]+\.[0-9]+(\.[0-9]+)?/.exec(gitVersion)?.[0] ?? "0.0";
-  return isAtLeast(version, least)
+  return isAtLeast(version, minVersion)
     ? ok(`Kubernetes ${version}, ${name}.`)
-    : fails(`${name} has Kubernetes ${version}, and the pod's sidecars need ${least}; upgrade it.`);
+    : fails(
+        `${name} runs Kubernetes ${version}, but the pod's sidecars need ${minVersion}. Upgrade the cluster.`,
+      );
 }

@@ -6,19 +6,19 @@ import {
 import type { Shell } from "../pulumi/cli/subprocess";
 import { telling } from "../util/heartbeat";
 
-/** Builds an image of a stack as `up` does, in the project's folder. */
+/** Builds one of a stack's images with the same options as `up`, in the project directory. */
 export async function buildImage(
   { name, platform, network, dockerfile, args, context, [secretArguments]: secrets }: ImageBuild,
   shell: Shell,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<void> {
-  say(`Builds the image ${name}. The first time takes some minutes.`);
+  log(`Building image ${name}. The first build takes several minutes.`);
   const options = { platform, network, file: dockerfile };
-  const steps = new Steps();
-  // Docker takes an argument without a value from its environment, which other users can't read. A secret that only Pulumi can
-  // decrypt comes from the user's own variable of that name.
-  const built = (secrets === undefined ? shell : shell.withVariables(secrets)).follow(
-    steps.read,
+  const progress = new Steps();
+  // Docker reads a build argument without a value from its environment, which other users can't read. A secret that
+  // only Pulumi can decrypt must be set in the user's environment variable of the same name.
+  const build = (secrets === undefined ? shell : shell.withVariables(secrets)).follow(
+    progress.read,
     ...["docker", "build", "--tag", name],
     ...Object.entries(options).flatMap(([key, value]) => (value ? [`--${key}`, value] : [])),
     ...Object.entries(args).flatMap(([key, value]) => [
@@ -27,17 +27,17 @@ export async function buildImage(
     ]),
     context,
   );
-  await telling(built, (seconds) => {
-    say(`  ${steps.last} after ${seconds} s`);
+  await telling(build, (seconds) => {
+    log(`  ${progress.last} after ${seconds} s`);
   });
 }
 
-/** How far a build is, from what Docker prints with and without BuildKit. */
+/** Tracks a build's current step from Docker's output, with or without BuildKit. */
 export class Steps {
-  last = "begins";
+  last = "starting";
 
   readonly read = (line: string): void => {
-    // BuildKit runs several stages at a time; people wait for the last one.
+    // BuildKit runs stages in parallel. Only the final stage, which has no name, shows the overall progress.
     const [, buildKit, classic] =
       /^#\d+ \[(?:stage-\S+ +)?(\d+\/\d+)\]|^Step (\d+\/\d+) :/.exec(line) ?? [];
     const step = buildKit ?? classic;

@@ -4,7 +4,7 @@ import { Address4 } from "ip-address";
 export interface ShellProxy {
   /** The proxy as the `internetProxy` input. Undefined if containers can't use it. */
   readonly setting?: { readonly url: string; readonly except: readonly string[] };
-  /** Why containers can't use the proxy, as the end of a sentence about it. */
+  /** Why containers can't use the proxy, as a clause that follows "The proxy". */
   readonly problem?: string;
 }
 

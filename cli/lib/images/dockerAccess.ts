@@ -6,7 +6,7 @@ import { errorText } from "../util/errors";
 /** Returns the error code of accessing a file, such as "EACCES", or undefined if the access is allowed. */
 type Access = (path: string, mode: number) => unknown;
 
-/** Returns why the Docker engine can't be used and how to fix that, or undefined if it answers. */
+/** Returns why the Docker engine can't be used and how to fix that, or undefined if the engine responds. */
 export async function findDockerProblem(
   runner: Pick<Shell, "output">,
   env: NodeJS.ProcessEnv,

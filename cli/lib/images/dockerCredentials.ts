@@ -4,31 +4,30 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { type JsonObject, asObject, textAt } from "../util/json";
 
-/** Name and password for a registry. */
 export interface Credentials {
   readonly username: string;
   readonly password: string;
 }
 
-/** The login that `docker login` stored for a registry; undefined without one. */
+/** Reads the credentials that `docker login` stored for a registry. Returns undefined if there are none. */
 export async function credentialsFor(
   host: string,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<Credentials | undefined> {
-  const folder = env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? homedir(), ".docker");
-  const file = join(folder, "config.json");
-  const config = existsSync(file) ? parsed(readFileSync(file, "utf8")) : {};
-  // Docker stores the login to Docker Hub under this address.
+  const directory = env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? homedir(), ".docker");
+  const file = join(directory, "config.json");
+  const config = existsSync(file) ? parseObject(readFileSync(file, "utf8")) : {};
+  // Docker stores the Docker Hub credentials under this legacy URL.
   const key = host === "docker.io" ? "https://index.docker.io/v1/" : host;
   const helper = textAt(config, "credHelpers", key) ?? textAt(config, "credsStore");
-  if (helper !== undefined) return askHelper(`docker-credential-${helper}`, key, env);
+  if (helper !== undefined) return runCredentialHelper(`docker-credential-${helper}`, key, env);
   const encoded = textAt(config, "auths", key, "auth");
   if (encoded === undefined) return undefined;
   const [username = "", ...password] = Buffer.from(encoded, "base64").toString().split(":");
   return { username, password: password.join(":") };
 }
 
-function parsed(text: string): JsonObject {
+function parseObject(text: string): JsonObject {
   try {
     return asObject(JSON.parse(text) as JsonObject);
   } catch {
@@ -36,14 +35,14 @@ function parsed(text: string): JsonObject {
   }
 }
 
-function askHelper(
+function runCredentialHelper(
   command: string,
   key: string,
   env: NodeJS.ProcessEnv,
 ): Promise<Credentials | undefined> {
   return new Promise((resolve) => {
     const child = execFile(command, ["get"], { env, timeout: 15_000 }, (error, stdout) => {
-      const stored = error === null ? parsed(stdout) : {};
+      const stored = error === null ? parseObject(stdout) : {};
       const [username, password] = [textAt(stored, "Username"), textAt(stored, "Secret")];
       resolve(username && password ? { username, password } : undefined);
     });

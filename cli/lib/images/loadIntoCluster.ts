@@ -14,7 +14,7 @@ import { buildImage } from "./build";
 
 type Target = Pick<Login, "kubeconfig" | "context">;
 
-/** Commands that run a cluster on one machine. */
+/** A tool that runs a local Kubernetes cluster. */
 export type Maker = "kind" | "k3d" | "minikube";
 
 const loaders: Readonly<Record<Maker, (image: string, cluster: string) => readonly string[]>> = {
@@ -40,8 +40,8 @@ export function planDelivery(
   // The kind nodes of Docker Desktop pull from its engine through a built-in registry mirror.
   if (isDockerDesktop(target, nodes)) return { load: [], pin: [] };
   const local = findLocalCluster(target, nodes);
-  if (local?.maker === "k3d") return planK3dDelivery(image, local.cluster, nodes);
-  if (local !== undefined) return { load: loaders[local.maker](image, local.cluster), pin: [] };
+  if (local?.tool === "k3d") return planK3dDelivery(image, local.cluster, nodes);
+  if (local !== undefined) return { load: loaders[local.tool](image, local.cluster), pin: [] };
   if (nodes.length !== 1) return undefined;
   const info = (key: string): string => textAt(nodes[0], "status", "nodeInfo", key) ?? "";
   // Rancher Desktop and `k3s --docker` run pods on the engine that builds.
@@ -96,20 +96,22 @@ function isDockerDesktop({ context }: Target, nodes: readonly JsonObject[]): boo
 function findLocalCluster(
   { kubeconfig, context }: Target,
   [node]: readonly JsonObject[],
-): { maker: Maker; cluster: string } | undefined {
-  const [, maker, cluster = ""] = /^(kind|k3d)-(.+)$/.exec(context) ?? [];
-  if (maker === "kind" || maker === "k3d") return { maker, cluster };
-  if (isMinikube(kubeconfig, context)) return { maker: "minikube", cluster: context };
+): { tool: Maker; cluster: string } | undefined {
+  const [, tool, cluster = ""] = /^(kind|k3d)-(.+)$/.exec(context) ?? [];
+  if (tool === "kind" || tool === "k3d") return { tool, cluster };
+  if (isMinikube(kubeconfig, context)) return { tool: "minikube", cluster: context };
   // The user may have renamed the context.
   const [, kind] = /^kind:\/\/\w+\/([^/]+)\//.exec(textAt(node, "spec", "providerID") ?? "") ?? [];
-  return kind === undefined ? undefined : { maker: "kind", cluster: kind };
+  return kind === undefined ? undefined : { tool: "kind", cluster: kind };
 }
 
-// A profile of minikube may have any name, but minikube marks its entries.
+// A minikube profile can have any name, but minikube adds an extension to its kubeconfig contexts.
 function isMinikube(kubeconfig: JsonObject | undefined, context: string): boolean {
-  const entry = objectsAt(kubeconfig, "contexts").find((one) => one["name"] === context);
+  const entry = objectsAt(kubeconfig, "contexts").find(
+    (candidate) => candidate["name"] === context,
+  );
   return objectsAt(entry, "context", "extensions").some(
-    (one) => textAt(one, "extension", "provider") === "minikube.sigs.k8s.io",
+    (extension) => textAt(extension, "extension", "provider") === "minikube.sigs.k8s.io",
   );
 }
 
@@ -118,10 +120,10 @@ export async function provideImage(
   image: ImageBuild,
   delivery: Delivery,
   runner: Shell,
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<void> {
-  if (!(await hasImage(image.name, runner))) await buildImage(image, runner, say);
-  await loadImage(image.name, delivery, runner, say);
+  if (!(await hasImage(image.name, runner))) await buildImage(image, runner, log);
+  await loadImage(image.name, delivery, runner, log);
 }
 
 /** Copies an image from the local Docker engine to the cluster and pins it there. */
@@ -129,13 +131,13 @@ export async function loadImage(
   name: string,
   delivery: Delivery,
   runner: Shell,
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<void> {
   const [command, ...args] = delivery.load;
   if (command === undefined) return;
-  say(shell`Hands the image to the cluster: ${[command, ...args]}`);
+  log(shell`Loading the image into the cluster: ${[command, ...args]}`);
   await telling(runner.output(command, ...args), (seconds) => {
-    say(`  ${command} has been at work for ${seconds} s`);
+    log(`  ${command} is still running after ${seconds} s`);
   });
   await pinImage(delivery, runner).catch((error: unknown) => {
     throw new Error(
@@ -150,32 +152,32 @@ export async function pinImage({ pin }: Delivery, runner: Pick<Shell, "output">)
   for (const [command = "", ...args] of pin) await runner.output(command, ...args);
 }
 
-/** Builds those of the images that are pushed nowhere, and hands them to the cluster, unless it has them. */
+/** Builds the images that aren't pushed to a registry and loads them into the cluster, unless every node has them. */
 export async function deliverImages(
   images: readonly ImageBuild[],
   { api, login }: { readonly api: Api; readonly login: Login },
   runner: Shell,
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<void> {
-  const own = images.filter(({ push }) => !push);
-  // This user may have no right to see nodes.
-  const nodes = own.length === 0 ? [] : await api.list("v1", "Node").catch(() => []);
-  for (const image of own) {
-    if (nodes.length > 0 && nodes.every((node) => isOn(node, image.name))) continue;
+  const localImages = images.filter(({ push }) => !push);
+  // The user may lack permission to list nodes.
+  const nodes = localImages.length === 0 ? [] : await api.list("v1", "Node").catch(() => []);
+  for (const image of localImages) {
+    if (nodes.length > 0 && nodes.every((node) => nodeHasImage(node, image.name))) continue;
     const delivery = planDelivery(image.name, login, nodes);
     if (delivery === undefined) {
-      say(
-        `Warning: ${image.name} stays on this machine, and ${loginName(login)} may not find it; name a registry that both reach ` +
-          "in `image.build.registry`.",
+      log(
+        `Warning: image ${image.name} exists only on the local machine, so ${loginName(login)} may not find it. ` +
+          "Set `image.build.registry` to a registry that both can reach.",
       );
     }
-    await provideImage(image, delivery ?? { load: [], pin: [] }, runner, say);
+    await provideImage(image, delivery ?? { load: [], pin: [] }, runner, log);
   }
 }
 
-function isOn(node: JsonObject, name: string): boolean {
+function nodeHasImage(node: JsonObject, name: string): boolean {
   const names = objectsAt(node, "status", "images").flatMap((image) => textsAt(image, "names"));
-  return names.some((one) => one === name || one.endsWith(`/${name}`));
+  return names.some((stored) => stored === name || stored.endsWith(`/${name}`));
 }
 
 /** Returns true if the local Docker engine has the image. */

@@ -4,15 +4,15 @@ import { jsonOf } from "../util/inputLimits";
 import { type JsonObject, textAt } from "../util/json";
 import type { Credentials } from "./dockerCredentials";
 
-/** An image in a registry. */
+/** A parsed image reference. */
 export interface Repository {
   readonly host: string;
   readonly path: string;
-  /** Tag or digest. */
+  /** The tag or digest. */
   readonly reference: string;
 }
 
-/** Splits a reference as Docker does: without a host it is on Docker Hub. */
+/** Parses an image reference like Docker does. A reference without a host points to Docker Hub. */
 export function repositoryOf(image: string): Repository {
   const [named = "", digest] = image.split("@");
   const { name, tag = "latest" } = nameAndTag(named);
@@ -22,16 +22,16 @@ export function repositoryOf(image: string): Repository {
   return { host: hasHost ? first : "docker.io", path, reference: digest ?? tag };
 }
 
-/** A registry's answer; its status is 0 if the registry can't be reached. */
+/** A registry's response. The status is 0 if the registry is unreachable. */
 export interface Answer {
   readonly status: number;
   readonly reason: string;
   readonly location?: string | undefined;
-  /** True if AirPlay of macOS answered, which takes port 5000. */
+  /** True if the response came from the macOS AirPlay Receiver, which listens on port 5000. */
   readonly isAirPlay?: boolean;
 }
 
-/** A client of the API in the OCI distribution specification. */
+/** A client for the OCI distribution API. */
 export class Registry {
   private authorization: string | undefined;
 
@@ -42,16 +42,16 @@ export class Registry {
     private readonly isInsecure: boolean,
   ) {}
 
-  /** Starts an upload and cancels it, which leaves nothing in the registry. */
+  /** Tests push access by starting an upload and canceling it, which leaves nothing in the registry. */
   async tryPush(): Promise<Answer> {
-    const begun = await this.ask("POST", `/v2/${this.repository.path}/blobs/uploads/`);
-    if (begun.status === 202 && begun.location !== undefined) {
-      await this.ask("DELETE", begun.location);
+    const upload = await this.ask("POST", `/v2/${this.repository.path}/blobs/uploads/`);
+    if (upload.status === 202 && upload.location !== undefined) {
+      await this.ask("DELETE", upload.location);
     }
-    return begun;
+    return upload;
   }
 
-  /** Looks for the image. */
+  /** Requests the image's manifest. */
   findImage(): Promise<Answer> {
     const { path, reference } = this.repository;
     return this.ask("HEAD", `/v2/${path}/manifests/${reference}`);
@@ -78,45 +78,45 @@ export class Registry {
     const { host } = this.repository;
     const scheme = this.isInsecure ? "http" : "https";
     const registry = new URL(`${scheme}://${host === "docker.io" ? "registry-1.docker.io" : host}`);
-    const address = new URL(path, registry);
+    const url = new URL(path, registry);
     const headers = new Headers({ accept: manifestTypes });
-    // An upload may continue on another server, which must not get this login.
-    if (this.authorization !== undefined && address.origin === registry.origin) {
+    // An upload may continue on another server, which must not receive these credentials.
+    if (this.authorization !== undefined && url.origin === registry.origin) {
       headers.set("authorization", this.authorization);
     }
-    return fetch(address, { method, headers, signal: AbortSignal.timeout(15_000) });
+    return fetch(url, { method, headers, signal: AbortSignal.timeout(15_000) });
   }
 
   private async authorizationFor(challenge: string): Promise<string | undefined> {
-    const basic = this.credentials && basicLogin(this.credentials);
+    const basic = this.credentials && formatBasicAuth(this.credentials);
     if (!/^bearer /i.test(challenge)) return basic;
-    const address = tokenServer(challenge, this.isInsecure);
-    address.searchParams.set("scope", `repository:${this.repository.path}:${this.actions}`);
+    const url = tokenServer(challenge, this.isInsecure);
+    url.searchParams.set("scope", `repository:${this.repository.path}:${this.actions}`);
     const headers = new Headers(basic === undefined ? {} : { authorization: basic });
-    const response = await fetch(address, { headers, signal: AbortSignal.timeout(15_000) });
+    const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) });
     if (!response.ok) return undefined;
-    const answer = (await jsonOf(response)) as JsonObject;
-    return `Bearer ${textAt(answer, "token") ?? textAt(answer, "access_token") ?? ""}`;
+    const body = (await jsonOf(response)) as JsonObject;
+    return `Bearer ${textAt(body, "token") ?? textAt(body, "access_token") ?? ""}`;
   }
 }
 
-function basicLogin({ username, password }: Credentials): string {
+function formatBasicAuth({ username, password }: Credentials): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
 }
 
-/** The address at which a registry gives tokens. It needs TLS if the registry has it. */
+/** Returns the token endpoint from a registry's challenge. The endpoint must use TLS if the registry does. */
 export function tokenServer(challenge: string, isInsecure: boolean): URL {
-  const field = (name: string): string =>
+  const getParameter = (name: string): string =>
     new RegExp(`\\b${name}="([^"]*)"`).exec(challenge)?.[1] ?? "";
-  const address = new URL(field("realm"));
-  if (address.protocol !== "https:" && !isInsecure) {
-    throw new Error(`it asks for the login at ${address.origin}, without TLS`);
+  const url = new URL(getParameter("realm"));
+  if (url.protocol !== "https:" && !isInsecure) {
+    throw new Error(`the registry requests credentials at ${url.origin} without TLS`);
   }
-  address.searchParams.set("service", field("service"));
-  return address;
+  url.searchParams.set("service", getParameter("service"));
+  return url;
 }
 
-// An image, or an index of several, in Docker's format or OCI's.
+// Image manifests and indexes, in the OCI and Docker formats.
 const manifestTypes = [
   "application/vnd.oci.image.index.v1+json",
   "application/vnd.oci.image.manifest.v1+json",

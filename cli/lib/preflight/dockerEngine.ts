@@ -7,28 +7,28 @@ import { errorText } from "../util/errors";
 import { type JsonObject, isObject, objectAt, textAt, valueAt } from "../util/json";
 import { ok, fails, type Finding } from "./result";
 
-/** State of the Docker engine. */
+/** The result of the Docker check. */
 export interface Docker {
   readonly finding: Finding;
-  /** Registries that it uses without TLS. */
+  /** The registries that Docker accesses without TLS. */
   readonly insecure: readonly string[];
 }
 
-/** Asks the engine that Pulumi's provider for Docker connects to. */
+/** Checks the Docker engine that Pulumi's Docker provider connects to. */
 export async function askDocker(
   builds: readonly ImageBuild[],
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<Docker> {
   if (builds.length === 0) {
-    return { finding: ok("isn't needed: the stack builds no image."), insecure: [] };
+    return { finding: ok("Not needed: the stack builds no image."), insecure: [] };
   }
   try {
     const { host, server } = await findEngine(env);
-    const info = await docker(host, "info", "{{json .}}");
+    const info = await queryDocker(host, "info", "{{json .}}");
     const registries = objectAt(info, "RegistryConfig", "IndexConfigs");
     const platform = `${textAt(server, "Os") ?? ""}/${textAt(server, "Arch") ?? ""}`;
     return {
-      finding: ok(`engine ${textAt(server, "Version") ?? ""} for ${platform}.`),
+      finding: ok(`Engine ${textAt(server, "Version") ?? ""} for ${platform}.`),
       insecure: Object.keys(registries).filter(
         (name) => valueAt(registries, name, "Secure") === false,
       ),
@@ -38,63 +38,63 @@ export async function askDocker(
   }
 }
 
-/** An engine that answers, with the variables by which the `docker` command finds it. */
+/** A running Docker engine, and the environment with which the `docker` command reaches it. */
 interface Engine {
   readonly host: NodeJS.ProcessEnv;
   readonly server: JsonObject;
 }
 
-/** The provider ignores Docker's contexts: it asks DOCKER_HOST, or else the places of a local engine. */
+/** Finds the engine as the provider does: by DOCKER_HOST or the default socket paths, ignoring Docker contexts. */
 async function findEngine(env: NodeJS.ProcessEnv): Promise<Engine> {
   const home = env["HOME"] ?? homedir();
-  const places = [
+  const sockets = [
     "/var/run/docker.sock",
     `${home}/.docker/run/docker.sock`,
     `${home}/.docker/desktop/docker.sock`,
   ];
   const isSet = Boolean(env["DOCKER_HOST"]) || process.platform === "win32";
-  const hosts = isSet ? [env] : places.map((path) => ({ ...env, DOCKER_HOST: `unix://${path}` }));
+  const hosts = isSet ? [env] : sockets.map((path) => ({ ...env, DOCKER_HOST: `unix://${path}` }));
   const reasons: string[] = [];
   for (const host of hosts) {
     try {
-      return { host, server: await docker(host, "version", "{{json .Server}}") };
+      return { host, server: await queryDocker(host, "version", "{{json .Server}}") };
     } catch (error) {
-      reasons.push(reasonOf(error));
+      reasons.push(describeFailure(error));
     }
   }
-  const context = isSet ? undefined : await contextHost(env);
+  const context = isSet ? undefined : await getContextHost(env);
   throw new Error(
     context === undefined
-      ? `${reasons[0] ?? ""}, and this stack builds its image; install and start Docker, or set image.reference.`
-      : `the engine of the current context answers, but Pulumi doesn't read Docker's contexts; run ${shell`export DOCKER_HOST=${context}`}.`,
+      ? `This stack builds its image, but ${reasons[0] ?? ""}. Install and start Docker, or set image.reference.`
+      : `The current Docker context has a running engine, but Pulumi ignores Docker contexts. Run ${shell`export DOCKER_HOST=${context}`}.`,
   );
 }
 
-/** Address of the current context's engine; undefined if it doesn't answer. */
-async function contextHost(env: NodeJS.ProcessEnv): Promise<string | undefined> {
+/** Returns the engine address of the current Docker context, or undefined if that engine doesn't respond. */
+async function getContextHost(env: NodeJS.ProcessEnv): Promise<string | undefined> {
   try {
-    await docker(env, "version", "{{json .Server}}");
-    return textAt(await docker(env, "context inspect", "{{json .Endpoints.docker}}"), "Host");
+    await queryDocker(env, "version", "{{json .Server}}");
+    return textAt(await queryDocker(env, "context inspect", "{{json .Endpoints.docker}}"), "Host");
   } catch {
     return undefined;
   }
 }
 
-async function docker(
+async function queryDocker(
   env: NodeJS.ProcessEnv,
   command: string,
   format: string,
 ): Promise<JsonObject> {
   const args = [...command.split(" "), "--format", format];
   const { stdout } = await promisify(execFile)("docker", args, { env, timeout: 15_000 });
-  const answer: unknown = JSON.parse(stdout);
-  if (!isObject(answer)) throw new Error("no Docker engine answers");
-  return answer;
+  const result: unknown = JSON.parse(stdout);
+  if (!isObject(result)) throw new Error("no Docker engine responds");
+  return result;
 }
 
-function reasonOf(error: unknown): string {
+function describeFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if ("code" in error && error.code === "ENOENT") return "there is no docker command on PATH";
+  if ("code" in error && error.code === "ENOENT") return "docker was not found on PATH";
   const output = "stderr" in error ? String(error.stderr).trim().split("\n").at(-1) : "";
-  return output ? `no engine answers (${output.replace(/\.$/, "")})` : error.message;
+  return output ? `no Docker engine responds (${output.replace(/\.$/, "")})` : error.message;
 }

@@ -4,25 +4,25 @@ import { loginAdvice } from "../pulumi/state/localBackend";
 import { errorText } from "../util/errors";
 import { ok, fails, warning, type Finding } from "./result";
 
-/** Checks whether Pulumi is installed, in a version that the project accepts. */
+/** Checks that Pulumi is installed, in a version that the project accepts. */
 export async function engineFinding(
   pulumi: Pulumi,
-  place: Place,
+  execOptions: Place,
   required: string | undefined,
 ): Promise<Finding> {
   try {
-    return ok(`Pulumi ${await engineVersion(pulumi, place, required)}.`);
+    return ok(`Pulumi ${await engineVersion(pulumi, execOptions, required)}.`);
   } catch (error) {
     return fails(errorText(error));
   }
 }
 
-/** Checks whether Pulumi has a backend for the stack's state. */
+/** Checks that Pulumi is logged in to a state backend. */
 export async function stateFinding(backend: Promise<Backend | undefined>): Promise<Finding> {
   try {
-    return (await backend) === undefined ? warning(loginAdvice) : ok("has a backend.");
+    return (await backend) === undefined ? warning(loginAdvice) : ok("A backend is configured.");
   } catch (error) {
     if (!(error instanceof MissingPulumi)) return warning(errorText(error));
-    return warning("isn't checked, since that needs Pulumi.");
+    return warning("Skipped: Pulumi isn't installed.");
   }
 }

@@ -2,122 +2,134 @@ import { type Api, ApiError } from "../../kubernetes/client";
 import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
 import { errorText } from "../../util/errors";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { usesHostNetwork } from "../context";
 import { ok, fails, warning, type Finding } from "../result";
 import { constraintBefore, constraintText } from "./openShiftScc";
 
-type Maker = "Job" | "StatefulSet";
+type Controller = "Job" | "StatefulSet";
 
-/** The account that makes the pods of a kind. Policies and OpenShift look at the rights of who asks. */
-const accountOf = (maker: Maker): string =>
-  `system:serviceaccount:kube-system:${maker.toLowerCase()}-controller`;
+/** A controller's ServiceAccount. Admission policies and OpenShift SCCs check the permissions of the requester. */
+const getServiceAccount = (controller: Controller): string =>
+  `system:serviceaccount:kube-system:${controller.toLowerCase()}-controller`;
 
-/** Asks the API server for a dry run, in which Pod Security, quotas and policies check the pod as they will check the real one. */
+/** A finding about a pod's admission. `PolicyRejection` marks a rejection that the update can't resolve. */
+interface AdmissionFinding extends Finding {
+  readonly code?: "NamespaceNotFound" | "PolicyRejection";
+}
+
+/** Dry-runs a StatefulSet's pod, so that Pod Security, quotas and admission policies check it like the real pod. */
 export async function podFinding(
   api: Api,
   namespace: string,
   statefulSet: JsonObject,
-): Promise<Finding> {
-  const { metadata, spec = {} } = objectAt(statefulSet, "spec", "template");
-  const pod = { apiVersion: "v1", kind: "Pod", metadata: asObject(metadata), spec };
+): Promise<AdmissionFinding> {
+  const pod = objectAt(statefulSet, "spec", "template");
   try {
-    const made = await tryFrom("StatefulSet", api, namespace, pod, statefulSet);
-    return proxyFinding(namespace, made) ?? ok(`${namespace} accepts the pod, by a dry run.`);
+    const admitted = await dryRunAs("StatefulSet", api, namespace, pod, statefulSet);
+    return (
+      checkMeshProxy(namespace, admitted) ?? ok(`Namespace ${namespace} accepts the pod (dry run).`)
+    );
   } catch (error) {
     const reason = errorText(error);
     const isForbidden = error instanceof ApiError && error.code === 403;
     if (isForbidden && reason.includes("cannot create resource")) {
-      return warning(`this user may not create pods in ${namespace}, so the pod isn't checked.`);
+      return warning(`Skipped the pod dry run: you may not create pods in namespace ${namespace}.`);
     }
-    return fails(refusalText(namespace, "the pod", reason, usesHostNetwork(statefulSet)));
+    return describeRejection(namespace, "the pod", reason, usesHostNetwork(statefulSet));
   }
 }
 
-/** Why the cluster will refuse pods of a stack. The engine only sees that none comes. */
+/** Lists why the cluster will reject the stack's pods. Pulumi would only see that no pod appears. */
 export async function refusedPods(api: Api, stack: RehearsedStack): Promise<string[]> {
-  const found = objectsOf(stack, "StatefulSet").map(async (one) => {
-    const namespace = namespaceOf(one) ?? "default";
-    const { verdict, text } = await podFinding(api, namespace, one);
-    if (/namespaces ".*" not found/.test(text)) {
-      return (await constraintBefore(api, namespace, one)) ?? [];
+  const rejections = objectsOf(stack, "StatefulSet").map(async (statefulSet) => {
+    const namespace = namespaceOf(statefulSet) ?? "default";
+    const { code, text } = await podFinding(api, namespace, statefulSet);
+    if (code === "NamespaceNotFound") {
+      return (await constraintBefore(api, namespace, statefulSet)) ?? [];
     }
-    const isKnown = /oc adm policy|denied the request|a service mesh|`containerLimits/.test(text);
-    return verdict === "fails" && isKnown ? [text] : [];
+    return code === "PolicyRejection" ? [text] : [];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(rejections)).flat();
 }
 
-/**
- * Asks in the same way about pods that try what others need. Says only what is wrong: where a policy takes no pod without
- * a controller, `up` makes Jobs of them.
- */
+/** Dry-runs the stack's bare pods. Reports a pod only if it is also rejected as a Job, which `up` falls back to. */
 export async function bareFindings(
   api: Api,
   namespace: string,
   pods: readonly JsonObject[],
 ): Promise<Finding[]> {
-  const found = pods.map(async (pod) => {
-    const name = nameOf(pod) ?? "";
+  const findings = pods.map(async (pod) => {
     if ((await bareRefusal(api, namespace, pod)) === undefined) return [];
-    const reason = await jobRefusal(api, namespace, pod);
-    return reason === undefined ? [] : [fails(refusalText(namespace, `the pod ${name}`, reason))];
+    const reason = await getPolicyRejection(dryRunAs("Job", api, namespace, pod));
+    return reason === undefined
+      ? []
+      : [describeRejection(namespace, `pod ${nameOf(pod) ?? ""}`, reason)];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(findings)).flat();
 }
 
-/** Why policies refuse a pod that nobody owns; undefined if they take it. */
+/** Returns why admission policies reject a pod without a controller, or undefined if they accept it. */
 export function bareRefusal(api: Api, namespace: string, pod: JsonObject) {
-  const metadata = named(pod, namespace);
-  return refusalIn(api.dryRunCreate({ apiVersion: "v1", kind: "Pod", ...specOf(pod), metadata }));
+  return getPolicyRejection(api.dryRunCreate(buildPod(pod, buildMetadata(pod, namespace))));
 }
 
-/** Why policies refuse the same pod of a Job. */
-export function jobRefusal(api: Api, namespace: string, pod: JsonObject) {
-  return refusalIn(tryFrom("Job", api, namespace, pod));
-}
-
-async function refusalIn(trial: Promise<unknown>): Promise<string | undefined> {
-  const reason = await trial.then(() => "", errorText);
+async function getPolicyRejection(dryRun: Promise<unknown>): Promise<string | undefined> {
+  const reason = await dryRun.then(() => "", errorText);
   return /denied the request|security context constraint/.test(reason) ? reason : undefined;
 }
 
-/** A quota wants limits, or a LimitRange gives less than containers ask for. */
-const isOfLimits = /\blimits are required|must specify limits|equal to (cpu|memory) limit/;
+/** Matches rejections by a quota that requires limits, or by a LimitRange whose default is below the requests. */
+const limitsPattern = /\blimits are required|must specify limits|equal to (cpu|memory) limit/;
 
-const limitsAdvice =
-  '; give limits for all containers that have none, such as `containerLimits: { cpu: "2", memory: 2Gi }`.';
-
-function refusalText(namespace: string, pod: string, reason: string, isOnNode = false): string {
-  const mesh = Object.keys(keptOut).find((proxy) =>
+function describeRejection(
+  namespace: string,
+  pod: string,
+  reason: string,
+  hostNetwork = false,
+): AdmissionFinding {
+  const reject = (text: string) => ({ ...fails(text), code: "PolicyRejection" as const });
+  const prefix = `Namespace ${namespace} rejects ${pod}`;
+  const mesh = Object.keys(meshOptOuts).find((proxy) =>
     reason.includes(proxy.replace("proxy", "init")),
   );
   if (mesh !== undefined) {
-    return `${namespace} refuses ${pod}, since a service mesh adds a container to it that Pod Security forbids; write \`${keptOut[mesh] ?? ""}\`.`;
+    return reject(
+      `${prefix}, because a service mesh injects a container that Pod Security forbids. Set \`${meshOptOuts[mesh] ?? ""}\`.`,
+    );
   }
-  if (!/security context constraint/i.test(reason)) {
-    return `${namespace} refuses ${pod}: ${reason}${isOfLimits.test(reason) ? limitsAdvice : ""}`;
+  if (/security context constraint/i.test(reason)) {
+    return reject(constraintText(namespace, pod, hostNetwork));
   }
-  return constraintText(namespace, pod, isOnNode);
+  if (limitsPattern.test(reason)) {
+    return reject(
+      `${prefix}: ${reason}. Set default limits for all containers, such as \`containerLimits: { cpu: "2", memory: 2Gi }\`.`,
+    );
+  }
+  const text = `${prefix}: ${reason}`;
+  if (/namespaces ".*" not found/.test(reason)) {
+    return { ...fails(text), code: "NamespaceNotFound" };
+  }
+  return reason.includes("denied the request") ? reject(text) : fails(text);
 }
 
-/** The dry run of a pod as a controller makes it: some clusters refuse one that nobody owns. */
-async function tryFrom(
-  kind: Maker,
+/** Dry-runs a pod as its controller would create it. Some clusters reject pods without an owner. */
+async function dryRunAs(
+  kind: Controller,
   api: Api,
   namespace: string,
   pod: JsonObject,
-  maker: JsonObject = {},
+  workload: JsonObject = {},
 ): Promise<JsonObject> {
   const owner = {
     ...{ apiVersion: kind === "Job" ? "batch/v1" : "apps/v1", kind, controller: true },
-    name: nameOf(maker) ?? "opennebula",
-    uid: textAt(maker, "metadata", "uid") ?? "00000000-0000-4000-8000-000000000000",
+    name: nameOf(workload) ?? "opennebula",
+    uid: textAt(workload, "metadata", "uid") ?? "00000000-0000-4000-8000-000000000000",
   };
-  const metadata = { ...named(pod, namespace, owner.name), ownerReferences: [owner] };
-  const owned = { apiVersion: "v1", kind: "Pod", ...specOf(pod), metadata };
+  const metadata = { ...buildMetadata(pod, namespace, owner.name), ownerReferences: [owner] };
+  const owned = buildPod(pod, metadata);
   return api
-    .as(accountOf(kind))
+    .as(getServiceAccount(kind))
     .dryRunCreate(owned)
     .catch((error: unknown) => {
       if (!/cannot impersonate/.test(errorText(error))) throw error;
@@ -125,30 +137,34 @@ async function tryFrom(
     });
 }
 
-function specOf({ spec = {} }: JsonObject): JsonObject {
-  return { spec };
+function buildPod({ spec = {} }: JsonObject, metadata: JsonObject): JsonObject {
+  return { apiVersion: "v1", kind: "Pod", spec, metadata };
 }
 
-function named(pod: JsonObject, namespace: string, name = nameOf(pod) ?? "opennebula"): JsonObject {
+function buildMetadata(
+  pod: JsonObject,
+  namespace: string,
+  name = nameOf(pod) ?? "opennebula",
+): JsonObject {
   const { name: _, ...rest } = objectAt(pod, "metadata");
   return { ...rest, namespace, generateName: `${name}-doctor-` };
 }
 
-/** How a pod keeps out the proxy that a service mesh adds to it, by the proxy's name. */
-const keptOut: Readonly<Record<string, string>> = {
+/** The input that opts a pod out of a service mesh's sidecar injection, by the sidecar's name. */
+const meshOptOuts: Readonly<Record<string, string>> = {
   "istio-proxy": 'labels: { sidecar.istio.io/inject: "false" }',
   "linkerd-proxy": "annotations: { linkerd.io/inject: disabled }",
 };
 
-// In SSH and MySQL the server speaks first, while the proxy waits for the client.
-function proxyFinding(namespace: string, pod: JsonObject): Finding | undefined {
+// In SSH and MySQL the server sends first, but the mesh proxy waits for the client.
+function checkMeshProxy(namespace: string, pod: JsonObject): Finding | undefined {
   const containers = ["containers", "initContainers"].flatMap((key) => objectsAt(pod, "spec", key));
   const name = containers
-    .map((one) => nameOf({ metadata: one }))
-    .find((one) => one && keptOut[one]);
+    .flatMap((container) => textAt(container, "name") ?? [])
+    .find((key) => meshOptOuts[key]);
   return name === undefined
     ? undefined
     : warning(
-        `${namespace} adds the container ${name} to the pod, through which hypervisors may not reach SSH; write \`${keptOut[name] ?? ""}\`.`,
+        `Namespace ${namespace} injects the ${name} sidecar, which may block SSH from hypervisors. Set \`${meshOptOuts[name] ?? ""}\`.`,
       );
 }

@@ -17,161 +17,183 @@ import {
   tolerates,
 } from "./nodes";
 
-/** A node, what is free there, and which pods stay there. */
-interface Room {
+/** A node, its free allocatable resources, and the pods that stay on it. */
+interface NodeCapacity {
   readonly node: JsonObject;
   readonly free: Amounts;
   readonly pods: readonly JsonObject[];
 }
 
-/** Checks whether the cluster's nodes have room for the front-end's pods. */
+/** Checks that the nodes have enough capacity for the stack's pods. */
 export async function roomFindings({ api, stack }: Subject): Promise<Finding[]> {
   const problem = await missingRoom(api, stack);
-  return [
-    problem === undefined ? ok("the nodes have room for the stack's pods.") : warning(problem),
-  ];
+  return [problem === undefined ? ok("The nodes can fit the stack's pods.") : warning(problem)];
 }
 
 /**
- * Says which pod finds no node, and why; undefined if all find one. Pods that run already keep their place, and so does a
- * pod that an update replaces.
+ * Simulates scheduling, and returns a message about a pod that fits on no node, or undefined if all fit. Running pods,
+ * and pods that the update replaces, keep their node.
  */
 export async function missingRoom(api: Api, stack: Subject["stack"]): Promise<string | undefined> {
   const workloads = ["StatefulSet", "Deployment"].flatMap((kind) => objectsOf(stack, kind));
   const [nodes, all] = await Promise.all([api.list("v1", "Node"), api.list("v1", "Pod")]);
   if (workloads.length === 0 || nodes.length === 0) return undefined;
-  const isNew = (one: JsonObject): boolean => !all.some((pod) => owns(one, pod));
-  const foreign = foreignProcessor(workloads.filter(isNew), nodes);
-  if (foreign !== undefined) return foreign;
-  const pods = all.filter((pod) => nodeOf(pod) !== undefined);
-  const others = pods.filter((pod) => staysThere(pod) && !workloads.some((one) => owns(one, pod)));
-  let rooms = roomsOf(nodes, others);
+  const isNew = (workload: JsonObject): boolean => !all.some((pod) => owns(workload, pod));
+  const mismatch = checkArchitecture(workloads.filter(isNew), nodes);
+  if (mismatch !== undefined) return mismatch;
+  const pods = all.filter((pod) => getNodeName(pod) !== undefined);
+  const others = pods.filter(
+    (pod) => isLongRunning(pod) && !workloads.some((workload) => owns(workload, pod)),
+  );
+  let capacities = listCapacities(nodes, others);
   const waiting: WantedPod[] = [];
   for (const workload of workloads) {
-    const own = new Set(pods.filter((pod) => owns(workload, pod)));
-    for (const wanted of await podsOf(api, workload)) {
-      const isSet = kindOf(workload) === "StatefulSet";
-      const there = [...own].find((pod) => !isSet || nameOf(pod) === nameOf(wanted.pod));
-      if (there) own.delete(there);
-      const room = there && rooms.find(({ node }) => nameOf(node) === nodeOf(there));
-      if (room && keepsPlace(wanted, there, room)) rooms = withPod(rooms, room, wanted);
-      else waiting.push(wanted);
+    const workloadPods = new Set(pods.filter((pod) => owns(workload, pod)));
+    for (const desired of await podsOf(api, workload)) {
+      const isStatefulSet = kindOf(workload) === "StatefulSet";
+      const livePod = [...workloadPods].find(
+        (pod) => !isStatefulSet || nameOf(pod) === nameOf(desired.pod),
+      );
+      if (livePod) workloadPods.delete(livePod);
+      const capacity =
+        livePod && capacities.find(({ node }) => nameOf(node) === getNodeName(livePod));
+      if (capacity && keepsNode(desired, livePod, capacity)) {
+        capacities = assignPod(capacities, capacity, desired);
+      } else waiting.push(desired);
     }
   }
-  // The scheduler fills the emptiest node first. A pod that finds room in another order isn't worth an alarm.
-  const refusal = refusalFor(waiting, rooms, -1);
-  return refusal === undefined ? refusal : refusalFor(waiting, rooms, 1) && refusal;
+  // The scheduler prefers the emptiest node. Report a problem only if packing the fullest node first fails too.
+  const problem = schedulePods(waiting, capacities, -1);
+  return problem === undefined ? problem : schedulePods(waiting, capacities, 1) && problem;
 }
 
-/** Says that no node has the kind of processor that the image runs on. */
-function foreignProcessor(
+/** Returns a message if no node has the image's CPU architecture. */
+function checkArchitecture(
   workloads: readonly JsonObject[],
   nodes: readonly JsonObject[],
 ): string | undefined {
-  const there = processorsOf(nodes);
+  const architectures = processorsOf(nodes);
   const path = ["spec", "template", "spec", "nodeSelector", "kubernetes.io/arch"];
-  const wanted = workloads.flatMap((one) => textAt(one, ...path) ?? []);
-  const missing = wanted.find((kind) => there.length > 0 && !there.includes(kind));
+  const desired = workloads.flatMap((workload) => textAt(workload, ...path) ?? []);
+  const missing = desired.find(
+    (architecture) => architectures.length > 0 && !architectures.includes(architecture),
+  );
   if (missing === undefined) return undefined;
-  const [kind = ""] = there;
-  return `the image is for ${missing} processors, and the nodes have ${enumerated(there)}; set \`image.build.platform\` to linux/${kind}, or choose another cluster.`;
+  const [architecture = ""] = architectures;
+  return `The image is built for ${missing}, but the nodes are ${enumerated(architectures)}. Set \`image.build.platform\` to linux/${architecture}, or use another cluster.`;
 }
 
-/** Pods that end by themselves make room soon. */
-function staysThere(pod: JsonObject): boolean {
-  const isEnding = valueAt(pod, "metadata", "deletionTimestamp") !== undefined;
+/** Returns false for terminating, finished and Job pods, whose resources are freed soon. */
+function isLongRunning(pod: JsonObject): boolean {
+  const isTerminating = valueAt(pod, "metadata", "deletionTimestamp") !== undefined;
   const isDone = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase") ?? "");
   const owners = objectsAt(pod, "metadata", "ownerReferences");
-  return !isEnding && !isDone && !owners.some(({ kind }) => kind === "Job");
+  return !isTerminating && !isDone && !owners.some(({ kind }) => kind === "Job");
 }
 
-function nodeOf(pod: JsonObject): string | undefined {
+function getNodeName(pod: JsonObject): string | undefined {
   return textAt(pod, "spec", "nodeName");
 }
 
-function roomsOf(nodes: readonly JsonObject[], pods: readonly JsonObject[]): Room[] {
+function listCapacities(nodes: readonly JsonObject[], pods: readonly JsonObject[]): NodeCapacity[] {
   const byNode = new Map(nodes.map((node) => [nameOf(node), [] as JsonObject[]]));
-  for (const pod of pods) byNode.get(nodeOf(pod))?.push(pod);
-  return nodes.map((node) => roomOn(node, byNode.get(nameOf(node)) ?? []));
+  for (const pod of pods) byNode.get(getNodeName(pod))?.push(pod);
+  return nodes.map((node) => getCapacity(node, byNode.get(nameOf(node)) ?? []));
 }
 
-function roomOn(node: JsonObject, pods: readonly JsonObject[]): Room {
+function getCapacity(node: JsonObject, pods: readonly JsonObject[]): NodeCapacity {
   return { node, free: freeOn(node, pods), pods };
 }
 
-function keepsPlace({ pod }: WantedPod, there: JsonObject, { free }: Room): boolean {
-  const asked = requestsOf(pod);
-  return [requestsOf(there), free].some((has) => exceeding(asked, has).length === 0);
+function keepsNode({ pod }: WantedPod, livePod: JsonObject, { free }: NodeCapacity): boolean {
+  const requests = requestsOf(pod);
+  return [requestsOf(livePod), free].some(
+    (available) => listExceeded(requests, available).length === 0,
+  );
 }
 
-function withPod(rooms: readonly Room[], chosen: Room, { pod }: WantedPod): Room[] {
-  const fuller = roomOn(chosen.node, [...chosen.pods, pod]);
-  return rooms.map((room) => (room === chosen ? fuller : room));
+function assignPod(
+  capacities: readonly NodeCapacity[],
+  chosen: NodeCapacity,
+  { pod }: WantedPod,
+): NodeCapacity[] {
+  const fuller = getCapacity(chosen.node, [...chosen.pods, pod]);
+  return capacities.map((capacity) => (capacity === chosen ? fuller : capacity));
 }
 
-/** Gives each pod a node, and says which one finds none. ORDER is 1 to fill the fullest node first, -1 for the emptiest. */
-function refusalFor(
+/**
+ * Assigns each pod to a node, and describes the first pod that fits nowhere. `order` 1 prefers the fullest node, -1 the
+ * emptiest.
+ */
+function schedulePods(
   waiting: readonly WantedPod[],
-  given: readonly Room[],
+  initial: readonly NodeCapacity[],
   order: 1 | -1,
 ): string | undefined {
-  const choices = waiting.map((wanted) => ({
-    wanted,
-    count: given.filter((room) => obstacleAt(wanted, room, given) === undefined).length,
+  const choices = waiting.map((desired) => ({
+    wanted: desired,
+    count: initial.filter((capacity) => findObstacle(desired, capacity, initial) === undefined)
+      .length,
   }));
-  let rooms = given;
-  // Those with the fewest nodes to choose from come first.
-  for (const { wanted } of choices.sort((a, b) => a.count - b.count)) {
-    const [best] = rooms
-      .filter((room) => obstacleAt(wanted, room, rooms) === undefined)
+  let capacities = initial;
+  // Schedule the most constrained pods first.
+  for (const { wanted: desired } of choices.sort((a, b) => a.count - b.count)) {
+    const [best] = capacities
+      .filter((capacity) => findObstacle(desired, capacity, capacities) === undefined)
       .sort((a, b) => order * ((a.free["cpu"] ?? 0) - (b.free["cpu"] ?? 0)));
-    if (best === undefined) return refusalText(wanted, rooms);
-    rooms = withPod(rooms, best, wanted);
+    if (best === undefined) return describeUnschedulable(desired, capacities);
+    capacities = assignPod(capacities, best, desired);
   }
   return undefined;
 }
 
-/** Reason why a node doesn't take a pod, as the end of a sentence about the node. */
-function obstacleAt(
-  { pod, places }: WantedPod,
-  { node, free }: Room,
-  rooms: readonly Room[],
+/** Returns why a node can't run a pod, as a clause that follows the node's name. */
+function findObstacle(
+  { pod, places: volumeAffinities }: WantedPod,
+  { node, free }: NodeCapacity,
+  capacities: readonly NodeCapacity[],
 ): string | undefined {
-  if (!isSelected(pod, node)) return "isn't one that `scheduling` selects";
-  if (!places.every((place) => isInTerms(place, node))) return "doesn't reach its volume";
-  if (!tolerates(pod, node)) return "has a taint that it doesn't tolerate";
-  if (!acceptsNeighbours(pod, node, rooms)) return "doesn't match its affinity rules";
-  const lacking = exceeding(requestsOf(pod), free);
+  if (!isSelected(pod, node)) return "doesn't match `scheduling`";
+  if (!volumeAffinities.every((affinity) => isInTerms(affinity, node))) {
+    return "can't access the pod's volume";
+  }
+  if (!tolerates(pod, node)) return "has an untolerated taint";
+  if (!acceptsNeighbours(pod, node, capacities)) return "doesn't match the pod's affinity rules";
+  const lacking = listExceeded(requestsOf(pod), free);
   return lacking.length === 0
     ? undefined
-    : `has only ${enumerated(lacking.map((name) => amountText(name, free[name] ?? 0)))} free`;
+    : `has only ${enumerated(lacking.map((name) => formatAmount(name, free[name] ?? 0)))} free`;
 }
 
-/** Names of what is asked for beyond what there is. */
-function exceeding(asked: Amounts, free: Amounts): string[] {
-  // Sums of thousandths aren't exact.
-  return Object.keys(asked).filter(
-    (name) => (asked[name] ?? 0) > Math.max(0, (free[name] ?? 0) * (1 + 1e-9)),
+/** Lists the resources whose request exceeds the free amount. */
+function listExceeded(requests: Amounts, free: Amounts): string[] {
+  // Allow for floating-point errors in sums of millicores.
+  return Object.keys(requests).filter(
+    (name) => (requests[name] ?? 0) > Math.max(0, (free[name] ?? 0) * (1 + 1e-9)),
   );
 }
 
-const most = 3;
+const maxListedNodes = 3;
 
-function refusalText(wanted: WantedPod, rooms: readonly Room[]): string {
-  const reasons = rooms.map(
-    (room) => `${nameOf(room.node) ?? ""} ${obstacleAt(wanted, room, rooms) ?? ""}`,
+function describeUnschedulable(desired: WantedPod, capacities: readonly NodeCapacity[]): string {
+  const reasons = capacities.map(
+    (capacity) =>
+      `${nameOf(capacity.node) ?? ""} ${findObstacle(desired, capacity, capacities) ?? ""}`,
   );
-  const more = reasons.length - most;
-  const listed = more > 0 ? [...reasons.slice(0, most), `${more} more refuse it as well`] : reasons;
-  const asked = requestsOf(wanted.pod);
-  const wish = ["cpu", "memory"].map((name) => amountText(name, asked[name] ?? 0)).join(" and ");
+  const more = reasons.length - maxListedNodes;
+  const listed =
+    more > 0 ? [...reasons.slice(0, maxListedNodes), `${more} more nodes are unsuitable`] : reasons;
+  const requests = requestsOf(desired.pod);
+  const amounts = ["cpu", "memory"]
+    .map((name) => formatAmount(name, requests[name] ?? 0))
+    .join(" and ");
   return (
-    `no node has room for the pod ${nameOf(wanted.pod) ?? ""}, which asks for ${wish} (${listed.join("; ")}); ` +
-    "make room or add a node, unless the cluster adds one by itself."
+    `Pod ${nameOf(desired.pod) ?? ""} requests ${amounts} and fits on no node (${listed.join("; ")}). ` +
+    "Free up capacity or add a node, unless the cluster autoscales."
   );
 }
 
-function amountText(name: string, amount: number): string {
+function formatAmount(name: string, amount: number): string {
   const left = Math.max(0, amount);
   if (name === "cpu") return `${Math.round(left * 1000) / 1000} CPU`;
   return name === "memory" ? `${sizeText(left)} of memory` : `${left} ${name}`;

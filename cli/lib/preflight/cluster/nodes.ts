@@ -10,39 +10,44 @@ import {
   valueAt,
 } from "../../util/json";
 
-/** Amounts of CPU, memory and whatever else a node has, in cores, bytes and pieces. */
+/** Resource quantities by name: CPU in cores, memory in bytes, and other resources as counts. */
 export type Amounts = Readonly<Record<string, number>>;
 
 const required = "requiredDuringSchedulingIgnoredDuringExecution";
 
-/** What a pod asks for: its containers, and at least what the largest step of its start takes. */
+/**
+ * Returns a pod's effective requests: the sum of its containers and sidecars, or its largest init step if that is
+ * higher.
+ */
 export function requestsOf(pod: JsonObject): Amounts {
-  let [staying, largest]: [Amounts, Amounts] = [{}, {}];
-  for (const one of objectsAt(pod, "spec", "initContainers")) {
-    const step = sum(staying, amountsAt(one, "resources", "requests"));
-    if (one["restartPolicy"] === "Always") staying = step;
-    largest = combined(largest, step, Math.max);
+  let [sidecars, largest]: [Amounts, Amounts] = [{}, {}];
+  for (const container of objectsAt(pod, "spec", "initContainers")) {
+    const step = sum(sidecars, readAmounts(container, "resources", "requests"));
+    if (container["restartPolicy"] === "Always") sidecars = step;
+    largest = combine(largest, step, Math.max);
   }
   const running = objectsAt(pod, "spec", "containers")
-    .map((one) => amountsAt(one, "resources", "requests"))
-    .reduce(sum, staying);
-  const containers = combined(running, largest, Math.max);
-  return { ...sum(containers, amountsAt(pod, "spec", "overhead")), pods: 1 };
+    .map((container) => readAmounts(container, "resources", "requests"))
+    .reduce(sum, sidecars);
+  const containers = combine(running, largest, Math.max);
+  return { ...sum(containers, readAmounts(pod, "spec", "overhead")), pods: 1 };
 }
 
-/** What a node has left beside its pods. */
+/** Returns a node's allocatable resources minus its pods' requests. */
 export function freeOn(node: JsonObject, pods: readonly JsonObject[]): Amounts {
   const used = pods.map(requestsOf).reduce(sum, {});
-  return combined(amountsAt(node, "status", "allocatable"), used, (a, b) => a - b);
+  return combine(readAmounts(node, "status", "allocatable"), used, (a, b) => a - b);
 }
 
-/** The kinds of processors in a cluster, such as "amd64". */
+/** Lists the nodes' CPU architectures, such as "amd64". */
 export function processorsOf(nodes: readonly JsonObject[]): string[] {
-  const kinds = nodes.flatMap((node) => textAt(node, "status", "nodeInfo", "architecture") ?? []);
-  return [...new Set(kinds)];
+  const architectures = nodes.flatMap(
+    (node) => textAt(node, "status", "nodeInfo", "architecture") ?? [],
+  );
+  return [...new Set(architectures)];
 }
 
-/** True if a pod tolerates all taints that keep others away. */
+/** Returns true if a pod tolerates all of a node's NoSchedule and NoExecute taints. */
 export function tolerates(pod: JsonObject, node: JsonObject): boolean {
   const tolerations = objectsAt(pod, "spec", "tolerations");
   const taints = objectsAt(node, "spec", "taints").filter(
@@ -58,13 +63,13 @@ export function tolerates(pod: JsonObject, node: JsonObject): boolean {
   );
 }
 
-/** True if a node is one that a pod selects by labels or by its affinity. */
+/** Returns true if a node satisfies a pod's `nodeSelector` and required node affinity. */
 export function isSelected(pod: JsonObject, node: JsonObject): boolean {
   const affinity = valueAt(pod, "spec", "affinity", "nodeAffinity", required);
   return isLabelled(node, objectAt(pod, "spec", "nodeSelector")) && isInTerms(affinity, node);
 }
 
-/** True if one of a selector's terms fits a node, or there are none. */
+/** Returns true if a node selector has no terms, or any term matches the node. */
 export function isInTerms(selector: ReturnType<typeof valueAt>, node: JsonObject): boolean {
   const terms = objectsAt(selector, "nodeSelectorTerms");
   const labels = objectAt(node, "metadata", "labels");
@@ -73,97 +78,100 @@ export function isInTerms(selector: ReturnType<typeof valueAt>, node: JsonObject
     terms.length === 0 ||
     terms.some(
       (term) =>
-        objectsAt(term, "matchExpressions").every((one) => holdsFor(one, labels)) &&
-        objectsAt(term, "matchFields").every((one) => holdsFor(one, fields)),
+        objectsAt(term, "matchExpressions").every((expression) =>
+          matchesExpression(expression, labels),
+        ) &&
+        objectsAt(term, "matchFields").every((expression) => matchesExpression(expression, fields)),
     )
   );
 }
 
-/** True if labels are as an expression of a selector wants them. */
-function holdsFor(expression: JsonObject, labels: JsonObject): boolean {
-  const [values, own] = [textsAt(expression, "values"), labels[textAt(expression, "key") ?? ""]];
-  const isListed = typeof own === "string" && values.includes(own);
+function matchesExpression(expression: JsonObject, labels: JsonObject): boolean {
+  const [values, value] = [textsAt(expression, "values"), labels[textAt(expression, "key") ?? ""]];
+  const isListed = typeof value === "string" && values.includes(value);
   switch (expression["operator"]) {
     case "In":
       return isListed;
     case "NotIn":
       return !isListed;
     case "Exists":
-      return own !== undefined;
+      return value !== undefined;
     case "DoesNotExist":
-      return own === undefined;
+      return value === undefined;
     case "Gt":
-      return Number(own) > Number(values[0]);
+      return Number(value) > Number(values[0]);
     case "Lt":
-      return Number(own) < Number(values[0]);
+      return Number(value) < Number(values[0]);
     default:
       return true;
   }
 }
 
-/** A node with its pods. */
-interface Neighbours {
+interface NodePods {
   readonly node: JsonObject;
   readonly pods: readonly JsonObject[];
 }
 
-/** True if a pod may be on a node beside the pods that are there: what it asks of neighbours, and not what they ask. */
+/** Returns true if a node satisfies a pod's affinity and anti-affinity. The rules of the other pods are ignored. */
 export function acceptsNeighbours(
   pod: JsonObject,
   node: JsonObject,
-  rooms: readonly Neighbours[],
+  nodes: readonly NodePods[],
 ): boolean {
   const affinity = valueAt(pod, "spec", "affinity");
   const isNear = (term: JsonObject): boolean => {
-    const place = placeOf(node, term);
-    const near = rooms.filter((one) => place !== undefined && placeOf(one.node, term) === place);
-    return near.some(({ pods }) => pods.some((other) => isMeant(pod, term, other)));
+    const domain = getTopologyDomain(node, term);
+    const near = nodes.filter(
+      (other) => domain !== undefined && getTopologyDomain(other.node, term) === domain,
+    );
+    return near.some(({ pods }) => pods.some((other) => matchesTerm(pod, term, other)));
   };
   return (
     !objectsAt(affinity, "podAntiAffinity", required).some(isNear) &&
-    // The first of pods that want to be together finds none.
+    // The first pod of a group with self-affinity has no pod to match yet.
     objectsAt(affinity, "podAffinity", required).every(
-      (term) => isNear(term) || isMeant(pod, term, pod),
+      (term) => isNear(term) || matchesTerm(pod, term, pod),
     )
   );
 }
 
-function placeOf(node: JsonObject, term: JsonObject): string | undefined {
+function getTopologyDomain(node: JsonObject, term: JsonObject): string | undefined {
   return textAt(node, "metadata", "labels", textAt(term, "topologyKey") ?? "");
 }
 
-function isMeant(pod: JsonObject, term: JsonObject, other: JsonObject): boolean {
+function matchesTerm(pod: JsonObject, term: JsonObject, other: JsonObject): boolean {
   const namespaces = textsAt(term, "namespaces");
-  const isThere =
+  const isInNamespace =
     namespaces.length === 0
       ? namespaceOf(pod) === namespaceOf(other)
       : namespaces.includes(namespaceOf(other) ?? "default");
-  return isThere && isChosen(valueAt(term, "labelSelector"), other);
+  return isInNamespace && isChosen(valueAt(term, "labelSelector"), other);
 }
 
-/** True if a selector of labels chooses a pod. */
 export function isChosen(selector: Json | undefined, pod: JsonObject): boolean {
   const labels = objectAt(pod, "metadata", "labels");
   return (
     isLabelled(pod, objectAt(selector, "matchLabels")) &&
-    objectsAt(selector, "matchExpressions").every((one) => holdsFor(one, labels))
+    objectsAt(selector, "matchExpressions").every((expression) =>
+      matchesExpression(expression, labels),
+    )
   );
 }
 
-function amountsAt(value: JsonObject, ...path: string[]): Amounts {
+function readAmounts(value: JsonObject, ...path: string[]): Amounts {
   const found = Object.entries(objectAt(value, ...path)).map(
     ([name, amount]) => [name, amountOf(typeof amount === "object" ? "" : String(amount))] as const,
   );
   return Object.fromEntries(found);
 }
 
-function sum(one: Amounts, other: Amounts): Amounts {
-  return combined(one, other, (a, b) => a + b);
+function sum(left: Amounts, right: Amounts): Amounts {
+  return combine(left, right, (a, b) => a + b);
 }
 
-function combined(one: Amounts, other: Amounts, join: (a: number, b: number) => number): Amounts {
-  const names = new Set([...Object.keys(one), ...Object.keys(other)]);
+function combine(left: Amounts, right: Amounts, join: (a: number, b: number) => number): Amounts {
+  const names = new Set([...Object.keys(left), ...Object.keys(right)]);
   return Object.fromEntries(
-    [...names].map((name) => [name, join(one[name] ?? 0, other[name] ?? 0)]),
+    [...names].map((name) => [name, join(left[name] ?? 0, right[name] ?? 0)]),
   );
 }

@@ -4,31 +4,39 @@ import { usesHostNetwork } from "../context";
 
 const group = "security.openshift.io";
 
-/** The first of OpenShift's own constraints that fits. Only the last of them allows a node's network to a user of one's own. */
-function constraintFor(isOnNode: boolean): string {
-  return isOnNode ? "privileged" : "nonroot-v2";
+/** Returns the most restrictive built-in SCC that fits. Only "privileged" allows host networking with a custom UID. */
+function getRequiredScc(hostNetwork: boolean): string {
+  return hostNetwork ? "privileged" : "nonroot-v2";
 }
 
-/** Why OpenShift refuses a pod, and what to do. */
-export function constraintText(namespace: string, pod: string, isOnNode: boolean): string {
-  const cause = isOnNode
-    ? "OpenShift keeps it out of its node's network"
-    : "OpenShift gives it another user than OpenNebula's";
-  const grant = `add-scc-to-group ${constraintFor(isOnNode)} system:serviceaccounts:${namespace}`;
-  return `${namespace} refuses ${pod}, since ${cause}; run \`oc adm policy ${grant}\`.`;
+/** Explains an OpenShift SCC rejection, and gives the command that fixes it. */
+export function constraintText(namespace: string, pod: string, hostNetwork: boolean): string {
+  const reason = hostNetwork
+    ? "OpenShift forbids host networking"
+    : "OpenShift assigns a UID other than oneadmin's";
+  const grant = `add-scc-to-group ${getRequiredScc(hostNetwork)} system:serviceaccounts:${namespace}`;
+  return `Namespace ${namespace} rejects ${pod}, because ${reason}. Run \`oc adm policy ${grant}\`.`;
 }
 
-/** The same for a namespace that is still to be made, where no pod can be tried; undefined if all is well. */
+/**
+ * Checks SCC access for a namespace that doesn't exist yet, where a dry run is impossible. Returns the problem, if any.
+ */
 export async function constraintBefore(
   api: Api,
   namespace: string,
   statefulSet: JsonObject,
 ): Promise<string | undefined> {
-  const known = await api.resource(`${group}/v1`, "SecurityContextConstraints");
-  if (known === undefined) return undefined;
-  const isOnNode = usesHostNetwork(statefulSet);
+  const sccResource = await api.resource(`${group}/v1`, "SecurityContextConstraints");
+  if (sccResource === undefined) return undefined;
+  const hostNetwork = usesHostNetwork(statefulSet);
   const mayUse = await api.as(`system:serviceaccount:${namespace}:default`).isAllowed({
-    ...{ verb: "use", group, resource: known.name, name: constraintFor(isOnNode), namespace },
+    ...{
+      verb: "use",
+      group,
+      resource: sccResource.name,
+      name: getRequiredScc(hostNetwork),
+      namespace,
+    },
   });
-  return mayUse ? undefined : constraintText(namespace, "the pod", isOnNode);
+  return mayUse ? undefined : constraintText(namespace, "the pod", hostNetwork);
 }

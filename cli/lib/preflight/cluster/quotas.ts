@@ -5,21 +5,23 @@ import { errorText } from "../../util/errors";
 import type { Subject } from "../context";
 import { fails, type Finding } from "../result";
 
-/** Says what a cluster's own limits refuse; nothing if they leave room. */
+/** Reports the objects that a ResourceQuota or LimitRange rejects. */
 export async function limitFindings({ api, stack }: Subject): Promise<Finding[]> {
   return (await beyondLimits(api, stack)).map(fails);
 }
 
-/** What a quota or a LimitRange will refuse. The engine's preview doesn't ask for it. */
+/**
+ * Dry-runs the stack's Services and PVCs against ResourceQuotas and LimitRanges, which a Pulumi preview doesn't check.
+ */
 export async function beyondLimits(api: Api, stack: RehearsedStack): Promise<string[]> {
   const objects = ["Service", "PersistentVolumeClaim"].flatMap((kind) => objectsOf(stack, kind));
-  const refused = objects.map(async (object) => {
+  const violations = objects.map(async (object) => {
     const reason = await api.dryRunApply(object, "opennebula-kubernetes").then(() => "", errorText);
-    const isOfLimits = /exceeded quota|(maximum|minimum) \S+ usage/.test(reason);
-    const what = `${kindOf(object)} ${nameOf(object) ?? ""}`;
-    return isOfLimits
-      ? [`the cluster refuses the ${what}: ${reason}; ask for less, or for a higher limit.`]
+    const isViolation = /exceeded quota|(maximum|minimum) \S+ usage/.test(reason);
+    const title = `${kindOf(object)} ${nameOf(object) ?? ""}`;
+    return isViolation
+      ? [`The cluster rejects ${title}: ${reason}. Request less, or have the limit raised.`]
       : [];
   });
-  return (await Promise.all(refused)).flat();
+  return (await Promise.all(violations)).flat();
 }

@@ -26,7 +26,7 @@ export async function checkAvailability({ api, stack }: Subject): Promise<Findin
     if (count < 2) return live;
     const nodes = await api.list("v1", "Node").catch(allowForbidden);
     const hasDatabase = objectsOf(stack, "StatefulSet").some(
-      (set) => nameOf(set) === `${name}-database`,
+      (workload) => nameOf(workload) === `${name}-database`,
     );
     const problems = [
       ...live,
@@ -48,7 +48,7 @@ function checkLiveReplicas(replicas: readonly Replica[]): Finding[] {
   const outages = replicas.flatMap((replica) => {
     const text = describeOutage(replica);
     if (text === undefined) return [];
-    // `up` may repair a pod, but not a node.
+    // `up` may repair a pod, but can't repair a node.
     if (replica.outage?.cause === "nodeDown") return [fails(text)];
     return replicas.length < 2 ? [] : [warning(text)];
   });
@@ -90,7 +90,7 @@ function describeSpareNodes(
   const down = nodes.filter((node) => !isReady(node) && !used.has(nameOf(node)));
   if (down.length === 0) return undefined;
   const names = enumeratedBriefly(down.flatMap((node) => nameOf(node) ?? []));
-  return `these nodes are NotReady: ${names}. Repair or remove them.`;
+  return `These nodes are NotReady: ${names}. Repair or remove them.`;
 }
 
 function describeUnusedZones(
@@ -104,7 +104,7 @@ function describeUnusedZones(
   const [zone, ...others] = new Set(replicas.map((replica) => replica.zone));
   const isOneZone = replicas.length > 1 && others.length === 0;
   if (!isOneZone || zone === undefined || zones.size < 3) return undefined;
-  return `all replicas of ${name} are in zone ${zone}, although the cluster has ${zones.size} zones. Follow "Move a replica to another node" in the manual.`;
+  return `All replicas of ${name} are in zone ${zone}, although the cluster has ${zones.size} zones. Follow "Move a replica to another node" in the manual.`;
 }
 
 /** Removes the taints of a node that is cordoned, NotReady or under pressure. */

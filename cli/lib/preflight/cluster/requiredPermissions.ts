@@ -3,18 +3,18 @@ import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
 import type { DeclaredResource, RehearsedStack } from "../../pulumi/desiredState";
 import { objectsAt, textAt, textsAt } from "../../util/json";
 
-/** A right that `up` needs. */
+/** An RBAC permission that `up` needs. */
 export interface Right {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespace: string | undefined;
-  /** Undefined for all objects of the kind. */
+  /** Undefined if the permission is needed for all objects of the kind. */
   readonly name: string | undefined;
   readonly verb: string;
 }
 
-// Kinds that the provider also watches while it waits for an object to be ready.
-const watchedWith: Readonly<Record<string, readonly [apiVersion: string, kind: string][]>> = {
+// The kinds that the provider also watches while it waits for an object to become ready.
+const watchedKinds: Readonly<Record<string, readonly [apiVersion: string, kind: string][]>> = {
   Deployment: [
     ["apps/v1", "ReplicaSet"],
     ["v1", "Pod"],
@@ -24,30 +24,33 @@ const watchedWith: Readonly<Record<string, readonly [apiVersion: string, kind: s
   StatefulSet: [["v1", "Pod"]],
 };
 
-/** Every right that Pulumi's Kubernetes provider needs for a stack. */
+/** Lists the permissions that Pulumi's Kubernetes provider needs to deploy a stack. */
 export function neededRights({ resources }: RehearsedStack): Right[] {
   const namespaces = resources.map(({ object = {} }) => namespaceOf(object));
-  const home = namespaces.find((name) => name !== undefined);
-  const all = resources.flatMap((resource) => rightsFor(resource, home));
-  return [...new Map(all.map((right) => [JSON.stringify(right), right])).values()];
+  const defaultNamespace = namespaces.find((name) => name !== undefined);
+  const all = resources.flatMap((resource) => listResourcePermissions(resource, defaultNamespace));
+  return [...new Map(all.map((permission) => [JSON.stringify(permission), permission])).values()];
 }
 
-function rightsFor(resource: DeclaredResource, home: string | undefined): Right[] {
+function listResourcePermissions(
+  resource: DeclaredResource,
+  defaultNamespace: string | undefined,
+): Right[] {
   const { type, existing, object = {}, isUnnamed } = resource;
   const [, version = "", className = ""] = type.split(":");
   const apiVersion = version.replace(/^core\//, "");
   const kind = className.replace(/Patch$/, "");
-  const namespace = namespaceOf(object) ?? home;
+  const namespace = namespaceOf(object) ?? defaultNamespace;
   const name = isUnnamed ? undefined : nameOf(object);
-  const rightTo = (verb: string): Right => ({ apiVersion, kind, namespace, name, verb });
-  if (existing) return [rightTo("get")];
-  const watched = watchedWith[kind] ?? [];
+  const toPermission = (verb: string): Right => ({ apiVersion, kind, namespace, name, verb });
+  if (existing) return [toPermission("get")];
+  const watched = watchedKinds[kind] ?? [];
   const kinds = watched.length > 0 ? [[apiVersion, kind] as const, ...watched] : [];
   return [
-    // The API server checks `create` without the object's name.
-    { ...rightTo("create"), name: undefined },
-    // A patch leaves the object in the cluster.
-    ...["get", "patch", ...(className === kind ? ["delete"] : [])].map(rightTo),
+    // The API server authorizes `create` without the object's name.
+    { ...toPermission("create"), name: undefined },
+    // Deleting a patch doesn't delete the object.
+    ...["get", "patch", ...(className === kind ? ["delete"] : [])].map(toPermission),
     ...kinds.flatMap(([version, other]) =>
       ["list", "watch"].map((verb) => ({
         ...{ apiVersion: version, kind: other, namespace, name: undefined, verb },
@@ -56,7 +59,7 @@ function rightsFor(resource: DeclaredResource, home: string | undefined): Right[
   ];
 }
 
-/** The rights that the stack's Roles grant. */
+/** Lists the permissions that the stack's Roles grant. */
 export function givenRights({ resources }: RehearsedStack): Access[] {
   const roles = resources.flatMap(({ object }) =>
     object && /^(Cluster)?Role$/.test(textAt(object, "kind") ?? "") ? [object] : [],

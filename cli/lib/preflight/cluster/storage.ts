@@ -7,86 +7,86 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
 import { classOf, type Subject } from "../context";
 import { ok, fails, warning, type Finding } from "../result";
 
-const backups = "backup.repository.volume";
+const backupVolume = "backup.repository.volume";
 
-// The arguments for claims other than the data volume's, by the ends of the claims' names.
+// The input that configures each PVC other than the data PVC, by the suffix of the PVC's name.
 const properties: readonly (readonly [ending: string, property: string])[] = [
   [claimSuffix.datastores, "storage.datastores"],
-  ["-backup", backups],
+  ["-backup", backupVolume],
   ["-database-0", "database.bundled"],
 ];
 
-/** Checks the storage class of each claim, and whether claims exist that the stack doesn't create. */
+/** Checks each PVC's StorageClass, and that the mounted PVCs that the stack doesn't create exist. */
 export async function storageFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const claims = objectsOf(stack, "PersistentVolumeClaim");
-  const names = claims.map(nameOf);
+  const pvcs = objectsOf(stack, "PersistentVolumeClaim");
+  const names = pvcs.map(nameOf);
   const mounted = objectsOf(stack, "StatefulSet").flatMap((statefulSet) =>
     objectsAt(statefulSet, "spec", "template", "spec", "volumes").flatMap((volume) => {
       const name = textAt(volume, "persistentVolumeClaim", "claimName");
       if (name === undefined || names.includes(name)) return [];
       const property = volume["name"] === "datastores" ? "storage.datastores" : "storage";
       const kind = "PersistentVolumeClaim";
-      const claim = { apiVersion: "v1", kind, name, namespace: namespaceOf(statefulSet) };
-      return [claimFinding(api, claim, property)];
+      const pvc = { apiVersion: "v1", kind, name, namespace: namespaceOf(statefulSet) };
+      return [checkPvcExists(api, pvc, property)];
     }),
   );
-  return Promise.all([...claims.map((claim) => classFinding(api, claim)), ...mounted]);
+  return Promise.all([...pvcs.map((pvc) => checkStorageClass(api, pvc)), ...mounted]);
 }
 
-async function claimFinding(api: Api, claim: Address, property: string): Promise<Finding> {
-  const { name, namespace = "" } = claim;
-  const found = await api.find(claim);
-  return found === undefined
+async function checkPvcExists(api: Api, pvc: Address, property: string): Promise<Finding> {
+  const { name, namespace = "" } = pvc;
+  const live = await api.find(pvc);
+  return live === undefined
     ? fails(
-        `there is no claim ${name} in namespace ${namespace}; create it, or correct ${property}.existingClaim.`,
+        `PVC ${name} was not found in namespace ${namespace}. Create it, or correct ${property}.existingClaim.`,
       )
-    : existingClaim(name, found);
+    : reportExistingPvc(name, live);
 }
 
-function existingClaim(name: string, claim: JsonObject): Finding {
-  return ok(`the claim ${name} exists (${textAt(claim, "status", "phase") ?? "Pending"}).`);
+function reportExistingPvc(name: string, pvc: JsonObject): Finding {
+  return ok(`PVC ${name} exists (${textAt(pvc, "status", "phase") ?? "Pending"}).`);
 }
 
-async function classFinding(api: Api, claim: JsonObject): Promise<Finding> {
-  const address = addressOf(claim);
-  const { name } = address;
-  const property = properties.find(([ending]) => name.endsWith(ending))?.[1] ?? "storage";
-  const found = await api.find(address);
-  if (leavingText(found) !== undefined) {
+async function checkStorageClass(api: Api, pvc: JsonObject): Promise<Finding> {
+  const reference = addressOf(pvc);
+  const { name } = reference;
+  const property = properties.find(([suffix]) => name.endsWith(suffix))?.[1] ?? "storage";
+  const live = await api.find(reference);
+  if (leavingText(live) !== undefined) {
     return fails(
-      `somebody has deleted the claim ${name}: it goes, with all that is on it, as soon as its pod stops; run \`preview\`, which names the commands that keep the data.`,
+      `PVC ${name} is terminating, and its data will be lost when its pod stops. Run \`preview\` for the commands that preserve the data.`,
     );
   }
-  // An existing claim keeps its class when the default changes. The class "" means none.
-  const { storageClassName } = objectAt(found ?? claim, "spec");
-  const wanted = typeof storageClassName === "string" ? storageClassName : undefined;
-  const { chosen, existing } = await classOf(api, ["storage.k8s.io/v1", "StorageClass"], wanted);
+  // An existing PVC keeps its StorageClass when the default changes. An empty name means no StorageClass.
+  const { storageClassName } = objectAt(live ?? pvc, "spec");
+  const className = typeof storageClassName === "string" ? storageClassName : undefined;
+  const { chosen, existing } = await classOf(api, ["storage.k8s.io/v1", "StorageClass"], className);
   if (chosen !== undefined) {
-    return property === backups && chosen["reclaimPolicy"] === "Delete"
-      ? lostWithNamespace(name, chosen)
-      : expansionFinding(name, property, chosen);
+    return property === backupVolume && chosen["reclaimPolicy"] === "Delete"
+      ? warnOfBackupLoss(name, chosen)
+      : checkExpansion(name, property, chosen);
   }
-  if (found !== undefined) return existingClaim(name, found);
-  return wanted === undefined
+  if (live !== undefined) return reportExistingPvc(name, live);
+  return className === undefined
     ? fails(
-        `the cluster has no default storage class for the claim ${name} (existing: ${existing}); set ${property}.storageClass.`,
+        `The cluster has no default StorageClass for PVC ${name} (available: ${existing}). Set ${property}.storageClass.`,
       )
     : fails(
-        `there is no storage class ${wanted} for the claim ${name} (existing: ${existing}); create it, or correct ${property}.storageClass.`,
+        `StorageClass ${className} of PVC ${name} was not found (available: ${existing}). Create it, or correct ${property}.storageClass.`,
       );
 }
 
-function lostWithNamespace(claim: string, storageClass: JsonObject): Finding {
+function warnOfBackupLoss(pvc: string, storageClass: JsonObject): Finding {
   return warning(
-    `the claim ${claim} keeps the backups in the namespace that they are to save, and they are deleted with it (the storage class ${nameOf(storageClass) ?? ""} has the reclaim policy Delete); give backup.repository a place outside the cluster, such as a bucket, or ${backups}.storageClass one with Retain.`,
+    `The backups on PVC ${pvc} are lost if the namespace is deleted, because StorageClass ${nameOf(storageClass) ?? ""} has the reclaim policy Delete. Set backup.repository to a location outside the cluster, such as a bucket, or set ${backupVolume}.storageClass to a class with Retain.`,
   );
 }
 
-function expansionFinding(claim: string, property: string, storageClass: JsonObject): Finding {
-  const text = `the claim ${claim} has the storage class ${nameOf(storageClass) ?? ""}`;
+function checkExpansion(pvc: string, property: string, storageClass: JsonObject): Finding {
+  const text = `PVC ${pvc} uses StorageClass ${nameOf(storageClass) ?? ""}`;
   return storageClass["allowVolumeExpansion"] === true
-    ? ok(`${text}, whose volumes can grow.`)
+    ? ok(`${text}, which allows volume expansion.`)
     : warning(
-        `${text}, whose volumes can't grow (no allowVolumeExpansion); set a ${property}.size that stays enough.`,
+        `${text}, which doesn't set allowVolumeExpansion. Choose a ${property}.size that leaves space for growth.`,
       );
 }

@@ -6,16 +6,16 @@ import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../uti
 import type { Subject } from "../context";
 import { ok, fails, warning, type Finding } from "../result";
 
-// The alert fires 14 days before a certificate expires, too.
+// Matches the Prometheus alert, which fires 14 days before a certificate expires.
 const warningDays = 14;
 
-/** A Secret with a certificate that the stack uses and the user creates. */
-interface GivenSecret {
+/** A user-supplied TLS Secret that the stack references. */
+interface TlsSecretRef {
   readonly name: string;
   readonly namespace: string;
-  /** Argument that names it. */
+  /** The input that names the Secret. */
   readonly property: string;
-  /** Names that the certificate has to cover, as far as the object lists them. */
+  /** The hostnames that the certificate must cover, if the referencing object lists any. */
   readonly hosts: readonly string[];
 }
 
@@ -23,16 +23,18 @@ interface GivenSecret {
 export async function certificateFindings({ api, stack }: Subject): Promise<Finding[]> {
   const generated = [
     ...objectsOf(stack, "Secret").map(nameOf),
-    ...objectsOf(stack, "Certificate").map((one) => textAt(one, "spec", "secretName")),
+    ...objectsOf(stack, "Certificate").map((certificate) =>
+      textAt(certificate, "spec", "secretName"),
+    ),
   ];
-  const given = [
-    ...objectsOf(stack, "StatefulSet").flatMap(secretsOfPod),
-    ...objectsOf(stack, "Ingress").flatMap(secretsOfIngress),
+  const supplied = [
+    ...objectsOf(stack, "StatefulSet").flatMap(listPodSecrets),
+    ...objectsOf(stack, "Ingress").flatMap(listIngressSecrets),
   ].filter(({ name }) => !generated.includes(name));
-  return Promise.all(given.map((secret) => secretFinding(api, secret)));
+  return Promise.all(supplied.map((secret) => checkSecret(api, secret)));
 }
 
-function secretsOfPod(statefulSet: JsonObject): GivenSecret[] {
+function listPodSecrets(statefulSet: JsonObject): TlsSecretRef[] {
   const namespace = namespaceOf(statefulSet) ?? "default";
   const volumes = objectsAt(statefulSet, "spec", "template", "spec", "volumes");
   return volumes.flatMap((volume) => {
@@ -42,7 +44,7 @@ function secretsOfPod(statefulSet: JsonObject): GivenSecret[] {
   });
 }
 
-function secretsOfIngress(ingress: JsonObject): GivenSecret[] {
+function listIngressSecrets(ingress: JsonObject): TlsSecretRef[] {
   const annotations = Object.keys(objectAt(ingress, "metadata", "annotations"));
   // cert-manager creates the Secret.
   if (annotations.some((key) => /^cert-manager\.io\/(cluster-)?issuer$/.test(key))) return [];
@@ -54,59 +56,59 @@ function secretsOfIngress(ingress: JsonObject): GivenSecret[] {
   });
 }
 
-async function secretFinding(api: Api, secret: GivenSecret): Promise<Finding> {
+async function checkSecret(api: Api, secret: TlsSecretRef): Promise<Finding> {
   const { name, namespace, property } = secret;
   const title = `Secret ${name} in namespace ${namespace}`;
   try {
     const found = await api.find({ apiVersion: "v1", kind: "Secret", name, namespace });
-    if (found !== undefined) return contentFinding(title, found, secret);
+    if (found !== undefined) return checkKeyPair(title, found, secret);
   } catch (error) {
     if (!(error instanceof ApiError && error.code === 403)) throw error;
-    return warning(`this user may not read the ${title} of ${property}, so it isn't checked.`);
+    return warning(`Skipped ${title} (${property}): you may not read it.`);
   }
   return fails(
-    `there is no ${title}; create it with \`kubectl create secret tls\`, or correct ${property}.`,
+    `${title} was not found. Create it with \`kubectl create secret tls\`, or correct ${property}.`,
   );
 }
 
-function contentFinding(
+function checkKeyPair(
   title: string,
   secret: JsonObject,
-  { property, hosts }: GivenSecret,
+  { property, hosts }: TlsSecretRef,
 ): Finding {
-  const file = (key: string): string =>
+  const decode = (key: string): string =>
     Buffer.from(textAt(secret, "data", key) ?? "", "base64").toString();
-  const certificate = readable(() => new X509Certificate(file("tls.crt")));
-  const key = readable(() => createPrivateKey(file("tls.key")));
+  const certificate = tryParse(() => new X509Certificate(decode("tls.crt")));
+  const key = tryParse(() => createPrivateKey(decode("tls.key")));
   if (certificate === undefined) {
-    return fails(`tls.crt of ${title} isn't a certificate; correct it, or ${property}.`);
+    return fails(`tls.crt of ${title} isn't a certificate. Correct it, or ${property}.`);
   }
   if (key === undefined || !certificate.checkPrivateKey(key)) {
     return fails(
-      `tls.key of ${title} isn't the key of its tls.crt, or has a passphrase; store a matching pair.`,
+      `tls.key of ${title} doesn't match tls.crt, or has a passphrase. Store a matching pair.`,
     );
   }
   const missing = hosts.filter((host) => certificate.checkHost(host) === undefined);
   if (missing.length > 0) {
     return fails(
-      `the certificate of ${title} doesn't cover ${missing.join(", ")}; store one that does, or correct publicUrl.`,
+      `The certificate in ${title} doesn't cover ${missing.join(", ")}. Replace it, or correct publicUrl.`,
     );
   }
-  return validityFinding(title, new Date(certificate.validTo));
+  return checkExpiry(title, new Date(certificate.validTo));
 }
 
-function validityFinding(title: string, end: Date): Finding {
-  const days = (end.getTime() - Date.now()) / (24 * 3600 * 1000);
-  const date = end.toISOString().slice(0, 10);
-  if (days <= 0) return fails(`the certificate of ${title} expired on ${date}; renew it.`);
+function checkExpiry(title: string, expiry: Date): Finding {
+  const days = (expiry.getTime() - Date.now()) / (24 * 3600 * 1000);
+  const date = expiry.toISOString().slice(0, 10);
+  if (days <= 0) return fails(`The certificate in ${title} expired on ${date}. Renew it.`);
   return days < warningDays
-    ? warning(`the certificate of ${title} expires on ${date}; renew it, without a restart.`)
-    : ok(`the certificate of ${title} is valid until ${date}.`);
+    ? warning(`The certificate in ${title} expires on ${date}. Renew it; no restart is needed.`)
+    : ok(`The certificate in ${title} is valid until ${date}.`);
 }
 
-function readable<T>(read: () => T): T | undefined {
+function tryParse<T>(parse: () => T): T | undefined {
   try {
-    return read();
+    return parse();
   } catch {
     return undefined;
   }

@@ -7,29 +7,29 @@ import { ok, fails, warning, type Finding } from "../result";
 
 const certManager = "cert-manager.io";
 
-/** An issuer that the stack uses. */
-interface UsedIssuer {
+/** A cert-manager issuer that the stack references. */
+interface IssuerRef {
   readonly name: string;
   readonly kind: string;
   readonly group: string;
   readonly namespace: string | undefined;
-  /** Argument that names it. */
+  /** The input that names the issuer. */
   readonly property: string;
-  /** Its certificate is for names that exist only in the cluster. */
+  /** True if the certificate includes cluster-internal names. */
   readonly signsInternal: boolean;
 }
 
-/** Checks whether the issuers of the stack's certificates exist and are ready. */
+/** Checks that the issuers of the stack's certificates exist and are ready. */
 export async function issuerFindings({ api, stack }: Subject): Promise<Finding[]> {
   const used = [
-    ...objectsOf(stack, "Certificate").map(issuerOfCertificate),
-    ...objectsOf(stack, "Ingress").flatMap(issuerOfIngress),
+    ...objectsOf(stack, "Certificate").map(getCertificateIssuer),
+    ...objectsOf(stack, "Ingress").flatMap(listIngressIssuers),
   ];
   const distinct = new Map(used.map((issuer) => [JSON.stringify(issuer), issuer]));
-  return Promise.all([...distinct.values()].map((issuer) => issuerFinding(api, issuer)));
+  return Promise.all([...distinct.values()].map((issuer) => checkIssuer(api, issuer)));
 }
 
-function issuerOfCertificate(certificate: JsonObject): UsedIssuer {
+function getCertificateIssuer(certificate: JsonObject): IssuerRef {
   const issuer = objectAt(certificate, "spec", "issuerRef");
   return {
     name: textAt(issuer, "name") ?? "",
@@ -41,17 +41,18 @@ function issuerOfCertificate(certificate: JsonObject): UsedIssuer {
   };
 }
 
-function issuerOfIngress(ingress: JsonObject): UsedIssuer[] {
-  const annotation = (key: string): string | undefined =>
+function listIngressIssuers(ingress: JsonObject): IssuerRef[] {
+  const getAnnotation = (key: string): string | undefined =>
     textAt(ingress, "metadata", "annotations", `${certManager}/${key}`);
-  const cluster = annotation("cluster-issuer");
-  const name = cluster ?? annotation("issuer");
+  const clusterIssuer = getAnnotation("cluster-issuer");
+  const name = clusterIssuer ?? getAnnotation("issuer");
   if (name === undefined) return [];
   return [
     {
       name,
-      kind: cluster === undefined ? (annotation("issuer-kind") ?? "Issuer") : "ClusterIssuer",
-      group: annotation("issuer-group") ?? certManager,
+      kind:
+        clusterIssuer === undefined ? (getAnnotation("issuer-kind") ?? "Issuer") : "ClusterIssuer",
+      group: getAnnotation("issuer-group") ?? certManager,
       namespace: namespaceOf(ingress),
       property: "ingress.issuer",
       signsInternal: false,
@@ -59,26 +60,28 @@ function issuerOfIngress(ingress: JsonObject): UsedIssuer[] {
   ];
 }
 
-async function issuerFinding(api: Api, issuer: UsedIssuer): Promise<Finding> {
+async function checkIssuer(api: Api, issuer: IssuerRef): Promise<Finding> {
   const { name, kind, group, property, signsInternal } = issuer;
   const apiVersion = `${certManager}/v1`;
   if ((await api.resource(apiVersion, "Certificate")) === undefined) {
-    return fails(`${property} needs cert-manager, which isn't installed; install it.`);
+    return fails(`${property} needs cert-manager, which isn't installed. Install cert-manager.`);
   }
-  if (group !== certManager) return ok(`${kind} ${name} of ${group} isn't checked.`);
+  if (group !== certManager) return ok(`Skipped external issuer ${kind} ${name} (${group}).`);
   const namespace = kind === "ClusterIssuer" ? undefined : issuer.namespace;
   const title = `${kind} ${name}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
   const found = await api.find({ apiVersion, kind, name, namespace });
-  if (found === undefined) return fails(`there is no ${title}; create it, or correct ${property}.`);
+  if (found === undefined) {
+    return fails(`${title} was not found. Create it, or correct ${property}.`);
+  }
   if (signsInternal && valueAt(found, "spec", "acme") !== undefined) {
     return fails(
-      `${title} uses a public authority (ACME), which doesn't sign names of the cluster; set tls.publicNames: true.`,
+      `${title} uses a public CA (ACME), which can't sign cluster-internal names. Set tls.publicNames: true.`,
     );
   }
   const { isTrue, message } = conditionOf(found, "Ready");
   return isTrue
     ? ok(`${title} is ready.`)
     : warning(
-        `${title} isn't ready${message}; \`up\` waits tls.timeoutSeconds for its certificate, then fails.`,
+        `${title} isn't ready${message}. \`up\` fails if no certificate is issued within tls.timeoutSeconds.`,
       );
 }

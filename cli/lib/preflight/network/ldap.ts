@@ -5,63 +5,63 @@ import { errorText } from "../../util/errors";
 import type { Subject } from "../context";
 import { ok, fails, warning, type Finding } from "../result";
 
-/** Result of a login to an LDAP server, as doctor/login.rb prints it. */
+/** The result of connecting to an LDAP server, as printed by the image's doctor/login.rb. */
 export interface Attempt {
-  /** Name in ldap_auth.conf. */
+  /** The server's name in ldap_auth.conf. */
   readonly name: string;
   readonly host: string;
   readonly port: number;
   readonly base: string;
-  /** Step that failed; undefined if none did. */
+  /** The step that failed, if any. */
   readonly failed?: "connection" | "certificate" | "login" | "base";
   readonly reason?: string;
 }
 
-/** Makes the pod of each front-end log in to its LDAP servers. */
+/** Tests the LDAP servers from inside each front-end's pod. */
 export async function ldapFindings({ api, stack }: Subject): Promise<Finding[]> {
   const frontEnds = frontEndsOf(stack);
-  const found = frontEnds.map(async (statefulSet) => {
+  const findings = frontEnds.map(async (statefulSet) => {
     const pod = await commandingPod(api, statefulSet);
     const { name } = pod;
     try {
       return attemptFindings(name, await api.exec(pod, "oned", program("library/doctor/login.rb")));
     } catch (error) {
       const reason = errorText(error).split("\n")[0] ?? "";
-      return [warning(`isn't checked, since ${name} can't do it (${reason}); run \`up\` first.`)];
+      return [warning(`Skipped: pod ${name} can't run the test (${reason}). Run \`up\` first.`)];
     }
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(findings)).flat();
 }
 
-/** A finding for each line that the pod printed. */
+/** Converts each line of the pod's output to a finding. */
 export function attemptFindings(pod: string, output: string): Finding[] {
   const lines = output.split("\n").filter((line) => line !== "");
   if (lines.length === 0) {
-    return [warning(`${pod} has no LDAP server; set login.ldap, and run \`up\`.`)];
+    return [warning(`Pod ${pod} has no LDAP server. Set login.ldap and run \`up\`.`)];
   }
-  return lines.map((line) => attemptFinding(JSON.parse(line) as Attempt));
+  return lines.map((line) => toFinding(JSON.parse(line) as Attempt));
 }
 
-function attemptFinding({ name, host, port, base, failed, reason = "" }: Attempt): Finding {
+function toFinding({ name, host, port, base, failed, reason = "" }: Attempt): Finding {
   const server = `${name} (${host}:${port})`;
   switch (failed) {
     case undefined:
-      return ok(`${server} lets the front-end search ${base}.`);
+      return ok(`The front-end can search ${base} on ${server}.`);
     case "connection":
       return fails(
-        `${server} can't be reached from the pod (${reason}); start it, or correct hosts, port and encryption in login.ldap.`,
+        `The pod can't reach ${server}: ${reason}. Start the server, or correct hosts, port and encryption in login.ldap.`,
       );
     case "certificate":
       return fails(
-        `the certificate of ${server} isn't trusted (${reason}); set caCertificate to that of its authority, and hosts to a name in the certificate.`,
+        `The certificate of ${server} isn't trusted: ${reason}. Set caCertificate to its CA certificate, and hosts to a name in the certificate.`,
       );
     case "login":
       return fails(
-        `${server} refuses the login (${reason}); correct user and password in login.ldap.`,
+        `The bind to ${server} failed: ${reason}. Correct user and password in login.ldap.`,
       );
     case "base":
       return fails(
-        `${server} can't search ${base} (${reason}); correct base, or give a user who may.`,
+        `Searching ${base} on ${server} failed: ${reason}. Correct base, or specify a user with read access.`,
       );
   }
 }

@@ -5,32 +5,35 @@ import { type JsonObject, objectsAt, textAt } from "../../util/json";
 import type { Subject } from "../context";
 import { ok, warning, type Finding } from "../result";
 
-/** Checks whether the cluster has the load balancer that the stack needs. */
+/** Checks that the cluster has a load balancer, if the stack needs one. */
 export async function balancerFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const wanted = objectsOf(stack, "Service").filter(isBalanced);
-  if (wanted.length === 0) return [ok("isn't needed: no Service has the type LoadBalancer.")];
-  const mixed = wanted.filter(hasBothProtocols).map(nameOf).join(", ");
+  const desired = objectsOf(stack, "Service").filter(isLoadBalancer);
+  if (desired.length === 0) return [ok("Not needed: no Service has type LoadBalancer.")];
+  const mixed = desired.filter(hasBothProtocols).map(nameOf).join(", ");
   const services = api.list("v1", "Service").then(
-    (all) => addressFinding(all.filter(isBalanced)),
-    () => warning("this user may not list all Services, so only `up` shows whether there is one."),
+    (all) => checkAddresses(all.filter(isLoadBalancer)),
+    () =>
+      warning(
+        "You may not list all Services, so only `up` can show whether a load balancer exists.",
+      ),
   );
-  const hint = `has to accept UDP and TCP in one Service (${mixed}); if it doesn't, set expose.layout: split.`;
+  const hint = `Must support UDP and TCP in one Service (${mixed}). If it doesn't, set expose.layout: split.`;
   return [...(mixed === "" ? [] : [ok(hint)]), await services];
 }
 
-function addressFinding(services: readonly JsonObject[]): Finding {
+function checkAddresses(services: readonly JsonObject[]): Finding {
   const count = services.filter((service) => addressesOf(service).length > 0).length;
-  if (count > 0) return ok(`${count} of ${services.length} Services have an address from it.`);
+  if (count > 0) return ok(`${count} of ${services.length} LoadBalancer Services have an address.`);
   return services.length === 0
     ? warning(
-        "no Service uses one yet, so only `up` shows whether there is one; docs/configuration/networking.md lists them.",
+        "No Service uses a load balancer yet, so only `up` can show whether one exists. See docs/configuration/networking.md for the options.",
       )
     : warning(
-        `Services without an address: ${services.length}; kubectl describe svc says why, and docs/configuration/networking.md what to set.`,
+        `LoadBalancer Services without an address: ${services.length}. Run kubectl describe svc for the reason, and see docs/configuration/networking.md for the settings.`,
       );
 }
 
-function isBalanced(service: JsonObject): boolean {
+function isLoadBalancer(service: JsonObject): boolean {
   return textAt(service, "spec", "type") === "LoadBalancer";
 }
 

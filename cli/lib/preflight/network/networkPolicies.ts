@@ -8,69 +8,69 @@ import { fails, type Finding, ok } from "../result";
 
 type Direction = "Ingress" | "Egress";
 
-/** Checks whether other NetworkPolicies close all connections of the stack's pods. */
+/** Checks that no existing NetworkPolicy isolates the stack's pods. */
 export async function closedFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const closed = await closedConnections(api, stack);
-  return closed.length > 0
-    ? closed.map(fails)
-    : [ok("no NetworkPolicy closes all connections of the front-end.")];
+  const blocked = await closedConnections(api, stack);
+  return blocked.length > 0 ? blocked.map(fails) : [ok("No NetworkPolicy isolates the front-end.")];
 }
 
 /**
- * Companies often close each namespace by a policy of its own. No front-end would get ready there, since its Jobs ask the
- * cluster's API server.
+ * Describes the default-deny NetworkPolicies that block all ingress to the front-end, or all egress from the stack's
+ * pods. Without egress the front-end never becomes ready, because its Jobs call the API server.
  */
 export async function closedConnections(api: Api, stack: RehearsedStack): Promise<string[]> {
-  const frontEnds = objectsOf(stack, "StatefulSet").filter((one) => !usesHostNetwork(one));
-  const found = frontEnds.map(async (frontEnd) => {
+  const frontEnds = objectsOf(stack, "StatefulSet").filter(
+    (workload) => !usesHostNetwork(workload),
+  );
+  const problems = frontEnds.map(async (frontEnd) => {
     const namespace = namespaceOf(frontEnd) ?? "default";
-    const isThere = (one: JsonObject): boolean => (namespaceOf(one) ?? "default") === namespace;
-    const own = objectsOf(stack, "NetworkPolicy").filter(isThere);
-    const there = await api.list("networking.k8s.io/v1", "NetworkPolicy", namespace);
-    const foreign = there.filter((one) => !own.some((other) => nameOf(other) === nameOf(one)));
-    const closing = (direction: Direction, pods: readonly JsonObject[]): string | undefined =>
-      pods.map((pod) => closingPolicy(direction, pod, foreign, own)).find(Boolean);
-    const pod = objectAt(frontEnd, "spec", "template");
-    const jobs = objectsOf(stack, "Job").filter(isThere);
-    const all = [pod, ...jobs.map((job) => objectAt(job, "spec", "template"))];
-    const [inwards, outwards] = [closing("Ingress", [pod]), closing("Egress", all)];
-    const policy = (name: string): string => `the NetworkPolicy ${name} in namespace ${namespace}`;
+    const isInNamespace = (object: JsonObject): boolean =>
+      (namespaceOf(object) ?? "default") === namespace;
+    const desired = objectsOf(stack, "NetworkPolicy").filter(isInNamespace);
+    const live = await api.list("networking.k8s.io/v1", "NetworkPolicy", namespace);
+    const foreign = live.filter((policy) => !desired.map(nameOf).includes(nameOf(policy)));
+    const findPolicy = (direction: Direction, workloads: readonly JsonObject[]) =>
+      workloads
+        .map((workload) =>
+          findIsolatingPolicy(direction, objectAt(workload, "spec", "template"), foreign, desired),
+        )
+        .find(Boolean);
+    const jobs = objectsOf(stack, "Job").filter(isInNamespace);
+    const ingress = findPolicy("Ingress", [frontEnd]);
+    const egress = findPolicy("Egress", [frontEnd, ...jobs]);
     return [
-      ...(inwards === undefined
-        ? []
-        : [`${policy(inwards)} lets nobody reach the front-end; write \`access: {}\`.`]),
-      ...(outwards === undefined
-        ? []
-        : [
-            `${policy(outwards)} doesn't let the pods out, and their Jobs need the API server; apply the policy opennebula-out of docs/configuration/networking.md.`,
-          ]),
-    ];
+      ingress &&
+        `NetworkPolicy ${ingress} in namespace ${namespace} blocks all ingress to the front-end. Set \`access: {}\`.`,
+      egress &&
+        `NetworkPolicy ${egress} in namespace ${namespace} blocks egress, but the Jobs need the API server. Apply the opennebula-out policy from docs/configuration/networking.md.`,
+    ].filter((text) => text !== undefined);
   });
-  return [...new Set((await Promise.all(found)).flat())];
+  return [...new Set((await Promise.all(problems)).flat())];
 }
 
-/** The foreign policy that closes a direction for a pod, if no other one opens a part of it. */
-function closingPolicy(
+/** Returns the name of a foreign policy that isolates a pod in one direction, unless any policy allows some traffic. */
+function findIsolatingPolicy(
   direction: Direction,
   pod: JsonObject,
   foreign: readonly JsonObject[],
-  own: readonly JsonObject[],
+  desired: readonly JsonObject[],
 ): string | undefined {
   const applies = (policy: JsonObject): boolean =>
-    typesOf(policy).includes(direction) && isChosen(valueAt(policy, "spec", "podSelector"), pod);
-  const opens = (policy: JsonObject): boolean =>
-    objectsAt(policy, "spec", direction.toLowerCase()).some((rule) => !isForNames(rule));
-  const isOpened = [...foreign, ...own].filter(applies).some(opens);
-  return isOpened ? undefined : nameOf(foreign.find(applies) ?? {});
+    getPolicyTypes(policy).includes(direction) &&
+    isChosen(valueAt(policy, "spec", "podSelector"), pod);
+  const allowsTraffic = (policy: JsonObject): boolean =>
+    objectsAt(policy, "spec", direction.toLowerCase()).some((rule) => !isDnsRule(rule));
+  const isAllowed = [...foreign, ...desired].filter(applies).some(allowsTraffic);
+  return isAllowed ? undefined : nameOf(foreign.find(applies) ?? {});
 }
 
-/** Many policies that close everything let pods ask for names. */
-function isForNames(rule: JsonObject): boolean {
+/** Returns true if a rule allows only DNS, as many default-deny setups do. */
+function isDnsRule(rule: JsonObject): boolean {
   const ports = objectsAt(rule, "ports").map(({ port }) => JSON.stringify(port ?? ""));
   return ports.length > 0 && ports.every((port) => /^"?(53|5353|dns(-tcp)?)"?$/.test(port));
 }
 
-function typesOf(policy: JsonObject): readonly string[] {
+function getPolicyTypes(policy: JsonObject): readonly string[] {
   const types = textsAt(policy, "spec", "policyTypes");
   const hasEgress = valueAt(policy, "spec", "egress") !== undefined;
   return types.length > 0 ? types : ["Ingress", ...(hasEgress ? ["Egress"] : [])];

@@ -18,8 +18,8 @@ import { type JsonObject, textAt } from "../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 import { doctorSays, type Special } from "../../../../support/looks";
 
-describe("doctor, findings", () => {
-  it("are a line each, and end with 1 only where something fails", () => {
+describe("preflight findings", () => {
+  it("are printed one per line, and exit with 1 only if a check fails", () => {
     expect(findingLines(about("Subject", ok("a."), warning("b."), fails("c.")))).to.equal(
       "ok       Subject: a.\nwarning  Subject: b.\nfails    Subject: c.\n",
     );
@@ -31,9 +31,9 @@ describe("doctor, findings", () => {
     ).to.deep.equal([0, 1]);
   });
 
-  it("tell the cluster's version, which has to be 1.29", () => {
+  it("require Kubernetes 1.29", () => {
     const { text } = versionFinding("here", "1.28.15");
-    expect(text).to.match(/^here has Kubernetes 1\.28\.15, .* need 1\.29; upgrade/);
+    expect(text).to.match(/^here runs Kubernetes 1\.28\.15, .* need 1\.29\. Upgrade/);
     expect(versionFinding("here", "1.29.0").verdict).to.equal("ok");
     expect(versionFinding("here", "v1.31.4+k3s1").text).to.equal("Kubernetes 1.31.4, here.");
     expect(versionFinding("here", "unknown").verdict).to.equal("fails");
@@ -46,130 +46,134 @@ const role = objectOf("Role", "one-hypervisors", {
 const route = { ...objectOf("Route", "one"), apiVersion: "route.openshift.io/v1" };
 
 const [configMap, secret] = [objectOf("ConfigMap", "one"), objectOf("Secret", "one")];
-const asked = ["verb", "group", "resource", "namespace", "name"];
-/** The user may do all but this. */
+const reviewKeys = ["verb", "group", "resource", "namespace", "name"];
+/** Denies the access reviews that match the pattern. */
 const denied = (pattern: RegExp): Special => ({
-  denies: (review) => pattern.test(asked.map((key) => textAt(review, key) ?? "").join(" ")),
+  denies: (review) => pattern.test(reviewKeys.map((key) => textAt(review, key) ?? "").join(" ")),
 });
 
-doctorSays("rights of the user", accessFindings, [
+doctorSays("RBAC permissions", accessFindings, [
   [configMap, [], /^ok .*ConfigMap in namespace one: create, get, patch and delete/],
   [objectOf("Namespace", "one"), [], /: Namespace: create, get, patch and delete\.\n$/],
   [
     [configMap, secret],
     [],
-    /^ok .*ConfigMap[^]*\nfails .*Secret in namespace one: this user may not create, patch and delete;/,
+    /^ok .*ConfigMap[^]*\nfails .*Secret in namespace one: you may not create, patch and delete\./,
     denied(/^(?!get).* secrets /),
   ],
-  [objectOf("Job", "one"), [], /may not delete;/, denied(/^delete batch jobs one one$/)],
-  [route, [], /^fails .*has no Route of route\.openshift\.io\/v1/],
-  [role, [], /^ok .*: Roles of the stack grant only/m],
+  [objectOf("Job", "one"), [], /may not delete\./, denied(/^delete batch jobs one one$/)],
+  [route, [], /^fails .*Route \(route\.openshift\.io\/v1\)/],
+  [role, [], /^ok .*Roles grant only/m],
   [role, [], /^warning .*Roles .*\(create events\)/m, denied(/ events |^escalate/)],
-  [role, [], /^ok .*: Roles/m, denied(/ events /)],
+  [role, [], /^ok .*Roles/m, denied(/ events /)],
 ]);
 
 const enforcing = (level?: string): JsonObject =>
   objectOf("Namespace", "one", {
     metadata: { labels: level ? { "pod-security.kubernetes.io/enforce": level } : {} },
   });
-const refusing = (pod: string): Special => ({ refuses: ["POST", 403, pod] });
+const rejecting = (pod: string): Special => ({ refuses: ["POST", 403, pod] });
 const quota = 'pods "a" is forbidden: exceeded quota';
 const forbidden = 'pods is forbidden: User "me" cannot create resource "pods"';
 const constraint = "unable to validate against any security context constraint: []";
-const onNode = frontEndOf({ hostNetwork: true });
+const hostNetworkFrontEnd = frontEndOf({ hostNetwork: true });
 
 doctorSays("namespace", namespaceFindings, [
-  [[objectOf("Namespace", "one"), frontEndOf()], [], /^ok .*doesn't exist yet; `up` creates it/],
-  [frontEndOf(), [], /^fails .*create it, or set createNamespace: true/],
+  [[objectOf("Namespace", "one"), frontEndOf()], [], /^ok .*doesn't exist yet\. `up` creates it/],
+  [frontEndOf(), [], /^fails .*Create it, or set createNamespace: true/],
   [frontEndOf(), enforcing("restricted"), /^ok .*Pod Security "restricted"[^]*accepts the pod/],
   [frontEndOf(), enforcing(), /^warning .*enforces Pod Security "privileged"/],
-  [onNode, enforcing("baseline"), /^fails .*needs "privileged"/],
-  [onNode, enforcing("privileged"), /^ok /],
-  [frontEndOf(), enforcing("restricted"), /^fails .*refuses the pod: .*quota/m, refusing(quota)],
+  [hostNetworkFrontEnd, enforcing("baseline"), /^fails .*needs "privileged"/],
+  [hostNetworkFrontEnd, enforcing("privileged"), /^ok /],
+  [frontEndOf(), enforcing("restricted"), /^fails .*rejects the pod: .*quota/m, rejecting(quota)],
   [
     frontEndOf(),
     enforcing("restricted"),
     /^fails .*such as `containerLimits: \{ cpu: "2"/m,
-    refusing("denied the request: CPU and memory limits are required"),
+    rejecting("denied the request: CPU and memory limits are required"),
   ],
-  [frontEndOf(), enforcing("restricted"), /^warning .*may not create pods/m, refusing(forbidden)],
+  [frontEndOf(), enforcing("restricted"), /^warning .*may not create pods/m, rejecting(forbidden)],
   [
     [frontEndOf(), objectOf("Pod", "one-trial")],
     enforcing("restricted"),
-    /^fails .*refuses the pod one-trial: .*No image of this registry/m,
-    refusing('admission webhook "kyverno" denied the request: No image of this registry'),
+    /^fails .*rejects pod one-trial: .*No image of this registry/m,
+    rejecting('admission webhook "kyverno" denied the request: No image of this registry'),
   ],
   [
     frontEndOf(),
     enforcing("restricted"),
     /^fails .*add-scc-to-group nonroot-v2 .*:one/m,
-    refusing(constraint),
+    rejecting(constraint),
   ],
 ]);
 
 const isDefault = { "storageclass.kubernetes.io/is-default-class": "true" };
 const slow = objectOf("StorageClass", "slow", { allowVolumeExpansion: false });
-const growing = { metadata: { annotations: isDefault }, allowVolumeExpansion: true };
-const both = [slow, objectOf("StorageClass", "fast", growing)];
+const expandable = { metadata: { annotations: isDefault }, allowVolumeExpansion: true };
+const both = [slow, objectOf("StorageClass", "fast", expandable)];
 const bound = { status: { phase: "Bound" } };
-const claim = (spec: JsonObject = {}, name = "data-one-0", more: JsonObject = {}): JsonObject =>
+const pvc = (spec: JsonObject = {}, name = "data-one-0", more: JsonObject = {}): JsonObject =>
   objectOf("PersistentVolumeClaim", name, { spec, ...more });
 const mounting = (name: string, claimName: string): JsonObject =>
   frontEndOf({ volumes: [{ name, persistentVolumeClaim: { claimName } }, { name: "run" }] });
 
 doctorSays("storage", storageFindings, [
   [
-    [claim(), mounting("data", "data-one-0")],
+    [pvc(), mounting("data", "data-one-0")],
     both,
-    /^ok .*-0 has the storage class fast, .* grow\.\n$/,
+    /^ok .*-0 uses StorageClass fast, which allows volume expansion\.\n$/,
   ],
-  [claim({ storageClassName: "slow" }), both, /^warning .*slow, whose volumes can't grow/],
-  [claim(), slow, /^fails .*no default storage class .*: slow\); set storage\.storageClass/],
-  [claim({}, "one-datastores"), slow, /; set storage\.datastores\.storageClass\./],
-  [claim({}, "one-backup"), slow, /; set backup\.repository\.volume\.storageClass\./],
+  [pvc({ storageClassName: "slow" }), both, /^warning .*slow, .*allowVolumeExpansion/],
+  [pvc(), slow, /^fails .*no default StorageClass .*: slow\)\. Set storage\.storageClass/],
+  [pvc({}, "one-datastores"), slow, /Set storage\.datastores\.storageClass\./],
+  [pvc({}, "one-backup"), slow, /Set backup\.repository\.volume\.storageClass\./],
   [
-    claim({ storageClassName: "gone-with-it" }, "one-backup"),
+    pvc({ storageClassName: "gone-with-it" }, "one-backup"),
     objectOf("StorageClass", "gone-with-it", { reclaimPolicy: "Delete" }),
-    /^warning .*one-backup keeps the backups in the namespace .* such as a bucket/,
+    /^warning .*one-backup are lost if the namespace is deleted.* such as a bucket/,
   ],
   [
-    claim({ storageClassName: "kept" }, "one-backup"),
+    pvc({ storageClassName: "kept" }, "one-backup"),
     objectOf("StorageClass", "kept", { reclaimPolicy: "Retain", allowVolumeExpansion: true }),
-    /^ok .*one-backup has the storage class kept/,
+    /^ok .*one-backup uses StorageClass kept/,
   ],
-  [claim({}, "data-one-database-0"), slow, /; set database\.bundled\.storageClass\./],
-  [claim({ storageClassName: "gone" }), [], /^fails .*no storage class gone .*\(existing: none\)/],
+  [pvc({}, "data-one-database-0"), slow, /Set database\.bundled\.storageClass\./],
   [
-    claim(),
-    [...both, claim({ storageClassName: "slow" }, "data-one-0", bound)],
-    /the storage class slow/,
+    pvc({ storageClassName: "gone" }),
+    [],
+    /^fails .*StorageClass gone .*not found \(available: none\)/,
   ],
-  [claim(), claim({ storageClassName: "" }, "data-one-0", bound), /^ok .*-0 exists \(Bound\)/],
+  [
+    pvc(),
+    [...both, pvc({ storageClassName: "slow" }, "data-one-0", bound)],
+    /uses StorageClass slow/,
+  ],
+  [pvc(), pvc({ storageClassName: "" }, "data-one-0", bound), /^ok .*-0 exists \(Bound\)/],
   [mounting("datastores", "mine"), [], /^fails .* mine .*storage\.datastores\.existingClaim\./],
-  [mounting("data", "mine"), [], /^fails .*no claim mine in namespace one/],
-  [mounting("data", "mine"), claim({}, "mine", bound), /^ok .*mine exists \(Bound\)/],
+  [mounting("data", "mine"), [], /^fails .*PVC mine was not found in namespace one/],
+  [mounting("data", "mine"), pvc({}, "mine", bound), /^ok .*mine exists \(Bound\)/],
 ]);
 
-const balanced = (protocols: readonly string[], ...ingress: JsonObject[]): JsonObject =>
+const loadBalancer = (protocols: readonly string[], ...ingress: JsonObject[]): JsonObject =>
   objectOf("Service", "one", {
     spec: { type: "LoadBalancer", ports: protocols.map((protocol) => ({ protocol, port: 4124 })) },
     status: { loadBalancer: { ingress } },
   });
-const [tcp, mixed] = [balanced(["TCP"]), balanced(["UDP", "TCP"])];
-const given = (ip: string): JsonObject => balanced(["TCP"], { ip });
+const [tcp, mixed] = [loadBalancer(["TCP"]), loadBalancer(["UDP", "TCP"])];
+const assigned = (ip: string): JsonObject => loadBalancer(["TCP"], { ip });
 
 doctorSays("load balancer", balancerFindings, [
-  [objectOf("Service", "one", { spec: { type: "ClusterIP" } }), [], /^ok .*isn't needed/],
-  [mixed, [], /^ok .*has to accept UDP and TCP in one Service \(one\)/],
+  [objectOf("Service", "one", { spec: { type: "ClusterIP" } }), [], /^ok .*Not needed/],
+  [mixed, [], /^ok .*UDP and TCP in one Service \(one\)/],
   [tcp, [], /^(?!.*UDP)/],
-  [tcp, [given("192.0.2.1"), tcp], /^ok .*: 1 of 2 Services have an address from it\.\n$/],
-  [tcp, [], /^warning .*only `up` shows/],
-  [tcp, tcp, /^warning .*Services without an address: 1;/],
+  [tcp, [assigned("192.0.2.1"), tcp], /^ok .*: 1 of 2 LoadBalancer Services have an address\.\n$/],
+  [tcp, [], /^warning .*only `up` can show/],
+  [tcp, tcp, /^warning .*Services without an address: 1\./],
   [tcp, [], /^warning .*may not list/, { refuses: ["/services", 403, "services is forbidden"] }],
 ]);
 
-it("doctor, load balancer: has a name or a number for each address", () => {
-  const service = balanced(["TCP"], { hostname: "lb.example.net" }, { ip: "192.0.2.1" });
+it("a load balancer's addresses include both hostnames and IP addresses", () => {
+  const service = loadBalancer(["TCP"], { hostname: "lb.example.net" }, { ip: "192.0.2.1" });
   expect(addressesOf(service)).to.deep.equal(["lb.example.net", "192.0.2.1"]);
 });
 
@@ -178,17 +182,17 @@ const node = objectOf("Node", "node1", {
 });
 const service = (spec: JsonObject, port = 22): JsonObject =>
   objectOf("Service", "one", { spec: { ...spec, ports: [{ port }] } });
-const taken = /^warning .*port 22 of one hides the SSH servers of nodes.*\(192\.0\.2\.1\); move/;
+const conflict = /^warning .*Port 22 of Service one shadows .*\(192\.0\.2\.1\)\. Move/;
 
-doctorSays("SSH of the nodes", sshFindings, [
-  [service({ type: "LoadBalancer" }), [node, given("192.0.2.1")], taken],
-  [service({ type: "ClusterIP", externalIPs: ["192.0.2.1"] }), node, taken],
-  [service({ type: "LoadBalancer" }), [node, given("192.0.2.9")], ""],
+doctorSays("SSH port conflicts with nodes", sshFindings, [
+  [service({ type: "LoadBalancer" }), [node, assigned("192.0.2.1")], conflict],
+  [service({ type: "ClusterIP", externalIPs: ["192.0.2.1"] }), node, conflict],
+  [service({ type: "LoadBalancer" }), [node, assigned("192.0.2.9")], ""],
   [service({ type: "ClusterIP", externalIPs: ["192.0.2.9"] }), node, ""],
-  [service({ type: "LoadBalancer" }, 80), [node, given("192.0.2.1")], ""],
+  [service({ type: "LoadBalancer" }, 80), [node, assigned("192.0.2.1")], ""],
 ]);
 
 doctorSays("sysctls", sysctlFindings, [
-  [onNode, [], /^warning .*22 or lower on the node/],
+  [hostNetworkFrontEnd, [], /^warning .*22 or lower on the node/],
   [frontEndOf(), [], ""],
 ]);

@@ -4,15 +4,20 @@ import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { buildOf, objectOf } from "../../../../support/declaredStack";
 
-describe("the way of an image to the cluster", () => {
+describe("checkImageDelivery", () => {
   const cluster = clusterForEach();
 
   for (const [context, runtime, verdict, text] of [
-    ["kind-lab", "containerd://2.1.4", "ok", "`up` hands one:1 to the cluster by kind."],
-    ["docker-desktop", "docker://28.3.0", "ok", "is built on the engine that runs the cluster's"],
-    ["live", "containerd://2.1.4", "warning", "name a registry that both reach"],
+    ["kind-lab", "containerd://2.1.4", "ok", "`up` loads image one:1 into the cluster with kind."],
+    [
+      "docker-desktop",
+      "docker://28.3.0",
+      "ok",
+      "is built on the Docker engine that runs the cluster's",
+    ],
+    ["live", "containerd://2.1.4", "warning", "Set `image.build.registry`"],
   ] as const) {
-    it(`is checked for ${context}`, async () => {
+    it(`reports ${verdict} for the context ${context}`, async () => {
       const status: JsonObject = { nodeInfo: { containerRuntimeVersion: runtime } };
       cluster.objects.push(objectOf("Node", "a", { status }));
       const login = { kubeconfig: {}, context, server: cluster.address };
@@ -23,7 +28,7 @@ describe("the way of an image to the cluster", () => {
     });
   }
 
-  it("needs no word where a registry has it", async () => {
+  it("reports nothing for an image that is pushed", async () => {
     const login = { kubeconfig: {}, context: "live", server: cluster.address };
     const found = await deliveryFindings([buildOf("one:1")], { api: await cluster.api(), login });
     expect(found).to.deep.equal([]);

@@ -7,7 +7,7 @@ import { OpenShift, userRange } from "../../../../support/openShift";
 
 const securityContext = { runAsUser: 9869, fsGroup: 9869 };
 
-describe("a front-end on OpenShift", () => {
+describe("the OpenShift SCC check", () => {
   let cluster: OpenShift;
   beforeEach(async () => {
     cluster = new OpenShift();
@@ -17,21 +17,22 @@ describe("a front-end on OpenShift", () => {
     cluster.stop();
   });
 
-  it("needs the right before its namespace is made, in which no pod can be tried", async () => {
+  it("uses an access review if the namespace doesn't exist yet", async () => {
     const stack = stackOf(frontEndOf({ securityContext }), objectOf("Namespace", "one"));
-    const [, lack] = await namespaceFindings({ api: await cluster.api(), stack });
-    expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([lack?.text]);
-    const [, given = "", group = ""] = /add-scc-to-group (\S+) (\S+)`/.exec(lack?.text ?? "") ?? [];
-    cluster.given.set(given, group);
+    const [, problem] = await namespaceFindings({ api: await cluster.api(), stack });
+    expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([problem?.text]);
+    const [, scc = "", group = ""] =
+      /add-scc-to-group (\S+) (\S+)`/.exec(problem?.text ?? "") ?? [];
+    cluster.given.set(scc, group);
     expect(await namespaceFindings({ api: await cluster.api(), stack })).to.have.lengthOf(1);
     expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([]);
   });
 
-  for (const [title, level, more, constraint] of [
+  for (const [title, level, more, expectedScc] of [
     ["", "restricted", {}, "nonroot-v2"],
-    [" in its node's network", "privileged", { hostNetwork: true }, "privileged"],
+    [" with host networking", "privileged", { hostNetwork: true }, "privileged"],
   ] as const) {
-    it(`is refused${title} as those who make its pods are, until they may do what it says`, async () => {
+    it(`rejects a front-end${title} until the suggested SCC is granted`, async () => {
       const metadata = {
         annotations: { [userRange]: "1000700000/10000" },
         labels: { "pod-security.kubernetes.io/enforce": level },
@@ -41,11 +42,10 @@ describe("a front-end on OpenShift", () => {
       const stack = stackOf(frontEndOf({ securityContext, containers, ...more }));
       const [, pod] = await namespaceFindings({ api: await cluster.api(), stack });
       expect(pod?.verdict).to.equal("fails");
-      const [, given = "", group = ""] =
-        /add-scc-to-group (\S+) (\S+)`/.exec(pod?.text ?? "") ?? [];
-      expect(given).to.equal(constraint);
+      const [, scc = "", group = ""] = /add-scc-to-group (\S+) (\S+)`/.exec(pod?.text ?? "") ?? [];
+      expect(scc).to.equal(expectedScc);
       expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([pod?.text]);
-      cluster.given.set(given, group);
+      cluster.given.set(scc, group);
       const [, after] = await namespaceFindings({ api: await cluster.api(), stack });
       expect(after?.verdict).to.equal("ok");
       expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([]);

@@ -7,7 +7,7 @@ import { buildOf } from "../../../../support/declaredStack";
 import { RegistryStub } from "../../../../support/registryStub";
 import { scratchForEach } from "../../../../support/scratch";
 
-describe("doctor, place of an image", () => {
+describe("parseImageReference", () => {
   const digest = `sha256:${"a".repeat(64)}`;
   for (const [image, host, path, reference] of [
     ["localhost:5000/opennebula:7.4.0", "localhost:5000", "opennebula", "7.4.0"],
@@ -17,56 +17,56 @@ describe("doctor, place of an image", () => {
     ["cloud/one:7", "docker.io", "cloud/one", "7"],
     ["one", "docker.io", "library/one", "latest"],
   ] as const) {
-    it(`is taken from ${image}`, () => {
+    it(`parses ${image}`, () => {
       expect(repositoryOf(image)).to.deep.equal({ host, path, reference });
     });
   }
 });
 
-describe("doctor, registry", () => {
-  const folder = scratchForEach();
+describe("the registry checks", () => {
+  const scratch = scratchForEach();
   let stub: RegistryStub;
   let host: string;
 
   beforeEach(async () => {
     stub = new RegistryStub();
     host = await stub.start();
-    process.env["DOCKER_CONFIG"] = folder.path;
+    process.env["DOCKER_CONFIG"] = scratch.path;
   });
   afterEach(() => {
     stub.stop();
   });
 
-  const pushed = async (): Promise<string> =>
+  const checkPush = async (): Promise<string> =>
     findingLines(
       about("Registry", ...(await pushFindings([buildOf(`${host}/cloud/one:7.4.0`)], []))),
     );
-  const found = async (): Promise<string> =>
+  const checkImage = async (): Promise<string> =>
     findingLines(about("Registry", await imageFinding(`${host}/one:7.4.0`)));
   const logIn = (password: string): void => {
     const auth = Buffer.from(`me:${password}`).toString("base64");
-    folder.write("config.json", JSON.stringify({ auths: { [host]: { auth } } }));
+    scratch.write("config.json", JSON.stringify({ auths: { [host]: { auth } } }));
   };
 
-  for (const [login, password, uploads, said] of [
-    ["none", "", 202, /^ok {7}Registry: .* accepts a push to cloud\/one\.\n$/],
-    ["none", "", 404, /^fails .*refuses a push to cloud\/one \(404 Not Found\); create/],
+  for (const [login, password, uploads, pattern] of [
+    ["none", "", 202, /^ok {7}Registry: .* accepts pushes to cloud\/one\.\n$/],
+    ["none", "", 404, /^fails .*rejects pushes to cloud\/one \(404 Not Found\)\. Create/],
     ["bearer", "right", 202, /^ok /],
-    ["bearer", "wrong", 202, /^fails .*run docker login .* as a user who may push/],
+    ["bearer", "wrong", 202, /^fails .*Run docker login .* as a user with push access/],
     ["basic", "right", 202, /^ok /],
-    ["basic", "", 202, /^warning .*needs a login; .*image\.build\.username/],
+    ["basic", "", 202, /^warning .*requires authentication.*image\.build\.username/],
   ] as const) {
-    it(`answers a push with login "${login}", password "${password}": ${said.source}`, async () => {
+    it(`handle a push with auth "${login}", password "${password}" and upload status ${uploads}`, async () => {
       Object.assign(stub, { login, uploads });
       if (password !== "") logIn(password);
-      expect(await pushed()).to.match(said);
+      expect(await checkPush()).to.match(pattern);
     });
   }
 
-  it("begins an upload and takes it back, by a token for this repository and this deed", async () => {
+  it("start and cancel an upload, with a token scoped to the repository and action", async () => {
     stub.login = "bearer";
     logIn("right");
-    await pushed();
+    await checkPush();
     const upload = "/v2/cloud/one/blobs/uploads/";
     expect(stub.requests).to.deep.equal([
       `POST ${upload}`,
@@ -76,57 +76,57 @@ describe("doctor, registry", () => {
     ]);
   });
 
-  it("keeps the login from another server on which an upload goes on", async () => {
+  it("don't send the credentials to another server that continues the upload", async () => {
     const other = new RegistryStub();
     stub.login = "basic";
     stub.location = `http://${await other.start()}/elsewhere`;
     logIn("right");
-    expect(await pushed()).to.match(/^ok /);
+    expect(await checkPush()).to.match(/^ok /);
     other.stop();
     expect(stub.logins).to.have.length(1);
     expect(other.requests).to.deep.equal(["DELETE /elsewhere"]);
     expect(other.logins).to.deep.equal([]);
   });
 
-  it("keeps the login from a server without TLS, unless the registry has none itself", () => {
+  it("don't send the credentials to a token server without TLS, unless the registry is insecure", () => {
     const challenge = (scheme: string): string =>
       `Bearer realm="${scheme}://auth.example.net/token",service="registry"`;
-    const address = "https://auth.example.net/token?service=registry";
-    expect(tokenServer(challenge("https"), false).href).to.equal(address);
+    const url = "https://auth.example.net/token?service=registry";
+    expect(tokenServer(challenge("https"), false).href).to.equal(url);
     expect(tokenServer(challenge("http"), true).protocol).to.equal("http:");
     expect(() => tokenServer(challenge("http"), false)).to.throw("without TLS");
   });
 
-  it("fails where it isn't reached", async () => {
+  it("fail if the registry is unreachable", async () => {
     stub.stop();
-    expect(await pushed()).to.match(/^fails .*can't be reached .*ECONNREFUSED/);
+    expect(await checkPush()).to.match(/^fails .*Can't reach .*ECONNREFUSED/);
   });
 
-  it("isn't AirPlay, which has its port on a Mac", async () => {
+  it("recognize the macOS AirPlay Receiver on the registry's port", async () => {
     stub.server
       .removeAllListeners("request")
       .on("request", (_request, response: ServerResponse) => {
         response.writeHead(403, { server: "AirTunes/870.14.1" }).end();
       });
-    expect(await pushed()).to.match(/^fails .* is this Mac's AirPlay, .* such as 5001/);
-    expect(await found()).to.match(/^fails .* is this Mac's AirPlay/);
+    expect(await checkPush()).to.match(/^fails .* macOS AirPlay Receiver, .* such as 5001/);
+    expect(await checkImage()).to.match(/^fails .* macOS AirPlay Receiver/);
   });
 
-  it("isn't asked about an image that isn't pushed", async () => {
+  it("skip an image that isn't pushed", async () => {
     expect(await pushFindings([buildOf(`${host}/one:7`, false)], [])).to.deep.equal([]);
     expect(stub.requests).to.deep.equal([]);
   });
 
-  it("has the image that the stack names, or not", async () => {
-    expect(await found()).to.match(/^fails .*push it, or correct image\.reference/);
+  it("report whether the referenced image exists", async () => {
+    expect(await checkImage()).to.match(/^fails .*Push it, or correct image\.reference/);
     stub.images.push("7.4.0");
-    expect(await found()).to.match(/^ok .* exists/);
+    expect(await checkImage()).to.match(/^ok .* exists/);
   });
 
-  it("shows it to the nodes, for all that is known", async () => {
+  it("only warn if the image can't be checked, because the nodes may have access", async () => {
     stub.login = "basic";
-    expect(await found()).to.match(/^warning .*image\.pullSecrets/);
+    expect(await checkImage()).to.match(/^warning .*image\.pullSecrets/);
     stub.stop();
-    expect(await found()).to.match(/^warning .*can't be reached from here/);
+    expect(await checkImage()).to.match(/^warning .*Can't reach .* from here/);
   });
 });

@@ -5,89 +5,92 @@ import { type JsonObject, objectAt } from "../../../../../../cli/lib/util/json";
 import { ApiStub } from "../../../../../support/apiStub";
 import { frontEndOf } from "../../../../../support/declaredStack";
 
-/** A cluster that notes who makes pods. */
-class Observed extends ApiStub {
-  readonly makers: string[] = [];
-  mayActAs = true;
-  refusesBare = false;
-  /** What Pod Security says of what a mesh adds. */
-  forbids: string | undefined;
+/** A fake API server that records the user of each request. */
+class AdmissionStub extends ApiStub {
+  readonly users: string[] = [];
+  allowsImpersonation = true;
+  rejectsBarePods = false;
+  /** The message with which every pod is rejected. */
+  rejection: string | undefined;
 
   protected override answer(
     request: IncomingMessage,
     response: ServerResponse,
     body: string,
   ): void {
-    const maker = String(request.headers["impersonate-user"] ?? "me");
-    this.makers.push(maker.split(":").at(-1) ?? "");
-    this.refuses = () =>
-      maker !== "me" && !this.mayActAs
-        ? { code: 403, message: 'User "me" cannot impersonate resource "serviceaccounts"' }
-        : this.refusesBare && body !== "" && !body.includes("ownerReferences")
-          ? {
-              code: 403,
-              message: "admission webhook denied the request: Bare Pods are not allowed",
-            }
-          : this.forbids === undefined || body === ""
-            ? undefined
-            : { code: 403, message: this.forbids };
+    const user = String(request.headers["impersonate-user"] ?? "me");
+    this.users.push(user.split(":").at(-1) ?? "");
+    const message = this.getRejection(user, body);
+    this.refuses = () => (message === undefined ? undefined : { code: 403, message });
     super.answer(request, response, body);
+  }
+
+  private getRejection(user: string, body: string): string | undefined {
+    if (user !== "me" && !this.allowsImpersonation) {
+      return 'User "me" cannot impersonate resource "serviceaccounts"';
+    }
+    if (body === "") return undefined;
+    return this.rejectsBarePods && !body.includes("ownerReferences")
+      ? "admission webhook denied the request: Bare Pods are not allowed"
+      : this.rejection;
   }
 }
 
-describe("the dry run of a pod", () => {
-  const cluster = new Observed();
+describe("the pod admission check", () => {
+  const cluster = new AdmissionStub();
   beforeEach(() => cluster.start());
   afterEach(() => {
     cluster.stop();
-    cluster.makers.length = 0;
-    cluster.mayActAs = true;
+    cluster.users.length = 0;
+    cluster.allowsImpersonation = true;
   });
 
-  it("is made as the controller that makes the real one, which owns it", async () => {
+  it("impersonates the StatefulSet controller and sets an owner reference", async () => {
     const { verdict } = await podFinding(await cluster.api(), "one", frontEndOf());
     expect(verdict).to.equal("ok");
-    expect(new Set(cluster.makers)).to.deep.equal(new Set(["statefulset-controller"]));
+    expect(new Set(cluster.users)).to.deep.equal(new Set(["statefulset-controller"]));
     expect(cluster.bodies.join("")).to.match(/"ownerReferences":\[\{[^}]*"kind":"StatefulSet"/);
   });
 
-  it("is made as the user who may not act for others", async () => {
-    cluster.mayActAs = false;
+  it("falls back to the current user without permission to impersonate", async () => {
+    cluster.allowsImpersonation = false;
     const { verdict } = await podFinding(await cluster.api(), "one", frontEndOf());
-    expect([verdict, cluster.makers.at(-1)]).to.deep.equal(["ok", "me"]);
+    expect([verdict, cluster.users.at(-1)]).to.deep.equal(["ok", "me"]);
   });
 
-  it("says nothing of a policy against bare pods, since `up` makes Jobs of them then", async () => {
+  it("ignores a policy against bare pods, because `up` then uses Jobs", async () => {
     const api = await cluster.api();
-    cluster.refusesBare = true;
+    cluster.rejectsBarePods = true;
     expect(
       await bareFindings(api, "one", [{ metadata: { name: "one-trial" }, spec: {} }]),
     ).to.deep.equal([]);
-    expect(cluster.makers.at(-1)).to.equal("job-controller");
-    cluster.refusesBare = false;
+    expect(cluster.users.at(-1)).to.equal("job-controller");
+    cluster.rejectsBarePods = false;
   });
 
-  it("shows the proxy that a mesh adds, and how to keep it out", async () => {
+  it("reports an injected mesh sidecar, and how to opt out", async () => {
     cluster.grows = (pod: JsonObject) => ({
       ...pod,
       spec: { ...objectAt(pod, "spec"), initContainers: [{ name: "istio-proxy" }] },
     });
     const { text } = await podFinding(await cluster.api(), "one", frontEndOf());
-    expect(text).to.contain('write `labels: { sidecar.istio.io/inject: "false" }`');
+    expect(text).to.contain('Set `labels: { sidecar.istio.io/inject: "false" }`');
   });
 
-  it("leads to limits where a LimitRange gives less than containers ask for", async () => {
-    cluster.forbids = 'Invalid value: "512Mi": must be less than or equal to memory limit of 256Mi';
-    const { text } = await podFinding(await cluster.api(), "one", frontEndOf());
-    cluster.forbids = undefined;
+  it("suggests containerLimits if a LimitRange's default is below the requests", async () => {
+    cluster.rejection =
+      'Invalid value: "512Mi": must be less than or equal to memory limit of 256Mi';
+    const { code, text } = await podFinding(await cluster.api(), "one", frontEndOf());
+    cluster.rejection = undefined;
+    expect(code).to.equal("PolicyRejection");
     expect(text).to.contain('such as `containerLimits: { cpu: "2", memory: 2Gi }`');
   });
 
-  it("says the same where Pod Security forbids what the mesh adds", async () => {
-    cluster.forbids = 'violates PodSecurity "restricted": capabilities (container "istio-init")';
+  it("suggests the opt-out if Pod Security rejects a mesh's init container", async () => {
+    cluster.rejection = 'violates PodSecurity "restricted": capabilities (container "istio-init")';
     const { verdict, text } = await podFinding(await cluster.api(), "one", frontEndOf());
-    cluster.forbids = undefined;
+    cluster.rejection = undefined;
     expect(verdict).to.equal("fails");
-    expect(text).to.match(/Pod Security forbids; write `labels: .*istio.io.inject: "false" }`\.$/);
+    expect(text).to.match(/Pod Security forbids\. Set `labels: .*istio.io.inject: "false" }`\.$/);
   });
 });

@@ -6,19 +6,19 @@ import { objectOf, stackOf } from "../../../../../support/declaredStack";
 const quota =
   'services "one" is forbidden: exceeded quota: team, requested: services.loadbalancers=1';
 
-describe("limits of a cluster", () => {
+describe("the quota check", () => {
   const cluster = clusterForEach();
 
-  for (const [message, told] of [
-    [quota, ["the cluster refuses the Service one: "]],
+  for (const [message, expected] of [
+    [quota, [`rejects Service one: ${quota}`]],
     ["the server is busy", []],
   ] as const) {
-    it(`are ${told.length === 0 ? "not " : ""}met by: ${message}`, async () => {
+    it(`${expected.length === 0 ? "ignores" : "reports"} the rejection: ${message}`, async () => {
       cluster.refuses = (request) =>
         request.startsWith("PATCH") ? { code: 403, message } : undefined;
       const texts = await beyondLimits(await cluster.api(), stackOf(objectOf("Service", "one")));
-      expect(texts).to.have.length(told.length);
-      for (const [index, words] of told.entries()) expect(texts[index]).to.contain(words);
+      expect(texts).to.have.length(expected.length);
+      for (const [index, fragment] of expected.entries()) expect(texts[index]).to.contain(fragment);
     });
   }
 });

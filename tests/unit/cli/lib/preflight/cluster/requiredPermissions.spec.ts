@@ -6,53 +6,55 @@ import {
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { objectOf, resourceOf, stackOf } from "../../../../../support/declaredStack";
 
-describe("doctor, rights that a stack needs", () => {
-  const kept = { type: "kubernetes:core/v1:PersistentVolumeClaimPatch" };
-  const looked = { existing: true, type: "kubernetes:core/v1:ConfigMap" };
+describe("listRequiredPermissions", () => {
+  const patch = { type: "kubernetes:core/v1:PersistentVolumeClaimPatch" };
+  const read = { existing: true, type: "kubernetes:core/v1:ConfigMap" };
   for (const [title, resource, kind, verbs] of [
     [
-      "to all objects of a kind where Pulumi names one",
+      "access to all objects of the kind for an auto-named object",
       resourceOf(objectOf("ConfigMap", "one-settings-0a1b2c3d"), { isUnnamed: true }),
       "ConfigMap",
       "create, get, patch, delete",
     ],
     [
-      "to an object with a name of its own",
+      "access by name for an explicitly named object",
       resourceOf(objectOf("Service", "one")),
       "Service",
       "create, get one, patch one, delete one, list, watch",
     ],
     [
-      "not to delete what is kept",
-      resourceOf(objectOf("PersistentVolumeClaim", "data-one-0"), kept),
+      "no delete permission for a patch",
+      resourceOf(objectOf("PersistentVolumeClaim", "data-one-0"), patch),
       "PersistentVolumeClaim",
       "create, get data-one-0, patch data-one-0",
     ],
     [
-      "to see what the provider waits for",
+      "list and watch on the objects that the provider awaits",
       resourceOf(objectOf("StatefulSet", "one")),
       "Pod",
       "list, watch",
     ],
-    ["to read what is only looked up", resourceOf({}, looked), "ConfigMap", "get"],
+    ["only get for a resource that is read", resourceOf({}, read), "ConfigMap", "get"],
   ] as const) {
-    it(`are those ${title}`, () => {
-      const rights = neededRights({ resources: [resource], images: [], provider: {} });
-      const own = rights.filter((right) => right.kind === kind);
-      const said = own.map(({ verb, name }) => (name === undefined ? verb : `${verb} ${name}`));
-      expect(said.join(", ")).to.equal(verbs);
+    it(`requires ${title}`, () => {
+      const permissions = neededRights({ resources: [resource], images: [], provider: {} });
+      const matching = permissions.filter((permission) => permission.kind === kind);
+      const actual = matching.map(({ verb, name }) =>
+        name === undefined ? verb : `${verb} ${name}`,
+      );
+      expect(actual.join(", ")).to.equal(verbs);
     });
   }
 });
 
-describe("doctor, rights that a stack gives", () => {
-  it("are those of its Roles, one by one", () => {
+describe("listGrantedPermissions", () => {
+  it("expands a Role's rules to one permission per verb", () => {
     const rules: JsonObject[] = [
       { apiGroups: [""], resources: ["configmaps"], resourceNames: ["r"], verbs: ["get", "patch"] },
       { apiGroups: [""], resources: ["events"], verbs: ["create"] },
     ];
-    const given = givenRights(stackOf(objectOf("Role", "one-hypervisors", { rules })));
-    expect(given.map(({ verb, resource, name }) => [verb, resource, name])).to.deep.equal([
+    const granted = givenRights(stackOf(objectOf("Role", "one-hypervisors", { rules })));
+    expect(granted.map(({ verb, resource, name }) => [verb, resource, name])).to.deep.equal([
       ["get", "configmaps", "r"],
       ["patch", "configmaps", "r"],
       ["create", "events", undefined],

@@ -5,7 +5,7 @@ import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../../support/declaredStack";
 
 const labels = (component: string): JsonObject => ({ "app.kubernetes.io/component": component });
-const podOf = (component: string): JsonObject => ({
+const workloadSpec = (component: string): JsonObject => ({
   template: { metadata: { labels: labels(component) }, spec: {} },
 });
 
@@ -14,50 +14,55 @@ function policy(name: string, policyTypes: string[], more: JsonObject = {}): Jso
 }
 
 const both = ["Ingress", "Egress"];
-const closing = policy("default-deny", both);
+const defaultDeny = policy("default-deny", both);
 const frontEnd = { matchLabels: labels("front-end") };
-const own = policy("one", ["Ingress"], { podSelector: frontEnd, ingress: [{ from: [] }] });
+const accessPolicy = policy("one", ["Ingress"], { podSelector: frontEnd, ingress: [{ from: [] }] });
 const rule = (port: Json): JsonObject => ({ ports: [{ port }] });
 
-describe("a namespace whose policies close everything", () => {
+describe("findBlockedTraffic", () => {
   const cluster = clusterForEach();
-  const [inwards, outwards] = ["lets nobody reach the front-end", "doesn't let the pods out"];
+  const [ingress, egress] = ["blocks all ingress to the front-end", "blocks egress"];
 
-  for (const [title, there, declared, told] of [
-    ["has two remedies", [closing], [], [inwards, outwards]],
-    ["is open to others with `access`", [closing], [own], [outwards]],
+  for (const [title, live, desired, expected] of [
+    ["reports both directions of a default-deny policy", [defaultDeny], [], [ingress, egress]],
+    ["accepts the stack's ingress policy from `access`", [defaultDeny], [accessPolicy], [egress]],
     [
-      "still closes its Jobs",
-      [closing, policy("a", ["Egress"], { podSelector: frontEnd, egress: [{}] })],
-      [own],
-      [outwards],
+      "reports egress that is allowed for the front-end but not its Jobs",
+      [defaultDeny, policy("a", ["Egress"], { podSelector: frontEnd, egress: [{}] })],
+      [accessPolicy],
+      [egress],
     ],
     [
-      "may let them ask for names",
-      [closing, policy("dns", ["Egress"], { egress: [rule(53)] })],
-      [own],
-      [outwards],
+      "reports egress that is limited to DNS",
+      [defaultDeny, policy("dns", ["Egress"], { egress: [rule(53)] })],
+      [accessPolicy],
+      [egress],
     ],
-    ["may let them out", [closing, policy("out", ["Egress"], { egress: [rule(6443)] })], [own], []],
     [
-      "is one with such a policy",
+      "accepts a policy that allows other egress",
+      [defaultDeny, policy("out", ["Egress"], { egress: [rule(6443)] })],
+      [accessPolicy],
+      [],
+    ],
+    [
+      "ignores a policy that selects other pods",
       [policy("a", both, { podSelector: { matchLabels: { app: "b" } } })],
       [],
       [],
     ],
-    ["isn't one without policies", [], [], []],
+    ["reports nothing without policies", [], [], []],
   ] as const) {
     it(title, async () => {
-      cluster.objects.splice(0, cluster.objects.length, ...there, ...declared);
-      const sets = objectOf("StatefulSet", "one", { spec: podOf("front-end") });
+      cluster.objects.splice(0, cluster.objects.length, ...live, ...desired);
+      const statefulSet = objectOf("StatefulSet", "one", { spec: workloadSpec("front-end") });
       const stack = stackOf(
-        sets,
-        objectOf("Job", "one-start", { spec: podOf("start") }),
-        ...declared,
+        statefulSet,
+        objectOf("Job", "one-start", { spec: workloadSpec("start") }),
+        ...desired,
       );
       const found = await closedConnections(await cluster.api(), stack);
-      expect(found).to.have.length(told.length);
-      for (const [index, words] of told.entries()) expect(found[index]).to.contain(words);
+      expect(found).to.have.length(expected.length);
+      for (const [index, fragment] of expected.entries()) expect(found[index]).to.contain(fragment);
     });
   }
 });
