@@ -1,59 +1,61 @@
 import { keptGenerations } from "../credentials";
+import { GuardError } from "../util";
 import { errorMessage, type Inputs, isSameAt, valueAt } from "../validation";
 import { generationsIn } from "./keyRotation";
 import { hasFailed } from "./lastDeployment";
 
 const generations = "backupPasswordGenerations";
 
-/** Fails an update after which nobody may have a password that opens the backups, at preview already. */
+/** Rejects an update that could lose the only password that decrypts the backups. */
 export function checkBackupPassword(inputs: Inputs): void {
-  checkMade(inputs);
+  checkGeneratedPassword(inputs);
   const { oldInputs, newInputs, oldOutputs } = inputs;
-  const [before, after] = [oldInputs, newInputs].map((one) => valueAt(one, ["backup"]));
-  const former = valueAt(before, ["password"]);
-  if (former === undefined || after === undefined) return;
-  // Another place has no backups yet, or others.
+  const [before, after] = [oldInputs, newInputs].map((args) => valueAt(args, ["backup"]));
+  const previous = valueAt(before, ["password"]);
+  if (previous === undefined || after === undefined) return;
+  // Another repository is empty, or has unrelated backups.
   if (isSameAt(["repository"], before, after) === false) return;
   const next = valueAt(after, ["password"]);
   if (next === undefined) {
-    throw new Error(
-      "backup.password: is left out, and the backups have it; leave it in, or name another `backup.repository` too.",
+    throw new GuardError(
+      "BackupPasswordRemoved",
+      "backup.password: can't be removed, because the existing backups are encrypted with it. Keep it, or also change `backup.repository`.",
     );
   }
-  const [last, given] = [oldInputs, newInputs].map(formerIn);
-  const isOther = (one: unknown): boolean => isSameAt([], former, one) === false;
-  const isTakenBack = isSameAt([], last, next) !== false;
-  if (isOther(next) && isOther(given) && !isTakenBack) {
-    throw new Error(
-      "backup.password: is another one, and the backups have the last one; give that in keyRotation.formerBackupPassword until a backup was made.",
+  const [oldFallback, newFallback] = [oldInputs, newInputs].map((args) =>
+    valueAt(args, ["keyRotation", "formerBackupPassword"]),
+  );
+  const isNew = (password: unknown): boolean => isSameAt([], previous, password) === false;
+  const isReverted = isSameAt([], oldFallback, next) !== false;
+  if (isNew(next) && isNew(newFallback) && !isReverted) {
+    throw new GuardError(
+      "BackupPasswordChanged",
+      "backup.password: has changed, but the existing backups are encrypted with the previous password. Set `keyRotation.formerBackupPassword` to that password until the next backup has completed.",
     );
   }
-  if (last === undefined || given !== undefined || isTakenBack || !hasFailed(oldOutputs)) return;
-  throw new Error(
-    "keyRotation.formerBackupPassword: is left out, and the last update didn't finish, so that only this password may open the backups; deploy it once more first.",
+  const isFallbackRemoved = oldFallback !== undefined && newFallback === undefined;
+  if (!isFallbackRemoved || isReverted || !hasFailed(oldOutputs)) return;
+  throw new GuardError(
+    "BackupPasswordRotationUnfinished",
+    "keyRotation.formerBackupPassword: can't be removed yet. The last update didn't finish, so it may be the only password that decrypts the backups. Deploy with it once more first.",
   );
 }
 
-function formerIn(inputs: unknown): unknown {
-  return valueAt(inputs, ["keyRotation", "formerBackupPassword"]);
-}
-
-/** The stack has a generated password as long as its number isn't far behind. */
-function checkMade({ oldInputs, newInputs }: Inputs): void {
-  const [before = [], after = []] = [oldInputs, newInputs].map((one) =>
-    generationsIn(one, generations),
-  );
+/** Checks a change of the generations. The stack keeps a generated password only while its number is recent. */
+function checkGeneratedPassword({ oldInputs, newInputs }: Inputs): void {
+  const before = generationsIn(oldInputs, generations);
+  const after = generationsIn(newInputs, generations);
   const property = `keyRotation.${generations}`;
-  const forgotten = before.find((one) => !keptGenerations(after).includes(one));
-  if (forgotten !== undefined) {
+  const dropped = before.find((generation) => !keptGenerations(after).includes(generation));
+  if (dropped !== undefined) {
     const next = Math.max(...before) + 1;
-    const violation = `would have the stack forget the password ${String(forgotten)}, which may open backups; leave ${JSON.stringify(before)}, or go on with ${JSON.stringify([next, ...before.slice(0, 1)])}.`;
-    throw new Error(errorMessage(property, after, violation));
+    const violation = `would delete password ${dropped} from the stack, but backups may be encrypted with it. Keep ${JSON.stringify(before)}, or continue with ${JSON.stringify([next, ...before.slice(0, 1)])}.`;
+    throw new GuardError("BackupPasswordDropped", errorMessage(property, after, violation));
   }
   const backup = valueAt(newInputs, ["backup"]);
-  const isMade = backup !== undefined && valueAt(backup, ["password"]) === undefined;
-  if (isMade || after.every((one) => before.includes(one))) return;
+  const isGenerated = backup !== undefined && valueAt(backup, ["password"]) === undefined;
+  if (isGenerated || after.every((generation) => before.includes(generation))) return;
   const violation =
-    "changes no password, since `backup` has no generated one; leave it as it is, and for a password of your own, use formerBackupPassword.";
-  throw new Error(errorMessage(property, after, violation));
+    "has no effect, because `backup` has no generated password. Revert it. To rotate a custom password, use `keyRotation.formerBackupPassword`.";
+  throw new GuardError("RotationHasNoEffect", errorMessage(property, after, violation));
 }

@@ -1,6 +1,8 @@
+import { GuardError } from "../util";
 import { type Inputs, isSameAt, valueAt } from "../validation";
+import { isSet } from "./lastDeployment";
 
-/** Volumes whose claims the component makes, by their arguments. */
+/** Input paths of the volumes whose PVCs the component creates. */
 const volumes = [
   ["storage"],
   ["storage", "datastores"],
@@ -10,35 +12,31 @@ const volumes = [
 ] as const;
 
 /**
- * Fails an update that asks for another class or access mode of a volume, at preview already. No claim can change them: a retained one would
- * stop the update half-way, and one that goes with `destroy` would be replaced.
+ * Rejects changing the StorageClass or access mode of a volume. Both are immutable, so a retained PVC would fail the
+ * update halfway, and a deletable PVC would be replaced.
  */
 export function checkClaimChange({ oldInputs, newInputs }: Inputs): void {
-  // There, each volume is another one.
+  // All PVCs are new in another namespace.
   if (isSameAt(["namespace"], oldInputs, newInputs) === false) return;
-  const isToGo = valueAt(oldInputs, ["storage", "retain"]) === false;
+  const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;
   for (const path of volumes) {
     const [before, after] = [oldInputs, newInputs].map((inputs) => valueAt(inputs, path));
-    const isMade = [before, after].every(
-      (one) => (path.length === 1 || isGiven(one)) && !isGiven(valueAt(one, ["existingClaim"])),
+    const isManaged = [before, after].every(
+      (volume) => (path.length === 1 || isSet(volume)) && !isSet(volume, "existingClaim"),
     );
     const changed = ["storageClass", "accessMode"].find((field) => {
-      const [former, next] = [before, after].map((one) => valueAt(one, [field]) ?? defaults[field]);
-      // A claim without a class gets the cluster's own, which somebody may name later.
-      const isKnown = isGiven(former) && isGiven(next);
-      // The update itself checks a value that the preview doesn't know.
-      return isSameAt([], former, next) === false && (isToGo || isKnown);
+      const [from, to] = [before, after].map((args) => valueAt(args, [field]) ?? defaults[field]);
+      // A PVC without a class gets the cluster's default, which the user may set explicitly later.
+      const isExplicit = isSet(from) && isSet(to);
+      // A value that is unknown in the preview is checked again in the update.
+      return isSameAt([], from, to) === false && (isDeletable || isExplicit);
     });
-    if (!isMade || changed === undefined) continue;
-    const place = path.join(".");
-    throw new Error(
-      `${place}.${changed}: can't change on a volume that is there, and \`up\` deletes none; leave it as it was. To have another volume, copy the data there first.`,
+    if (!isManaged || changed === undefined) continue;
+    throw new GuardError(
+      "ImmutableVolumeField",
+      `${path.join(".")}.${changed}: can't be changed on an existing volume, and \`up\` never deletes volumes. Revert the change. To use another volume, copy the data to it first.`,
     );
   }
 }
 
 const defaults: Readonly<Record<string, unknown>> = { accessMode: "ReadWriteOnce" };
-
-function isGiven(value: unknown): boolean {
-  return value !== undefined && value !== null;
-}

@@ -1,6 +1,7 @@
 import { claimName } from "../kubernetes";
+import { GuardError } from "../util";
 import { type Inputs, isSameAt, valueAt } from "../validation";
-import { hasFailed } from "./lastDeployment";
+import { hasFailed, isSet } from "./lastDeployment";
 
 /** The arguments of a hook, and the PVCs that may be removed because they were never bound. */
 export interface RemovalInputs extends Inputs {
@@ -13,73 +14,67 @@ export function listRemovableClaims(frontEnd: string): string[] {
 }
 
 /**
- * Fails an update by which a front-end could lose its namespace or a volume, at preview already: Pulumi deletes what leaves the
- * program as `destroy` does. After an update that failed, nobody knows which of them `storage.retain` protects.
+ * Rejects an update that could delete the namespace or a volume: Pulumi deletes resources that leave the program, as
+ * `destroy` does. After a failed update, it is unknown which of them `storage.retain` protects.
  */
 export function checkDataRemoval(inputs: RemovalInputs): void {
   const { oldInputs, oldOutputs } = inputs;
-  const isToGo = valueAt(oldInputs, ["storage", "retain"]) === false;
-  if (!isToGo && !hasFailed(oldOutputs)) return;
-  const [property, what] = leftIn(inputs) ?? [];
-  if (property === undefined || what === undefined) return;
-  throw new Error(
-    isToGo
-      ? `${property}: this change would delete ${what}, since the last deployment had \`storage.retain: false\`, and only \`destroy\` deletes data. To keep it, deploy \`storage.retain: true\` first, with nothing else changed, and this change afterwards; to begin anew, run \`destroy\` first.`
-      : `${property}: this change could delete ${what}, since the last update didn't finish. Deploy that once more without this change; if this front-end has never run, run \`destroy\` first.`,
+  const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;
+  if (!isDeletable && !hasFailed(oldOutputs)) return;
+  const { property, description } = findRemovedData(inputs) ?? {};
+  if (property === undefined || description === undefined) return;
+  throw new GuardError(
+    isDeletable ? "DataWouldBeDeleted" : "DataMayBeDeleted",
+    isDeletable
+      ? `${property}: this change would delete ${description}, because the last deployment had \`storage.retain: false\`. Only \`destroy\` may delete data. To keep the data, first deploy \`storage.retain: true\` with no other change. To start over, run \`destroy\` first.`
+      : `${property}: this change could delete ${description}, because the last update didn't finish. Repeat that update without this change first. If the front-end has never run, run \`destroy\` first.`,
   );
 }
 
-/** The first argument by which something with data leaves the program, and what that is. */
-function leftIn({
-  name = "",
-  oldInputs,
-  newInputs,
-  oldOutputs,
-  unboundClaims = [],
-}: RemovalInputs): readonly string[] | undefined {
-  // A front-end that is renamed by an alias had its namespace from the former name.
-  const former = valueAt(oldInputs, ["namespace"]) ?? valueAt(oldOutputs, ["namespace"]) ?? name;
+/** Returns the first changed input that removes a resource with data, and a description of that resource. */
+function findRemovedData(
+  inputs: RemovalInputs,
+): { property: string; description: string } | undefined {
+  const { name = "", oldInputs, newInputs, oldOutputs, unboundClaims = [] } = inputs;
+  // A front-end that is renamed with an alias got its default namespace from the previous name.
+  const previous = valueAt(oldInputs, ["namespace"]) ?? valueAt(oldOutputs, ["namespace"]) ?? name;
   const next = valueAt(newInputs, ["namespace"]) ?? name;
-  const isManaged = makesNamespace(oldInputs);
-  const all = isManaged ? "the data volume, and the namespace around it" : "the data volume";
-  if (isSameAt([], former, next) === false) return ["namespace", all];
-  if (isManaged && !makesNamespace(newInputs)) return ["createNamespace", all];
-  const lost = volumes.find(
-    ({ isOwn, getClaimName }) =>
-      isOwn(oldInputs) && !isOwn(newInputs) && !unboundClaims.includes(getClaimName(name)),
+  const isManaged = createsNamespace(oldInputs);
+  const description = isManaged ? "the data volume and its namespace" : "the data volume";
+  if (isSameAt([], previous, next) === false) return { property: "namespace", description };
+  if (isManaged && !createsNamespace(newInputs)) {
+    return { property: "createNamespace", description };
+  }
+  return volumes.find(
+    ({ isCreated, getClaimName }) =>
+      isCreated(oldInputs) && !isCreated(newInputs) && !unboundClaims.includes(getClaimName(name)),
   );
-  return lost && [lost.property, lost.what];
 }
 
-function makesNamespace(inputs: unknown): boolean {
+function createsNamespace(inputs: unknown): boolean {
   return valueAt(inputs, ["createNamespace"]) !== false;
 }
 
-/** Volumes whose claims the component makes, unless the user names one. */
+/** Volumes whose PVCs the component creates, unless the user supplies one. */
 const volumes = [
   {
     property: "storage.existingClaim",
     getClaimName: (name: string) => claimName(name),
-    what: "the data volume",
-    isOwn: (inputs: unknown) => !isGiven(inputs, "storage", "existingClaim"),
+    description: "the data volume",
+    isCreated: (inputs: unknown) => !isSet(inputs, "storage", "existingClaim"),
   },
   {
     property: "storage.datastores.existingClaim",
     getClaimName: (name: string) => `${name}-datastores`,
-    what: "the volume with images and disks",
-    isOwn: (inputs: unknown) =>
-      isGiven(inputs, "storage", "datastores") &&
-      !isGiven(inputs, "storage", "datastores", "existingClaim"),
+    description: "the datastores volume",
+    isCreated: (inputs: unknown) =>
+      isSet(inputs, "storage", "datastores") &&
+      !isSet(inputs, "storage", "datastores", "existingClaim"),
   },
   {
     property: "database",
     getClaimName: (name: string) => claimName(`${name}-database`),
-    what: "the volume of `database.bundled`",
-    isOwn: (inputs: unknown) => isGiven(inputs, "database", "bundled"),
+    description: "the volume of `database.bundled`",
+    isCreated: (inputs: unknown) => isSet(inputs, "database", "bundled"),
   },
 ];
-
-function isGiven(inputs: unknown, ...path: readonly string[]): boolean {
-  const value = valueAt(inputs, path);
-  return value !== undefined && value !== null;
-}

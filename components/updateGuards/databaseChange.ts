@@ -1,3 +1,4 @@
+import { GuardError } from "../util";
 import { type Inputs, valueAt } from "../validation";
 import {
   databaseOf,
@@ -8,38 +9,37 @@ import {
   sqlite,
 } from "./lastDeployment";
 
-/** Fails an update that would lose the content of SQLite. For other changes it returns a warning. */
-export function checkDatabaseChange({
-  oldInputs,
-  newInputs,
-  oldOutputs,
-}: Inputs): string | undefined {
+/** Rejects a database change that would lose the data in SQLite. Returns a warning for other database changes. */
+export function checkDatabaseChange(inputs: Inputs): string | undefined {
+  const { oldInputs, newInputs, oldOutputs } = inputs;
   const [from, to] = [databaseOf(oldInputs), databaseOf(newInputs)];
   if (from === to || hasFailed(oldOutputs)) return undefined;
   if (from !== sqlite && isServerUnknown(newInputs)) return undefined;
   if (hasOtherVolume(oldInputs, newInputs)) return undefined;
-  // Members copy each other's databases, and SQLite's isn't a server's.
-  const replicas = Math.max(replicasOf(oldInputs), replicasOf(newInputs));
+  // Replicas copy each other's databases, which doesn't work between SQLite and a database server.
+  const replicas = Math.max(getReplicas(oldInputs), getReplicas(newInputs));
   if (replicas > 1 && [from, to].includes(sqlite)) {
-    throw new Error(
-      `database: ${to} takes the place of ${from}, and with replicas: ${replicas} all of them need the same kind at any time; change it in an update of its own, with \`replicas: 1\` before and after.`,
+    throw new GuardError(
+      "DatabaseChangeWithReplicas",
+      `database: can't switch from ${from} to ${to} with \`replicas: ${replicas}\`, because all replicas must use the same kind of database at all times. Switch in a separate update, with \`replicas: 1\` before and after.`,
     );
   }
   if (isRestoredAnew(oldInputs, newInputs)) return undefined;
-  if (from !== sqlite) return leftBehind(from, to);
+  if (from !== sqlite) return describeUnmigratedData(from, to);
   if (valueAt(newInputs, ["database", "migrateFrom"]) !== undefined) return undefined;
-  throw new Error(
-    `database: ${to} is given, and the users, hosts and virtual machines of the last deployment are in SQLite; bring them along with \`migrateFrom: "sqlite"\`, or begin anew in another \`namespace\`.`,
+  throw new GuardError(
+    "DatabaseNotMigrated",
+    `database: is set to ${to}, but the existing users, hosts and VMs are in SQLite. Migrate them with \`migrateFrom: "sqlite"\`, or start over in another \`namespace\`.`,
   );
 }
 
-function replicasOf(inputs: unknown): number {
+function getReplicas(inputs: unknown): number {
   const replicas = valueAt(inputs, ["replicas"]);
   return typeof replicas === "number" ? replicas : 1;
 }
 
-function leftBehind(from: string, to: string): string {
+function describeUnmigratedData(from: string, to: string): string {
   return to === sqlite
-    ? `database: is left out, and what is in ${from} doesn't come along: the pod starts only if its volume has a SQLite database. Its log has the way back to the file that was moved.`
-    : `database: ${to} takes the place of ${from}, whose content doesn't come along: the pod starts only if the new one has it.`;
+    ? `database: was removed, and the data in ${from} isn't migrated. The pod starts only if its volume has a SQLite database. The pod's log explains how to restore the SQLite file from before the migration.`
+    : `database: ${to} replaces ${from}, whose data isn't migrated. The pod starts only if the new database already has that data.`;
 }

@@ -20,7 +20,7 @@ import { createVolumeRecord, type VolumeRecordSettings } from "./volumeRecord";
 /** Prefix of the types of the guard resources. They exist only in the Pulumi state. */
 export const guardTypePrefix = `${packageName}:guards:`;
 
-/** Name of the resource that records the data volumes. Replacing it accepts their loss. */
+/** Returns the name of the resource that records the data volumes. Replacing that resource accepts their loss. */
 export function volumeRecordName(frontEnd: string): string {
   return `${frontEnd}-volume-record`;
 }
@@ -64,12 +64,8 @@ export class Guards {
     // Connecting may need the engine, which has no free worker during a hook if it runs with `--parallel 1`.
     const connected = { dependsOn: this.connection.then(() => []) };
     const { dependsOn } = pulumi.mergeOptions({ dependsOn: opts.dependsOn }, connected);
-    return {
-      ...opts,
-      hooks,
-      dependsOn,
-      transformations: [...(opts.transformations ?? []), collect],
-    };
+    const transformations = [...(opts.transformations ?? []), collect];
+    return { ...opts, hooks, dependsOn, transformations };
   }
 
   /** Starts to connect to the cluster. Returns the scope with the guards for all children. */

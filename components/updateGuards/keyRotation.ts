@@ -1,56 +1,58 @@
 import { keptGenerations } from "../credentials";
+import { GuardError } from "../util";
 import { type Inputs, valueAt, errorMessage } from "../validation";
 import { hasFailed } from "./lastDeployment";
 
-const kinds = [
-  { generations: "sshKeyGenerations", given: "sshPrivateKey" },
-  { generations: "hostKeyGenerations", given: "sshHostKey" },
+const keys = [
+  { generations: "sshKeyGenerations", credential: "sshPrivateKey" },
+  { generations: "hostKeyGenerations", credential: "sshHostKey" },
 ] as const;
 
-// Of these the next one may be put in use at once, but the last one must still be valid until the pod has it.
+// A new password can be activated at once, but the previous one must stay valid until the pod has the new one.
 const passwords = [
-  { generations: "databasePasswordGenerations", of: ["database", "bundled"] },
-  { generations: "backupPasswordGenerations", of: ["backup"] },
+  { generations: "databasePasswordGenerations", owner: ["database", "bundled"] },
+  { generations: "backupPasswordGenerations", owner: ["backup"] },
 ] as const;
 
-/** Fails an update that puts a key in use which hypervisors haven't got yet, at preview already. */
+/** Rejects activating a key that hasn't been distributed to the hypervisors yet. */
 export function checkKeyRotation({ oldInputs, newInputs }: Inputs): void {
-  for (const { generations, given } of kinds) {
-    const own = ["credentials", given];
-    if ([oldInputs, newInputs].some((inputs) => valueAt(inputs, own) !== undefined)) continue;
+  for (const { generations, credential } of keys) {
+    const path = ["credentials", credential];
+    if ([oldInputs, newInputs].some((inputs) => valueAt(inputs, path) !== undefined)) continue;
     const before = generationsIn(oldInputs, generations);
     const after = generationsIn(newInputs, generations);
-    const [inUse] = after;
-    if (inUse === undefined || before.includes(inUse)) continue;
-    const violation = `puts a key in use that hypervisors haven't got, since the last deployment had ${JSON.stringify(before)}; deploy ${JSON.stringify([...before, inUse])} first.`;
-    throw new Error(errorMessage(`keyRotation.${generations}`, after, violation));
+    const [active] = after;
+    if (active === undefined || before.includes(active)) continue;
+    const property = `keyRotation.${generations}`;
+    const violation = `activates a key that the hypervisors don't have, because the last deployment had ${JSON.stringify(before)}. Deploy ${JSON.stringify([...before, active])} first.`;
+    throw new GuardError("KeyNotDistributed", errorMessage(property, after, violation));
   }
 }
 
-/** Fails an update that takes a password away which may be in use, at preview already. */
+/** Rejects removing a password that may still be in use. */
 export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: Inputs): void {
-  for (const { generations, of } of passwords) {
-    if ([oldInputs, newInputs].some((inputs) => valueAt(inputs, of) === undefined)) continue;
+  for (const { generations, owner } of passwords) {
+    if ([oldInputs, newInputs].some((inputs) => valueAt(inputs, owner) === undefined)) continue;
     const before = generationsIn(oldInputs, generations);
-    const [last] = before;
+    const [active] = before;
     const after = generationsIn(newInputs, generations);
     const property = `keyRotation.${generations}`;
-    // A stack never forgets one of these, so another check says what to do.
-    const isForgotten = before.some((one) => !keptGenerations(after).includes(one));
-    if (generations === "backupPasswordGenerations" && isForgotten) continue;
-    if (last !== undefined && !after.includes(last)) {
-      const violation = `takes away the password ${last}, which is in use until the next one is; deploy ${JSON.stringify([...after, last])} first.`;
-      throw new Error(errorMessage(property, after, violation));
+    // `checkBackupPassword` rejects dropping a backup password, with a more specific remedy.
+    const isDropped = before.some((generation) => !keptGenerations(after).includes(generation));
+    if (generations === "backupPasswordGenerations" && isDropped) continue;
+    if (active !== undefined && !after.includes(active)) {
+      const violation = `removes password ${active}, which stays in use until the new one is deployed. Deploy ${JSON.stringify([...after, active])} first.`;
+      throw new GuardError("PasswordInUse", errorMessage(property, after, violation));
     }
-    if (hasFailed(oldOutputs) && before.some((one) => !after.includes(one))) {
-      const violation = `takes away a password that may be in use, since the last update didn't finish; deploy ${JSON.stringify(before)} once more first.`;
-      throw new Error(errorMessage(property, after, violation));
+    if (hasFailed(oldOutputs) && before.some((generation) => !after.includes(generation))) {
+      const violation = `removes a password that may be in use, because the last update didn't finish. Deploy ${JSON.stringify(before)} once more first.`;
+      throw new GuardError("PasswordMayBeInUse", errorMessage(property, after, violation));
     }
   }
 }
 
-/** Numbers of the keys or passwords that are valid, the one in use first. */
+/** Returns the valid generations of a key or password, with the active one first. */
 export function generationsIn(inputs: unknown, generations: string): number[] {
   const list = valueAt(inputs, ["keyRotation", generations]);
-  return Array.isArray(list) ? list.filter((one) => typeof one === "number") : [1];
+  return Array.isArray(list) ? list.filter((item) => typeof item === "number") : [1];
 }

@@ -1,49 +1,52 @@
 import { isSameAt, valueAt } from "../validation";
 
-/** Name that `databaseOf` gives a front-end without a database server. */
+/** Result of `describeDatabaseInput` for a front-end without a database server. */
 export const sqlite = "SQLite";
 
-/** Short name of the database in the component's arguments. */
+/** Returns a short name for the database in the component's inputs. */
 export function databaseOf(inputs: unknown): string {
   if (valueAt(inputs, ["database"]) === undefined) return sqlite;
   if (isServerUnknown(inputs)) return "a database server";
   if (valueAt(inputs, ["database", "bundled"]) !== undefined) return "database.bundled";
   return (["host", "port", "name"] as const)
-    .flatMap((key) => textOf(inputs, ["database", key]) ?? [])
+    .map((key) => valueAt(inputs, ["database", key]))
+    .flatMap((value) => (value === undefined ? [] : JSON.stringify(value)))
     .join(" ");
 }
 
-/** Returns true if a preview doesn't know yet which database server the arguments name. The update then checks it. */
+/** Returns true if the database server is still unknown in a preview. The update then checks it. */
 export function isServerUnknown(inputs: unknown): boolean {
   return ["host", "port", "name"].some(
     (key) => isSameAt(["database", key], inputs, inputs) === undefined,
   );
 }
 
-/** True if the front-end gets another volume, whose content isn't known here. */
+/** Returns true if the front-end may switch to another data volume, whose content is unknown. */
 export function hasOtherVolume(oldInputs: unknown, newInputs: unknown): boolean {
-  return differ(oldInputs, newInputs, "namespace", "storage.existingClaim");
+  return mayDiffer(oldInputs, newInputs, "namespace", "storage.existingClaim");
 }
 
-/** True if the last deployment didn't finish: outputs are its last step. */
+/** Returns true if the last update didn't finish. Registering the outputs is its last step. */
 export function hasFailed(outputs: unknown): boolean {
   return valueAt(outputs, ["imageReference"]) === undefined;
 }
 
-/** True if this update asks for another backup than the last one. A restore that is done does nothing more. */
+/** Returns true if this update requests another backup than the last one. A completed restore isn't repeated. */
 export function isRestoredAnew(oldInputs: unknown, newInputs: unknown): boolean {
   return (
     valueAt(newInputs, ["restore"]) !== undefined &&
     (valueAt(oldInputs, ["restore"]) === undefined ||
-      differ(oldInputs, newInputs, "restore.snapshot", "restore.host", "restore.repository"))
+      mayDiffer(oldInputs, newInputs, "restore.snapshot", "restore.host", "restore.repository"))
   );
 }
 
-/** True if a value at one of these places is another one, or may be. */
-function differ(oldInputs: unknown, newInputs: unknown, ...places: readonly string[]): boolean {
-  return places.some((place) => isSameAt(place.split("."), oldInputs, newInputs) !== true);
+/** Returns true if the value at any of the dotted paths has changed or is unknown. */
+function mayDiffer(oldInputs: unknown, newInputs: unknown, ...paths: readonly string[]): boolean {
+  return paths.some((path) => isSameAt(path.split("."), oldInputs, newInputs) !== true);
 }
 
-function textOf(inputs: unknown, path: readonly string[]): string | undefined {
-  return JSON.stringify(valueAt(inputs, path));
+/** Returns true if the value at a path is neither undefined nor null. */
+export function isSet(inputs: unknown, ...path: readonly string[]): boolean {
+  const value = valueAt(inputs, path);
+  return value !== undefined && value !== null;
 }

@@ -1,7 +1,8 @@
 import { credentialsMount } from "../configuration";
 import { findLive, type LiveFrontEnd } from "../kubernetes";
+import { GuardError } from "../util";
 import { arrayAt, type Inputs, stringAt, valueAt } from "../validation";
-import { containersIn, variableOf } from "./restoreChange";
+import { getInitVariable } from "./restoreChange";
 
 /**
  * Rejects an update from a state that is older than the front-end, as after restoring the state from a backup. The pods
@@ -16,27 +17,29 @@ export async function rejectOutdatedState(
   // After an interrupted update, the cluster may already have the next Secret.
   if (live === undefined || recorded === undefined || next === undefined) return;
   if (live === recorded || live === next) return;
-  throw new Error(
+  throw new GuardError(
+    "StateOutdated",
     `The state of this stack is older than front-end ${frontEnd.name}: its pods use Secret ${live}, but the state has ${recorded}. ` +
       "An update would revert its passwords and keys. Use the current state, or run `npx opennebula-kubernetes up`, which adopts the running front-end.",
   );
 }
 
 /**
- * Rejects a switch from SQLite to a database server that leaves the data behind. The check of the arguments can't tell
- * after a failed update, because it doesn't know which database is in use.
+ * Rejects a switch from SQLite to a database server that doesn't migrate the data. After a failed update,
+ * `checkDatabaseChange` can't detect this, because the inputs don't show which database is in use.
  */
 export async function rejectLeftDatabase(frontEnd: LiveFrontEnd, inputs: Inputs): Promise<void> {
-  const [backendBefore, backend] = getVariable(inputs, "prepare", "DB_BACKEND");
+  const [backendBefore, backend] = getVariableChange(inputs, "prepare", "DB_BACKEND");
   if (backendBefore || typeof backend !== "string") return;
-  const [, migrateFrom] = getVariable(inputs, "prepare", "DB_MIGRATE_FROM");
+  const [, migrateFrom] = getVariableChange(inputs, "prepare", "DB_MIGRATE_FROM");
   if (migrateFrom && valueAt(inputs.newInputs, ["spec", "replicas"]) === 1) return;
-  const [restoreBefore, restore] = getVariable(inputs, "restore", "RESTORE_REQUEST");
+  const [restoreBefore, restore] = getVariableChange(inputs, "restore", "RESTORE_REQUEST");
   if (restore !== undefined && restore !== restoreBefore) return;
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
   // A front-end that isn't running may never have had data, and its pod checks this too.
   if (!valueAt(object, ["status", "readyReplicas"])) return;
-  throw new Error(
+  throw new GuardError(
+    "DatabaseNotMigrated",
     `database: front-end ${frontEnd.name} still has its users, hosts and VMs in SQLite. ` +
       'Migrate them with `database.migrateFrom: "sqlite"` and `replicas: 1`, or omit `database`.',
   );
@@ -50,9 +53,6 @@ function getCredentialsSecret(statefulSet: unknown): string | undefined {
 }
 
 /** Returns the old and the new value of an init container's variable. */
-function getVariable({ oldInputs, newInputs }: Inputs, container: string, name: string): unknown[] {
-  return [oldInputs, newInputs].map((statefulSet) => {
-    const found = containersIn(statefulSet)?.find((each) => stringAt(each, ["name"]) === container);
-    return variableOf(found, name);
-  });
+function getVariableChange(inputs: Inputs, container: string, name: string): unknown[] {
+  return [inputs.oldInputs, inputs.newInputs].map((set) => getInitVariable(set, container, name));
 }

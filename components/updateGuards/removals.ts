@@ -1,25 +1,24 @@
+import { GuardError } from "../util";
 import { type Inputs, valueAt } from "../validation";
-import { hasFailed } from "./lastDeployment";
+import { hasFailed, isSet } from "./lastDeployment";
 
-/** Fails an update after which the front-end wouldn't see its images any more, at preview already. */
+/** Rejects removing `storage.datastores`, which would detach the volume with the front-end's images. */
 export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: Inputs): void {
-  const [before, after] = [oldInputs, newInputs].map((inputs) =>
-    valueAt(inputs, ["storage", "datastores"]),
-  );
-  if (before === undefined || before === null) return;
-  // The pod itself knows whether its images had come there.
-  if (hasFailed(oldOutputs)) return;
-  if (after !== undefined && after !== null) return;
-  throw new Error(
-    "storage.datastores: is left out, and with it the volume that has images and disks, which the front-end wouldn't see any more; leave it in.",
+  const [had, has] = [oldInputs, newInputs].map((inputs) => isSet(inputs, "storage", "datastores"));
+  // After a failed update, only the pod knows whether the images were moved to that volume.
+  if (!had || has || hasFailed(oldOutputs)) return;
+  throw new GuardError(
+    "DatastoresRemoved",
+    "storage.datastores: can't be removed, because the front-end would lose access to the images and disks on that volume. Keep it.",
   );
 }
 
-/** Fails an update after which a zone would have neither users of its own nor a master, at preview already. */
+/** Rejects removing `federation` from a slave zone, which would be left without a master or local users. */
 export function checkFederationRemoval({ oldInputs, newInputs, oldOutputs }: Inputs): void {
   if (valueAt(oldInputs, ["federation", "mode"]) !== "slave") return;
   if (valueAt(newInputs, ["federation"]) !== undefined || hasFailed(oldOutputs)) return;
-  throw new Error(
-    'federation: is left out, and this zone has the users of its master; set federation.mode to "master" to have it leave with them.',
+  throw new GuardError(
+    "FederationRemoved",
+    'federation: can\'t be removed, because this zone gets its users from the master. To leave the federation and keep the users, set `federation.mode` to "master".',
   );
 }

@@ -1,99 +1,105 @@
 import { type Scope, withHooks } from "../kubernetes";
-import { beforeUpdate, type Inputs, valueAt } from "../validation";
+import { GuardError } from "../util";
+import { arrayAt, beforeUpdate, type Inputs, valueAt } from "../validation";
 import { hasFailed } from "./lastDeployment";
 
 const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const;
 
-/** Fails an update that would lose the credentials that came with a backup, at preview already. */
+/** Rejects removing `restore` if that would lose the credentials from the backup. */
 export function checkRestoreRemoval({ oldInputs, newInputs, oldOutputs }: Inputs): void {
-  const restores = (inputs: unknown): boolean => valueAt(inputs, ["restore"]) !== undefined;
-  // A restore that failed may have brought nothing; the StatefulSet shows that.
-  if (!restores(oldInputs) || restores(newInputs) || hasFailed(oldOutputs)) return;
-  refuseWithout(valueAt(newInputs, ["credentials"]));
+  const hasRestore = (inputs: unknown): boolean => valueAt(inputs, ["restore"]) !== undefined;
+  // A failed restore may not have restored any credentials. `checkRestoredPod` covers that case.
+  if (!hasRestore(oldInputs) || hasRestore(newInputs) || hasFailed(oldOutputs)) return;
+  requireCredentials(valueAt(newInputs, ["credentials"]));
 }
 
-/** Whether the last update finished, as the component's hook finds out before the StatefulSet changes. */
+/** Whether the last update finished. The component's hook sets this before the StatefulSet changes. */
 export interface LastUpdate {
   hasFinished?: boolean;
 }
 
-/** The scope of the StatefulSet, which shows what only pods know: whether there were credentials of a backup. */
-export function keepingRestored(scope: Scope, given: object, last: LastUpdate): Scope {
+/** Adds the restore guards to the StatefulSet's scope. Only its pod template shows whether a backup was restored. */
+export function keepingRestored(scope: Scope, supplied: object, last: LastUpdate): Scope {
   const hook = beforeUpdate(`${scope.name}-restores-once`, (inputs) => {
-    checkRestoredPod(inputs, given);
+    checkRestoredPod(inputs, supplied);
     if (last.hasFinished === true) checkRestoreOfRunning(inputs);
   });
   return withHooks(scope, hook);
 }
 
-/** Fails an update of a StatefulSet whose pods have the credentials of a backup, unless the user gives them. */
-export function checkRestoredPod({ oldInputs, newInputs }: Inputs, given: object): void {
-  const [before, after] = [oldInputs, newInputs].map(containersIn);
-  // A preview may not know all of the next one.
+/** Rejects removing the restore container from the pods, unless the user supplies all credentials. */
+export function checkRestoredPod({ oldInputs, newInputs }: Inputs, supplied: object): void {
+  const [before, after] = [oldInputs, newInputs].map(listInitContainers);
+  // The new init containers may be unknown in a preview.
   if (after === undefined || !before?.some(isRestore) || after.some(isRestore)) return;
-  refuseWithout(given);
+  requireCredentials(supplied);
 }
 
-/** Fails an update that restores a backup to a front-end that runs: its pod would stop, and then refuse to replace the users. */
+/** Rejects an unforced restore into a running front-end, whose pod would stop and then refuse to replace the users. */
 export function checkRestoreOfRunning({ oldInputs, newInputs }: Inputs): void {
-  const [before, after] = [oldInputs, newInputs].map((one) => containersIn(one)?.find(isRestore));
-  const [former, next] = [before, after].map((one) => variableOf(one, "RESTORE_REQUEST"));
-  if (typeof next !== "string" || next === former) return;
-  const [wasForced, isForced] = [before, after].map((one) => variableOf(one, "RESTORE_FORCE"));
+  const statefulSets = [oldInputs, newInputs];
+  const [previous, next] = statefulSets.map((set) =>
+    getInitVariable(set, "restore", "RESTORE_REQUEST"),
+  );
+  if (typeof next !== "string" || next === previous) return;
+  const [wasForced, isForced] = statefulSets.map((set) =>
+    getInitVariable(set, "restore", "RESTORE_FORCE"),
+  );
   if (isForced === "yes") {
-    if (wasForced === "yes") refuseMovedPlace(former, next);
+    if (wasForced === "yes") rejectMovedRepository(previous, next);
     return;
   }
   // Another database may be empty.
-  const [from, to] = [oldInputs, newInputs].map((one) => {
-    const prepare = containersIn(one)?.find((container) => nameOf(container) === "prepare");
-    return ["DB_HOST", "DB_PORT", "DB_NAME"].map((key) => variableOf(prepare, key)).join(" ");
-  });
+  const [from, to] = statefulSets.map((set) =>
+    ["DB_HOST", "DB_PORT", "DB_NAME"]
+      .map((name) => getInitVariable(set, "prepare", name))
+      .join(" "),
+  );
   if (from !== to) return;
-  throw new Error(
-    "restore: this front-end runs, and a restore replaces its users, hosts and virtual machines; add `force: true`, which keeps a copy of them, or leave `restore` as it was.",
+  throw new GuardError(
+    "RestoreNotForced",
+    "restore: this front-end is running, and a restore replaces its users, hosts and VMs. Add `force: true`, which keeps a copy of them, or revert `restore`.",
   );
 }
 
-/** Fails where people only follow a store to its new address: what has forced the last restore would force another one. */
-function refuseMovedPlace(former: unknown, next: string): void {
-  const [before, after] = [String(former), next].map((one) =>
-    one.replace(/ in .+?(?= as of \S+$|$)/, ""),
+/** Rejects a change of only the repository address, for which a leftover `force: true` would restore again. */
+function rejectMovedRepository(previous: unknown, next: string): void {
+  const [before, after] = [String(previous), next].map((request) =>
+    request.replace(/ in .+?(?= as of \S+$|$)/, ""),
   );
   if (before !== after) return;
-  throw new Error(
-    "restore: only the place of the backup has changed, and `force: true` is left from the last restore, so this one would replace today's users, hosts and virtual machines; leave `restore.repository` as it was, or name the time of the wanted backup in `restore.snapshot`.",
+  throw new GuardError(
+    "RestoreRepeated",
+    "restore: only the repository has changed, but `force: true` is still set from the last restore, so the update would replace the current users, hosts and VMs. Revert `restore.repository`, or set `restore.snapshot` to the time of the backup that you want.",
   );
 }
 
-/** The containers that run before others; undefined if they aren't known yet. */
-export function containersIn(statefulSet: unknown): unknown[] | undefined {
-  const found = valueAt(statefulSet, ["spec", "template", "spec", "initContainers"]);
-  return Array.isArray(found) ? found : undefined;
+/** Returns the init containers of a StatefulSet, or undefined if they are still unknown. */
+function listInitContainers(statefulSet: unknown): unknown[] | undefined {
+  const containers = valueAt(statefulSet, ["spec", "template", "spec", "initContainers"]);
+  return Array.isArray(containers) ? containers : undefined;
 }
 
 function isRestore(container: unknown): boolean {
-  return nameOf(container) === "restore";
+  return valueAt(container, ["name"]) === "restore";
 }
 
-function nameOf(value: unknown): unknown {
-  return valueAt(value, ["name"]);
+/** Returns the value of the variable `OPENNEBULA_<name>` in an init container of a StatefulSet. */
+export function getInitVariable(statefulSet: unknown, container: string, name: string): unknown {
+  const env = arrayAt(findByName(listInitContainers(statefulSet), container), ["env"]);
+  return valueAt(findByName(env, `OPENNEBULA_${name}`), ["value"]);
 }
 
-/** Returns the value of a container's variable, whose name is given without the prefix `OPENNEBULA_`. */
-export function variableOf(container: unknown, name: string): unknown {
-  const all = valueAt(container, ["env"]);
-  const found: unknown = Array.isArray(all)
-    ? all.find((one) => nameOf(one) === `OPENNEBULA_${name}`)
-    : undefined;
-  return valueAt(found, ["value"]);
+function findByName(items: unknown[] | undefined, name: string): unknown {
+  return items?.find((item) => valueAt(item, ["name"]) === name);
 }
 
-function refuseWithout(given: unknown): void {
-  const missing = credentials.filter((credential) => valueAt(given, [credential]) === undefined);
+function requireCredentials(supplied: unknown): void {
+  const missing = credentials.filter((credential) => valueAt(supplied, [credential]) === undefined);
   if (missing.length === 0) return;
   const list = missing.map((credential) => `credentials.${credential}`).join(", ");
-  throw new Error(
-    `restore: is left out, and with it the backup's password and keys, which hypervisors know; leave it in, since it does nothing more, name another backup if it has failed, or give ${list}.`,
+  throw new GuardError(
+    "RestoredCredentialsLost",
+    `restore: can't be removed, because it provides the backup's password and the keys that the hypervisors trust. Keep it (a completed restore isn't repeated), select another backup if the restore failed, or set ${list}.`,
   );
 }

@@ -1,95 +1,94 @@
 import { publicKeyOf } from "../credentials";
-import { errorMessage, type Inputs, valueAt } from "../validation";
+import { GuardError } from "../util";
+import { arrayAt, errorMessage, type Inputs, valueAt } from "../validation";
 import { generationsIn } from "./keyRotation";
 import { hasFailed } from "./lastDeployment";
 
 const generations = "sshKeyGenerations";
+const property = `keyRotation.${generations}`;
 
 /**
- * Fails an update after which hypervisors could lock the front-end out, at preview already. A key that the last deployment
- * didn't list is the matter of `checkKeyRotation`.
+ * Rejects an SSH key change that could lock the front-end out of its hypervisors. `checkKeyRotation` covers generations
+ * that the last deployment didn't list.
  */
 export function checkSshKeyChange(inputs: Inputs): void {
   const { oldInputs, newInputs } = inputs;
-  const [wasRestored, isRestored] = [oldInputs, newInputs].map(
-    (one) => valueAt(one, ["restore"]) !== undefined,
-  );
-  const [former, own] = [oldInputs, newInputs].map(ownKeyIn);
-  // A new restore brings the key that belongs to its database.
-  if (isRestored) {
-    if (wasRestored) refuseIdle(oldInputs, newInputs);
-  } else if (own !== undefined) checkOwnKey(own, inputs);
-  else if (former === undefined) checkGenerations(inputs);
+  const [previousKey, customKey] = [oldInputs, newInputs].map(getCustomKey);
+  // A new restore brings the key that matches its database.
+  if (valueAt(newInputs, ["restore"]) !== undefined) {
+    if (valueAt(oldInputs, ["restore"]) !== undefined) rejectIneffectiveRotation(inputs);
+  } else if (customKey !== undefined) checkCustomKey(customKey, inputs);
+  else if (previousKey === undefined) checkGenerations(inputs);
   else {
-    throw new Error(
-      "credentials.sshPrivateKey: is left out, and hypervisors don't know the key that would be made; leave it in, or announce the next one in keyRotation.furtherSshPublicKeys and then give that.",
+    throw new GuardError(
+      "SshKeyRemoved",
+      "credentials.sshPrivateKey: can't be removed, because the hypervisors wouldn't accept a generated key. Keep it, or distribute the next key with `keyRotation.furtherSshPublicKeys` and then switch to that key.",
     );
   }
 }
 
-function ownKeyIn(inputs: unknown): unknown {
+function getCustomKey(inputs: unknown): unknown {
   return valueAt(inputs, ["credentials", "sshPrivateKey"]);
 }
 
-/** A restored front-end has the backup's key, whatever the generations say: people would trust in a new key. */
-function refuseIdle(oldInputs: unknown, newInputs: unknown): void {
-  const [before, after] = [oldInputs, newInputs].map((one) => generationsIn(one, generations));
-  if (before?.[0] === after?.[0] && after?.every((one) => before?.includes(one))) return;
+/** A restored front-end always uses the backup's key, so the user would wrongly believe that it was rotated. */
+function rejectIneffectiveRotation({ oldInputs, newInputs }: Inputs): void {
+  const before = generationsIn(oldInputs, generations);
+  const after = generationsIn(newInputs, generations);
+  if (before[0] === after[0] && after.every((generation) => before.includes(generation))) return;
   const violation =
-    "changes no key, since the front-end has that of the backup in `restore`; announce a key of your own in keyRotation.furtherSshPublicKeys, and then give `credentials` in the place of `restore`.";
-  throw new Error(errorMessage(`keyRotation.${generations}`, after, violation));
+    "has no effect, because the front-end uses the key from the backup in `restore`. Distribute a custom key with `keyRotation.furtherSshPublicKeys`, and then replace `restore` with `credentials`.";
+  throw new GuardError("RotationHasNoEffect", errorMessage(property, after, violation));
 }
 
-function checkOwnKey(own: unknown, { oldInputs, oldOutputs }: Inputs): void {
-  const key = typeof own === "string" ? publicKeyOf(own) : undefined;
-  // The constructor refuses what isn't a key, and an Output is known in the update itself.
+function checkCustomKey(privateKey: unknown, { oldInputs, oldOutputs }: Inputs): void {
+  const key = typeof privateKey === "string" ? publicKeyOf(privateKey) : undefined;
+  // The constructor rejects an invalid key, and an unknown one is checked again in the update.
   if (key === undefined) return;
-  const former = ownKeyIn(oldInputs);
-  const inUse = withoutComment(valueAt(oldOutputs, ["sshPublicKey"]));
-  if (key === inUse || (typeof former === "string" && key === publicKeyOf(former))) return;
-  const further = valueAt(oldInputs, ["keyRotation", "furtherSshPublicKeys"]);
-  const isKnown = Array.isArray(further) && further.map(withoutComment).includes(key);
-  const reason = isKnown ? doubt(oldOutputs) : "the last deployment didn't announce it";
+  const previous = getCustomKey(oldInputs);
+  const active = stripComment(valueAt(oldOutputs, ["sshPublicKey"]));
+  if (key === active || (typeof previous === "string" && key === publicKeyOf(previous))) return;
+  const distributed = arrayAt(oldInputs, ["keyRotation", "furtherSshPublicKeys"]).map(stripComment);
+  const reason = distributed.includes(key)
+    ? findDistributionGap(oldOutputs)
+    : "the last deployment didn't distribute it";
   if (reason === undefined) return;
-  throw new Error(
-    `credentials.sshPrivateKey: hypervisors may not know this key, since ${reason}; keep the one in use, deploy keyRotation.furtherSshPublicKeys with the next public key first, and this change afterwards.`,
+  throw new GuardError(
+    "KeyNotDistributed",
+    `credentials.sshPrivateKey: the hypervisors may not accept this key, because ${reason}. Keep the current key, and first deploy the new public key in \`keyRotation.furtherSshPublicKeys\`.`,
   );
 }
 
 function checkGenerations({ oldInputs, newInputs, oldOutputs }: Inputs): void {
-  const [before, after] = [oldInputs, newInputs].map((one) => generationsIn(one, generations));
-  const [inUse] = after ?? [];
-  if (inUse === undefined || inUse === before?.[0] || !before?.includes(inUse)) return;
-  const reason = doubt(oldOutputs);
+  const before = generationsIn(oldInputs, generations);
+  const after = generationsIn(newInputs, generations);
+  const [active] = after;
+  if (active === undefined || active === before[0] || !before.includes(active)) return;
+  const reason = findDistributionGap(oldOutputs);
   if (reason === undefined) return;
-  const violation = `puts a key in use that hypervisors may not know, since ${reason}; deploy ${JSON.stringify(before)} once more first.`;
-  throw new Error(errorMessage(`keyRotation.${generations}`, after, violation));
+  const violation = `activates a key that the hypervisors may not accept, because ${reason}. Deploy ${JSON.stringify(before)} once more first.`;
+  throw new GuardError("KeyNotDistributed", errorMessage(property, after, violation));
 }
 
-/** Why hypervisors may lack the keys that the last deployment had for them; undefined if all is well. */
-function doubt(outputs: unknown): string | undefined {
+/** Returns why hypervisors may lack the keys of the last deployment, or undefined if all have them. */
+function findDistributionGap(outputs: unknown): string | undefined {
   if (hasFailed(outputs)) return "the last update didn't finish";
-  const states = valueAt(outputs, ["hypervisorStates"]);
-  const names = (Array.isArray(states) ? states : []).filter(hasMissed).map(nameOf);
-  return names.length === 0
-    ? undefined
-    : `${names.join(", ")} couldn't get it and must come back, or leave \`hypervisors\``;
+  const hosts = arrayAt(outputs, ["hypervisorStates"]).filter(isMissingKeys);
+  if (hosts.length === 0) return undefined;
+  const names = hosts.map((host) => String(valueAt(host, ["name"]))).join(", ");
+  return `${names} didn't receive it and must be brought back online or removed from \`hypervisors\``;
 }
 
-/** True if a host that OpenNebula knows lacks a key. New hosts, which never let the front-end in, lose nothing. */
-function hasMissed(state: unknown): boolean {
-  const [id, error, short, hasKeys] = ["id", "error", "state", "hasSshKeys"].map((key) =>
-    valueAt(state, [key]),
+/** Returns true if an enrolled host lacks a key. New hosts that never authorized the front-end lose nothing. */
+function isMissingKeys(host: unknown): boolean {
+  const [id, error, state, hasKeys] = ["id", "error", "state", "hasSshKeys"].map((key) =>
+    valueAt(host, [key]),
   );
   if (id === undefined || (typeof error === "string" && / in yet\b/.test(error))) return false;
-  // Images of earlier releases don't say it: one that was off or away may lack it.
-  return typeof hasKeys === "boolean" ? !hasKeys : error !== undefined || short === "off";
+  // Older images don't report `hasSshKeys`, so assume that an offline or failing host lacks the keys.
+  return typeof hasKeys === "boolean" ? !hasKeys : error !== undefined || state === "off";
 }
 
-function nameOf(state: unknown): string {
-  return String(valueAt(state, ["name"]));
-}
-
-function withoutComment(key: unknown): string | undefined {
+function stripComment(key: unknown): string | undefined {
   return typeof key === "string" ? key.trim().split(/\s+/, 2).join(" ") : undefined;
 }

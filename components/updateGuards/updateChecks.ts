@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { findUnboundClaims, type LiveFrontEnd } from "../kubernetes";
+import { GuardError } from "../util";
 import { beforeChange, beforeUpdate, type Inputs, mergeHooks } from "../validation";
 import { checkBackupPassword } from "./backupPassword";
 import { checkClaimChange } from "./claimChange";
@@ -14,7 +15,7 @@ import { checkServerVersion } from "./serverVersion";
 import { checkSshKeyChange } from "./sshKeyChange";
 import { checkVersionChange } from "./versionChange";
 
-/** Each throws why an update is refused, or returns a warning. */
+/** Each check throws to reject an update, or returns a warning. */
 const checks: readonly ((inputs: Inputs) => unknown)[] = [
   checkKeyRotation,
   checkPasswordRotation,
@@ -30,30 +31,30 @@ const checks: readonly ((inputs: Inputs) => unknown)[] = [
   checkFederationRemoval,
 ];
 
-/** The sentences by which these checks refuse an update, for those who plan one. */
+/** Returns the messages with which the checks would reject an update, for the CLI's plan. */
 export function refusalsOf(inputs: Inputs): string[] {
-  return [...checks, checkExposure].flatMap((check) => outcomeOf(check, inputs).refusal ?? []);
+  return [...checks, checkExposure].flatMap((check) => runCheck(check, inputs).rejection ?? []);
 }
 
-function outcomeOf(check: (inputs: Inputs) => unknown, inputs: Inputs) {
+function runCheck(check: (inputs: Inputs) => unknown, inputs: Inputs) {
   try {
     return { warning: check(inputs) };
   } catch (error) {
-    return { refusal: error instanceof Error ? error.message : String(error) };
+    return { rejection: error instanceof Error ? error.message : String(error) };
   }
 }
 
-/** Says everything at once: who takes several changes back would otherwise hear of one after the other. */
+/** Runs all checks and reports their rejections together, so that the user doesn't find them one update at a time. */
 export function checkAll(inputs: RemovalInputs): void {
-  const outcomes = checks.map((check) => outcomeOf(check, inputs));
-  const refusals = outcomes.flatMap(({ refusal }) => refusal ?? []);
-  if (refusals.length > 0) throw new Error(refusals.join("\n"));
-  for (const { warning } of outcomes) {
+  const results = checks.map((check) => runCheck(check, inputs));
+  const rejections = results.flatMap(({ rejection }) => rejection ?? []);
+  if (rejections.length > 0) throw new GuardError("UpdateRejected", rejections.join("\n"));
+  for (const { warning } of results) {
     if (typeof warning === "string") void pulumi.log.warn(warning);
   }
 }
 
-/** Returns the component's hooks that compare its last arguments with the next ones. */
+/** Returns the component's hooks that compare its old and new inputs. */
 export function createUpdateHooks(
   frontEnd: LiveFrontEnd,
   last: LastUpdate,
@@ -62,10 +63,8 @@ export function createUpdateHooks(
   return mergeHooks(
     beforeUpdate(`${name}-keeps-what-it-has`, async (inputs) => {
       last.hasFinished = !hasFailed(inputs.oldOutputs);
-      checkAll({
-        ...inputs,
-        unboundClaims: await findUnboundClaims(frontEnd, listRemovableClaims(name)),
-      });
+      const unboundClaims = await findUnboundClaims(frontEnd, listRemovableClaims(name));
+      checkAll({ ...inputs, unboundClaims });
     }),
     beforeChange(`${name}-keeps-its-backups-secret`, checkExposure),
   );

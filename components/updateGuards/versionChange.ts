@@ -1,50 +1,48 @@
-import * as pulumi from "@pulumi/pulumi";
+import { GuardError, isOutput } from "../util";
 import { comparedVersions, type Inputs, valueAt, errorMessage } from "../validation";
 import { databaseOf, hasFailed, hasOtherVolume, isRestoredAnew, sqlite } from "./lastDeployment";
 
-/** Fails an update to a version that can't work with the database of the last one, at preview already. */
+/** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
 export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: Inputs): void {
   const [from, to] = [oldInputs, newInputs].map((inputs) => valueAt(inputs, ["version"]));
   if (typeof from !== "string" || typeof to !== "string") return;
   if (hasFailed(oldOutputs) || hasOtherData(oldInputs, newInputs)) return;
   const force = valueAt(newInputs, ["restore", "force"]);
-  // An Output isn't known here. The restore itself checks it later.
-  const isReplaced =
-    pulumi.Output.isInstance(force) || (force === true && isRestoredAnew(oldInputs, newInputs));
-  const violation = isReplaced ? undefined : violationOf(from, to);
-  if (violation !== undefined) throw new Error(errorMessage("version", to, violation));
-}
-
-function violationOf(from: string, to: string): string | undefined {
+  // An Output is still unknown here. The restore checks the version later.
+  const isReplaced = isOutput(force) || (force === true && isRestoredAnew(oldInputs, newInputs));
+  if (isReplaced) return;
   if (isOlder(to, from)) {
-    return `is older than the ${JSON.stringify(from)} of the last deployment, and a database never goes back; give "${from}" or a newer one, or go back to a backup of ${to}, with \`restore\` and its \`force: true\`.`;
+    const violation = `is older than the deployed ${JSON.stringify(from)}, and the database can't be downgraded. Use "${from}" or newer, or roll back to a backup of ${to} with \`restore\` and \`force: true\`.`;
+    throw new GuardError("VersionDowngrade", errorMessage("version", to, violation));
   }
-  // OpenNebula's migrators are a chain without gaps, and its guide of each major version begins with the one before.
-  const next = majorOf(from) + 1;
-  return majorOf(to) > next
-    ? `skips ${next}, and OpenNebula upgrades a database only to the next major version; go from "${from}" to the last ${next}.x first.`
-    : undefined;
+  // OpenNebula's migrators form a chain without gaps, and each upgrade guide starts from the previous major version.
+  const next = getMajor(from) + 1;
+  if (getMajor(to) > next) {
+    const violation = `skips major version ${next}, but OpenNebula upgrades a database only one major version at a time. Upgrade from "${from}" to the latest ${next}.x first.`;
+    throw new GuardError("MajorVersionSkipped", errorMessage("version", to, violation));
+  }
 }
 
-// A moving version is the newest of its line, so within the line only two exact ones can be told apart.
+// A version such as "7.4" tracks its latest patch release, so patch levels are compared only between exact versions.
 function isOlder(version: string, other: string): boolean {
-  const isExact = [version, other].every((one) => one.split(".").length === 3);
-  const [a, b] = isExact ? [version, other] : [lineOf(version), lineOf(other)];
+  const isExact = [version, other].every((candidate) => candidate.split(".").length === 3);
+  const [a, b] = isExact ? [version, other] : [getSeries(version), getSeries(other)];
   return comparedVersions(a, b) < 0;
 }
 
-function lineOf(version: string): string {
+function getSeries(version: string): string {
   return version.split(".").slice(0, 2).join(".");
 }
 
-function majorOf(version: string): number {
+function getMajor(version: string): number {
   return Number(version.split(".")[0]);
 }
 
-/** True if the front-end gets another volume or another database, whose content isn't known here. */
+/** Returns true if the front-end switches to another volume or database, whose content is unknown. */
 function hasOtherData(oldInputs: unknown, newInputs: unknown): boolean {
   if (hasOtherVolume(oldInputs, newInputs)) return true;
   const [from, to] = [databaseOf(oldInputs), databaseOf(newInputs)];
-  const isMoved = from === sqlite && valueAt(newInputs, ["database", "migrateFrom"]) !== undefined;
-  return from !== to && !isMoved;
+  const isMigrated =
+    from === sqlite && valueAt(newInputs, ["database", "migrateFrom"]) !== undefined;
+  return from !== to && !isMigrated;
 }

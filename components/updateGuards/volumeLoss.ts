@@ -1,6 +1,6 @@
 import { claimName, findLive, type LiveFrontEnd } from "../kubernetes";
 import { describeReattachment, findReleasedVolume } from "../storage";
-import { shell } from "../util";
+import { GuardError, shell } from "../util";
 import { type Inputs, stringAt, valueAt } from "../validation";
 
 /** A PVC as the cluster has it or, if the cluster can't be read, as the Pulumi state has it. */
@@ -23,7 +23,7 @@ export interface Observation {
   readonly data: readonly ObservedClaim[];
   readonly terminating: readonly ObservedClaim[];
   readonly clusterId: string | undefined;
-  /** The snapshot that `restore` asks for. */
+  /** The snapshot that `restore` requests. */
   readonly restore: string | undefined;
 }
 
@@ -46,7 +46,8 @@ export function rejectTerminatingClaims(
     describeReattachment(volumeName),
     "pulumi up --refresh",
   ];
-  throw new Error(
+  throw new GuardError(
+    "ClaimTerminating",
     `PVC ${name} is terminating, and disappears when its pod stops. To keep its data, run these commands before anything restarts:\n  ${commands.join("\n  ")}`,
   );
 }
@@ -58,14 +59,16 @@ export async function rejectLostVolume(
   { name: record = "", oldInputs, oldOutputs }: Inputs,
 ): Promise<void> {
   if (valueAt(oldOutputs, ["hasStarted"]) !== true) return;
-  // Another namespace or `existingClaim` has no entry: the user asked for another volume.
+  // Another namespace or `existingClaim` has no entry: the user chose another volume.
   const recorded = current.data.flatMap((claim) => {
     const uid = stringAt(oldInputs, ["claims", `${current.namespace}/${claim.name}`]);
     return uid ? [{ claim, uid, volume: stringAt(oldOutputs, ["volumes", uid]) }] : [];
   });
-  const fates = await Promise.all(recorded.map((entry) => findFate(frontEnd, current, entry)));
+  const statuses = await Promise.all(
+    recorded.map((entry) => getVolumeStatus(frontEnd, current, entry)),
+  );
   const [first] = recorded;
-  if (first === undefined || fates.includes("kept")) return;
+  if (first === undefined || statuses.includes("kept")) return;
   const clusterId = stringAt(oldInputs, ["clusterId"]);
   const isOtherCluster = Boolean(clusterId && current.clusterId && clusterId !== current.clusterId);
   // A `restore` that is left from an earlier recovery must not start a second cloud in the wrong cluster.
@@ -73,21 +76,22 @@ export async function rejectLostVolume(
   if (current.restore !== undefined && (isNewRestore || !isOtherCluster)) return;
   if (!isOtherCluster && (await isReplicated(frontEnd, oldInputs))) return;
   const released = recorded.flatMap(({ volume = "" }, index) =>
-    fates[index] === "released" ? [volume] : [],
+    statuses[index] === "released" ? [volume] : [],
   );
   if (released.length > 0) released.push(...(await listOtherReleased(frontEnd, current)));
-  const lead = isOtherCluster
+  const summary = isOtherCluster
     ? `Front-end ${frontEnd.name} was deployed to another cluster, and this cluster doesn't have its data volume. Select the cluster of this stack with KUBECONFIG or \`kubernetes:context\`.`
     : describeLoss(frontEnd, current, first.claim, released);
   const accept = shell`pulumi up --refresh --replace ${`**::${record}`}`;
-  throw new Error(
-    `${lead}\nTo recover from a backup, set \`restore\` and run \`pulumi up --refresh\`.\n` +
+  throw new GuardError(
+    isOtherCluster ? "WrongCluster" : "DataVolumeLost",
+    `${summary}\nTo recover from a backup, set \`restore\` and run \`pulumi up --refresh\`.\n` +
       `To start an empty cloud, or to accept a volume that you restored yourself, run: ${accept}`,
   );
 }
 
-/** Finds out what became of the volume of a recorded PVC. */
-async function findFate(
+/** Determines whether the volume of a recorded PVC is still in use, released, or lost. */
+async function getVolumeStatus(
   frontEnd: LiveFrontEnd,
   { namespace }: Observation,
   { claim, uid, volume }: { claim: ObservedClaim; uid: string; volume: string | undefined },
@@ -104,7 +108,7 @@ async function findFate(
   return isReserved && isBinding && claim.volumeName === undefined ? "kept" : "released";
 }
 
-/** Returns the released volumes of the front-end's other PVCs, which a deleted namespace takes with it too. */
+/** Returns the released volumes of the front-end's other PVCs, which are also deleted with the namespace. */
 async function listOtherReleased(
   frontEnd: LiveFrontEnd,
   { namespace }: Observation,
@@ -138,9 +142,9 @@ function describeLoss(
   released: readonly string[],
 ): string {
   const state = claim.isMissing ? "is missing" : "was replaced";
-  const lead = `PVC ${namespace}/${claim.name} with the data of front-end ${name} ${state}. The update would start an empty cloud while its VMs are still running.`;
+  const summary = `PVC ${namespace}/${claim.name} with the data of front-end ${name} ${state}. The update would start an empty cloud while its VMs are still running.`;
   if (released.length === 0) {
-    return `${lead} Check that the kubeconfig selects the cluster of this stack.`;
+    return `${summary} Check that the kubeconfig selects the cluster of this stack.`;
   }
   const commands = [
     ...released.map(describeReattachment),
@@ -153,5 +157,5 @@ function describeLoss(
         ]),
     "pulumi up --refresh",
   ];
-  return `${lead} The PersistentVolume with the data still exists. To use it again, run:\n  ${commands.join("\n  ")}`;
+  return `${summary} The PersistentVolume with the data still exists. To use it again, run:\n  ${commands.join("\n  ")}`;
 }

@@ -8,6 +8,7 @@ import {
   type Scope,
 } from "../kubernetes";
 import { startedMarkerName } from "../storage";
+import { GuardError } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
@@ -147,12 +148,8 @@ async function observeClaim(
   const isCreated = claim.id !== undefined && (await knownValue(claim.id)) === undefined;
   const isPlanned = isCreated && status !== "found" && pulumi.runtime.isDryRun();
   if (status === "unknown") {
-    return {
-      name,
-      uid: (await knownValue(claim.uid ?? "")) || undefined,
-      isMissing: isPlanned,
-      isPlanned,
-    };
+    const uid = (await knownValue(claim.uid ?? "")) || undefined;
+    return { name, uid, isMissing: isPlanned, isPlanned };
   }
   const volumeName = stringAt(object, ["spec", "volumeName"]);
   const isDeleted = stringAt(object, ["metadata", "deletionTimestamp"]) !== undefined;
@@ -169,7 +166,7 @@ async function readClusterId(cluster: Cluster | undefined): Promise<string | und
   return stringAt((await cluster?.find("Namespace", "kube-system"))?.object, ["metadata", "uid"]);
 }
 
-/** Lets the pod start on an empty volume. Replacing the record is how a user asks for a new cloud. */
+/** Lets the pod start on an empty volume. Replacing the record is how a user requests a new cloud. */
 async function removeStartedMarker(scope: Scope): Promise<void> {
   const [cluster, namespace] = [await scope.cluster(), await knownValue(scope.namespace)];
   if (pulumi.runtime.isDryRun() || !cluster || !namespace) return;
@@ -179,7 +176,8 @@ async function removeStartedMarker(scope: Scope): Promise<void> {
   if (valueAt(object, ["status", "readyReplicas"])) return;
   const { status } = await cluster.request("DELETE", objectPath("ConfigMap", name, namespace));
   if (status >= 300 && status !== 404) {
-    throw new Error(
+    throw new GuardError(
+      "StartedMarkerNotDeleted",
       `Deleting ConfigMap ${name} failed with HTTP ${status}. Delete it, and run the update again.`,
     );
   }

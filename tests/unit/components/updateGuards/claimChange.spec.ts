@@ -1,42 +1,62 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkClaimChange } from "../../../../components/updateGuards/claimChange";
 import { unknownUntilUpdate } from "../../../support/settle";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
-const going = { storage: { retain: false } };
+const deletable = { storage: { retain: false } };
 const fast = { storageClass: "fast" };
-const disks = (more: object) => ({ storage: { retain: false, datastores: more } });
-const backups = (more: object) => ({ backup: { repository: { volume: more } } });
+const disks = (volume: object) => ({ storage: { retain: false, datastores: volume } });
+const backups = (volume: object) => ({ backup: { repository: { volume } } });
 
-itSays("another class or mode of a volume", checkClaimChange, {
-  "storage.storageClass: can't change on a volume that is there": [
-    [going, { storage: { retain: false, ...fast } }],
-    [going, { storage: fast }],
-    [{ storage: { retain: false, ...fast } }, going],
-    [{ storage: fast }, { storage: { storageClass: "slow" } }],
+describeGuard("the guard for immutable PVC fields", checkClaimChange, {
+  rejects: [
+    {
+      code: "ImmutableVolumeField",
+      facts: ["storage.storageClass: "],
+      updates: [
+        [deletable, { storage: { retain: false, ...fast } }],
+        [deletable, { storage: fast }],
+        [{ storage: { retain: false, ...fast } }, deletable],
+        [{ storage: fast }, { storage: { storageClass: "slow" } }],
+      ],
+    },
+    {
+      code: "ImmutableVolumeField",
+      facts: ["storage.accessMode: "],
+      updates: [[{}, { storage: { accessMode: "ReadWriteMany" } }]],
+    },
+    {
+      code: "ImmutableVolumeField",
+      facts: ["storage.datastores.storageClass: "],
+      updates: [[disks({}), disks(fast)]],
+    },
+    {
+      code: "ImmutableVolumeField",
+      facts: ["database.bundled.storageClass: "],
+      updates: [
+        [
+          { ...deletable, database: { bundled: {} } },
+          { ...deletable, database: { bundled: fast } },
+        ],
+      ],
+    },
+    {
+      code: "ImmutableVolumeField",
+      facts: ["backup.repository.volume.storageClass: "],
+      updates: [[backups(fast), backups({ storageClass: "slow" })]],
+    },
   ],
-  "storage.accessMode: can't": [[{}, { storage: { accessMode: "ReadWriteMany" } }]],
-  "storage.datastores.storageClass: can't": [[disks({}), disks(fast)]],
-  "database.bundled.storageClass: can't": [
-    [
-      { ...going, database: { bundled: {} } },
-      { ...going, database: { bundled: fast } },
-    ],
-  ],
-  "backup.repository.volume.storageClass: can't": [
-    [backups(fast), backups({ storageClass: "slow" })],
-  ],
-  "": [
+  accepts: [
     [{}, {}],
     // A preview doesn't know the class that another resource provides.
     [{ storage: fast }, { storage: { storageClass: unknownUntilUpdate() } }],
     [{ storage: fast }, { storage: { storageClass: pulumi.unknown } }],
-    // It may be the cluster's own, and a first `up` may have failed for want of one.
+    // The class may be the cluster's default, or a first `up` may have failed because there is no default.
     [{}, { storage: fast }],
     [{}, { storage: fast }, {}],
     [{ storage: { accessMode: "ReadWriteOnce" } }, {}],
-    [going, { storage: { existingClaim: "mine" } }],
-    [going, disks(fast)],
+    [deletable, { storage: { existingClaim: "mine" } }],
+    [deletable, disks(fast)],
     [{ storage: fast }, { namespace: "other", storage: { storageClass: "slow" } }],
     [{ backup: {} }, backups(fast)],
     [undefined, undefined],

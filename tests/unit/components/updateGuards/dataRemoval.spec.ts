@@ -1,49 +1,78 @@
 import { checkDataRemoval } from "../../../../components/updateGuards/dataRemoval";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
 const storage = { retain: false };
 const before = { storage };
 const disks = { storage: { retain: false, datastores: { size: "1Gi" } } };
 const server = { storage, database: { bundled: {} } };
 
-itSays("a change after `storage.retain: false`", checkDataRemoval, {
-  "createNamespace: this change would delete the data volume, and the namespace around it": [
-    [before, { createNamespace: false }],
-    [before, { ...before, createNamespace: false }],
-    // It isn't known how far that update came.
-    [before, { createNamespace: false }, {}],
+describeGuard("the data removal guard", checkDataRemoval, {
+  rejects: [
+    {
+      code: "DataWouldBeDeleted",
+      facts: ["createNamespace: ", "the data volume and its namespace"],
+      updates: [
+        [before, { createNamespace: false }],
+        [before, { ...before, createNamespace: false }],
+        // The last update failed at an unknown step.
+        [before, { createNamespace: false }, {}],
+      ],
+    },
+    {
+      code: "DataWouldBeDeleted",
+      facts: ["namespace: ", "the data volume"],
+      updates: [
+        [before, { namespace: "cloud" }],
+        [{ ...before, namespace: "cloud" }, before],
+        [
+          { ...before, createNamespace: false },
+          { namespace: "cloud", createNamespace: false },
+        ],
+        [before, before, { namespace: "former-name" }],
+      ],
+    },
+    {
+      code: "DataWouldBeDeleted",
+      facts: ["storage.existingClaim: ", "the data volume"],
+      updates: [
+        [before, { storage: { existingClaim: "data-one-0" } }],
+        [before, { storage: { retain: false, existingClaim: "other" } }],
+      ],
+    },
+    {
+      code: "DataWouldBeDeleted",
+      facts: ["storage.datastores.existingClaim: ", "the datastores volume"],
+      updates: [[disks, { storage: { datastores: { existingClaim: "nfs" } } }]],
+    },
+    {
+      code: "DataWouldBeDeleted",
+      facts: ["database: ", "`database.bundled`"],
+      updates: [
+        [server, before],
+        [server, { storage, database: { host: "db.example.net" } }],
+      ],
+    },
+    {
+      code: "DataWouldBeDeleted",
+      facts: ["`storage.retain: true`"],
+      updates: [[before, { namespace: "b" }]],
+    },
+    // After a failed update, the namespace may still be deletable, regardless of the inputs.
+    {
+      code: "DataMayBeDeleted",
+      facts: ["the data volume and its namespace"],
+      updates: [
+        [{}, { createNamespace: false }, {}],
+        [{ storage: { retain: true } }, { namespace: "cloud" }, {}],
+      ],
+    },
+    {
+      code: "DataMayBeDeleted",
+      facts: ["storage.existingClaim: ", "the data volume"],
+      updates: [[{}, { storage: { existingClaim: "data-one-0" } }, {}]],
+    },
   ],
-  "namespace: this change would delete the data volume": [
-    [before, { namespace: "cloud" }],
-    [{ ...before, namespace: "cloud" }, before],
-    [
-      { ...before, createNamespace: false },
-      { namespace: "cloud", createNamespace: false },
-    ],
-    [before, before, { namespace: "former-name" }],
-  ],
-  "storage.existingClaim: this change would delete the data volume": [
-    [before, { storage: { existingClaim: "data-one-0" } }],
-    [before, { storage: { retain: false, existingClaim: "other" } }],
-  ],
-  "storage.datastores.existingClaim: this change would delete the volume with images and disks": [
-    [disks, { storage: { datastores: { existingClaim: "nfs" } } }],
-  ],
-  "database: this change would delete the volume of `database.bundled`": [
-    [server, before],
-    [server, { storage, database: { host: "db.example.net" } }],
-  ],
-  "deploy `storage.retain: true` first, with nothing else changed": [[before, { namespace: "b" }]],
-  // The namespace may still be one that goes, though the arguments say otherwise.
-  "could delete the data volume, and the namespace around it, since the last update didn't finish":
-    [
-      [{}, { createNamespace: false }, {}],
-      [{ storage: { retain: true } }, { namespace: "cloud" }, {}],
-    ],
-  "storage.existingClaim: this change could delete the data volume": [
-    [{}, { storage: { existingClaim: "data-one-0" } }, {}],
-  ],
-  "": [
+  accepts: [
     [{}, { version: "7.4" }, {}],
     [before, {}],
     [before, before],

@@ -1,37 +1,49 @@
 import { checkDatabaseChange } from "../../../../components/updateGuards/databaseChange";
 import { unknownUntilUpdate } from "../../../support/settle";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
 const sqlite = {};
 const external = { database: { host: "db.example.net", existingSecret: "login" } };
 const bundled = { database: { bundled: {} } };
-const moved = { database: { ...bundled.database, migrateFrom: "sqlite" } };
+const migrated = { database: { ...bundled.database, migrateFrom: "sqlite" } };
 
-itSays("another database", checkDatabaseChange, {
-  'are in SQLite; bring them along with `migrateFrom: "sqlite"`, or begin anew': [
-    [sqlite, external],
-    [sqlite, bundled],
+describeGuard("the database change guard", checkDatabaseChange, {
+  rejects: [
+    {
+      code: "DatabaseNotMigrated",
+      facts: ['`migrateFrom: "sqlite"`'],
+      updates: [
+        [sqlite, external],
+        [sqlite, bundled],
+      ],
+    },
+    // Replicas copy each other's databases.
+    {
+      code: "DatabaseChangeWithReplicas",
+      facts: ["`replicas: 1`"],
+      updates: [
+        [{ replicas: 3 }, { replicas: 3, ...migrated }],
+        [sqlite, { replicas: 3, ...migrated }],
+        [{ replicas: 3 }, migrated],
+        [{ replicas: 5, ...external }, { replicas: 5 }],
+      ],
+    },
   ],
-  // Members copy each other's databases.
-  "of them need the same kind at any time; change it in an update of its own, with `replicas: 1`": [
-    [{ replicas: 3 }, { replicas: 3, ...moved }],
-    [sqlite, { replicas: 3, ...moved }],
-    [{ replicas: 3 }, moved],
-    [{ replicas: 5, ...external }, { replicas: 5 }],
+  warns: [
+    { facts: ["database: was removed", "db.example.net"], updates: [[external, sqlite]] },
+    { facts: ["database.bundled replaces", "db.example.net"], updates: [[external, bundled]] },
   ],
-  "database: is left out, and what is in": [[external, sqlite]],
-  "database.bundled takes the place of": [[external, bundled]],
-  "": [
+  accepts: [
     [external, { database: { ...external.database, port: unknownUntilUpdate() } }],
-    [sqlite, moved],
+    [sqlite, migrated],
     [sqlite, { database: { ...external.database, migrateFrom: "sqlite" } }],
-    // Nobody knows what is in another volume or a backup, and a deployment that failed has nothing.
+    // The content of another volume or of a backup is unknown, and a failed deployment may have no data.
     [sqlite, { ...bundled, namespace: "two" }],
     [sqlite, { ...bundled, restore: { snapshot: "latest" } }],
     [sqlite, bundled, {}],
-    [moved, { replicas: 3, ...moved }],
+    [migrated, { replicas: 3, ...migrated }],
     [sqlite, { version: "7.4" }],
     [bundled, { database: { bundled: { size: "20Gi" } } }],
-    [moved, bundled],
+    [migrated, bundled],
   ],
 });

@@ -2,45 +2,51 @@ import { expect } from "chai";
 import { exposedBackups } from "../../../../components/backupReplication";
 import { checkExposure } from "../../../../components/updateGuards/exposure";
 import { unknownUntilUpdate } from "../../../support/settle";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
 const endpoint = "https://s3.example.net";
-const place = { endpoint, bucket: "backups", accessKeyId: "id-1" };
-const other = { ...place, accessKeyId: "id-2" };
-const at = (own: object, machines: object) => ({
-  backup: { repository: { s3: { ...place, ...own } } },
-  vmBackup: { repository: { s3: { ...other, ...machines } } },
+const bucket = { endpoint, bucket: "backups", accessKeyId: "id-1" };
+const other = { ...bucket, accessKeyId: "id-2" };
+const withBuckets = (backup: object, vmBackup: object) => ({
+  backup: { repository: { s3: { ...bucket, ...backup } } },
+  vmBackup: { repository: { s3: { ...other, ...vmBackup } } },
 });
-const shared = at({}, {});
-const apart = at({}, { bucket: "machines" });
+const shared = withBuckets({}, {});
+const separate = withBuckets({}, { bucket: "machines" });
 
 describe("the front-end's backups", () => {
-  for (const [what, args] of Object.entries({
+  for (const [title, args] of Object.entries({
     "the same bucket": shared,
-    "a port that is the usual one": at({}, { endpoint: "https://s3.example.net:443" }),
-    "capitals, a slash and a dot": at({}, { endpoint: "https://S3.Example.net./" }),
-    "the other scheme": at({}, { endpoint: "http://s3.example.net" }),
-    "another address of Amazon": at(
+    "the same endpoint with an explicit default port": withBuckets(
+      {},
+      { endpoint: "https://s3.example.net:443" },
+    ),
+    "the same endpoint in another spelling": withBuckets(
+      {},
+      { endpoint: "https://S3.Example.net./" },
+    ),
+    "the same endpoint with another scheme": withBuckets({}, { endpoint: "http://s3.example.net" }),
+    "a regional endpoint of Amazon S3": withBuckets(
       { endpoint: undefined },
       { endpoint: "https://s3.eu-central-1.amazonaws.com" },
     ),
-    "a folder of the bucket": at({}, { prefix: "machines" }),
-    "a folder in the other one": at({ prefix: "one/own" }, { prefix: "one" }),
-    "the same key": at({}, { bucket: "machines", accessKeyId: "id-1" }),
+    "a prefix in the same bucket": withBuckets({}, { prefix: "machines" }),
+    "a parent prefix in the same bucket": withBuckets({ prefix: "one/own" }, { prefix: "one" }),
+    "the same key": withBuckets({}, { bucket: "machines", accessKeyId: "id-1" }),
   })) {
-    it(`are open to hypervisors if vmBackup has ${what}`, () => {
-      expect(exposedBackups(args)).to.contain("opens with the key of vmBackup");
+    it(`are exposed to hypervisors if vmBackup has ${title}`, () => {
+      expect(exposedBackups(args)).to.contain("vmBackup");
     });
   }
 
-  it("are closed to them if nothing is shared, or that isn't known yet", () => {
+  it("aren't reported as exposed if nothing is shared, or if a value is still unknown", () => {
     for (const args of [
-      apart,
-      at({ prefix: "one" }, { prefix: "one-machines" }),
-      at({}, { endpoint: "https://s3.other.example", accessKeyId: "id-1" }),
-      at({}, { endpoint: "https://s3.example.net:9000" }),
-      at({}, { bucket: unknownUntilUpdate }),
-      at({}, { prefix: unknownUntilUpdate }),
+      separate,
+      withBuckets({ prefix: "one" }, { prefix: "one-machines" }),
+      withBuckets({}, { endpoint: "https://s3.other.example", accessKeyId: "id-1" }),
+      withBuckets({}, { endpoint: "https://s3.example.net:9000" }),
+      withBuckets({}, { bucket: unknownUntilUpdate }),
+      withBuckets({}, { prefix: unknownUntilUpdate }),
       { backup: {}, vmBackup: {} },
       { vmBackup: shared.vmBackup },
     ]) {
@@ -49,17 +55,23 @@ describe("the front-end's backups", () => {
   });
 });
 
-itSays("the front-end's backups after an update", checkExposure, {
-  "give backup a bucket and a key of its own": [
-    [undefined, shared],
-    [apart, shared],
-    [apart, { ...shared, restore: {} }],
+describeGuard("the backup exposure guard", checkExposure, {
+  rejects: [
+    {
+      code: "BackupsExposed",
+      facts: ["backup.repository.s3: "],
+      updates: [
+        [undefined, shared],
+        [separate, shared],
+        [separate, { ...shared, restore: {} }],
+      ],
+    },
   ],
-  // Nobody can look for another bucket in an emergency, and those that were open before get a warning.
-  "": [
+  // A first deployment from a backup and an existing exposure only cause a warning.
+  accepts: [
     [shared, shared],
-    [shared, apart],
-    [undefined, apart],
+    [shared, separate],
+    [undefined, separate],
     [undefined, { ...shared, restore: {} }],
   ],
 });

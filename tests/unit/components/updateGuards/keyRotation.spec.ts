@@ -2,22 +2,33 @@ import {
   checkKeyRotation,
   checkPasswordRotation,
 } from "../../../../components/updateGuards/keyRotation";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
-for (const [kind, place] of [
+for (const [kind, owner] of [
   ["databasePasswordGenerations", { database: { bundled: {} } }],
   ["backupPasswordGenerations", { backup: {} }],
 ] as const) {
-  const having = (...generations: number[]) => ({ ...place, keyRotation: { [kind]: generations } });
-  itSays(`a change of ${kind}`, checkPasswordRotation, {
-    [`keyRotation.${kind}: [2] takes away the password 1, which is in use until the next one is; deploy [2,1] first.`]:
-      [[having(1), having(2)]],
-    "takes away a password that may be in use, since the last update didn't finish; deploy [2,1] once more first.":
-      [[having(2, 1), having(2), {}]],
-    "": [
-      [having(2, 1), having(2, 1), {}],
-      [having(1), having(2, 1)],
-      [having(2, 1), having(2)],
+  const withGenerations = (...generations: number[]) => ({
+    ...owner,
+    keyRotation: { [kind]: generations },
+  });
+  describeGuard(`the password rotation guard for ${kind}`, checkPasswordRotation, {
+    rejects: [
+      {
+        code: "PasswordInUse",
+        facts: [`keyRotation.${kind}: [2]`, "password 1", "Deploy [2,1]"],
+        updates: [[withGenerations(1), withGenerations(2)]],
+      },
+      {
+        code: "PasswordMayBeInUse",
+        facts: ["Deploy [2,1]"],
+        updates: [[withGenerations(2, 1), withGenerations(2), {}]],
+      },
+    ],
+    accepts: [
+      [withGenerations(2, 1), withGenerations(2, 1), {}],
+      [withGenerations(1), withGenerations(2, 1)],
+      [withGenerations(2, 1), withGenerations(2)],
       [{ keyRotation: { [kind]: [1] } }, { keyRotation: { [kind]: [2] } }],
     ],
   });
@@ -27,31 +38,48 @@ for (const [kind, credential] of [
   ["sshKeyGenerations", "sshPrivateKey"],
   ["hostKeyGenerations", "sshHostKey"],
 ] as const) {
-  const having = (...generations: number[]) => ({ keyRotation: { [kind]: generations } });
-  const own = { credentials: { [credential]: "any" } };
-  itSays(`a change of ${kind}`, checkKeyRotation, {
-    [`keyRotation.${kind}: [2] puts a key in use that hypervisors haven't got, since the last deployment had [1]; deploy [1,2] first.`]:
-      [
-        [{}, having(2)],
-        [having(1), having(2)],
-      ],
-    "deploy [1,2] first.": [[having(1), having(2, 1)]],
-    "deploy [1,2,3] first.": [
-      [having(1, 2), having(3)],
-      [having(1, 2), having(3, 1, 2)],
+  const withGenerations = (...generations: number[]) => ({ keyRotation: { [kind]: generations } });
+  const customKey = { credentials: { [credential]: "any" } };
+  describeGuard(`the key rotation guard for ${kind}`, checkKeyRotation, {
+    rejects: [
+      {
+        code: "KeyNotDistributed",
+        facts: [`keyRotation.${kind}: [2]`, "had [1]", "Deploy [1,2] first"],
+        updates: [
+          [{}, withGenerations(2)],
+          [withGenerations(1), withGenerations(2)],
+        ],
+      },
+      {
+        code: "KeyNotDistributed",
+        facts: ["Deploy [1,2] first"],
+        updates: [[withGenerations(1), withGenerations(2, 1)]],
+      },
+      {
+        code: "KeyNotDistributed",
+        facts: ["Deploy [1,2,3] first"],
+        updates: [
+          [withGenerations(1, 2), withGenerations(3)],
+          [withGenerations(1, 2), withGenerations(3, 1, 2)],
+        ],
+      },
+      {
+        code: "KeyNotDistributed",
+        facts: ["Deploy [2,1] first"],
+        updates: [[withGenerations(2), {}]],
+      },
     ],
-    "deploy [2,1] first.": [[having(2), {}]],
-    "": [
+    accepts: [
       [{}, {}],
-      [{}, having(1)],
-      [{}, having(1, 2)],
-      [having(1), having(1, 2)],
-      [having(1, 2), having(2, 1)],
-      [having(1, 2), having(2)],
-      [having(1, 2), having(1)],
-      // The user's own key has no generations.
-      [own, having(2)],
-      [having(2), own],
+      [{}, withGenerations(1)],
+      [{}, withGenerations(1, 2)],
+      [withGenerations(1), withGenerations(1, 2)],
+      [withGenerations(1, 2), withGenerations(2, 1)],
+      [withGenerations(1, 2), withGenerations(2)],
+      [withGenerations(1, 2), withGenerations(1)],
+      // A user-supplied key has no generations.
+      [customKey, withGenerations(2)],
+      [withGenerations(2), customKey],
       [undefined, undefined],
     ],
   });

@@ -12,12 +12,22 @@ import {
   rejectLostVolume,
   rejectTerminatingClaims,
 } from "../../../../components/updateGuards/volumeLoss";
-import { packageName } from "../../../../components/util";
+import { GuardError, packageName } from "../../../../components/util";
 import { clusterForEach } from "../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../support/declaredStack";
 import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";
 
-const getError = async (guard: () => unknown) => (await runGuard(guard)).error;
+/** Runs a guard. Returns "Code: message" if it throws a `GuardError`, or "" if it passes. */
+async function getError(guard: () => unknown): Promise<string> {
+  const { error } = await runGuard(async () => {
+    try {
+      await guard();
+    } catch (cause) {
+      throw cause instanceof GuardError ? new Error(`${cause.code}: ${cause.message}`) : cause;
+    }
+  });
+  return error;
+}
 
 describe("guards that read the cluster", () => {
   const stub = clusterForEach();
@@ -37,9 +47,7 @@ describe("guards that read the cluster", () => {
     const check = () => getError(() => rejectSecondOwner(frontEnd));
     expect(await check()).to.equal("");
     stub.objects[0] = running();
-    expect(await check())
-      .to.contain("`aliases`")
-      .and.contain("adopts the front-end");
+    expect(await check()).to.match(/^FrontEndAlreadyExists: .*`aliases`.*adopts the front-end/);
     stub.objects[0] = running({ deletionTimestamp: "2026-01-01T00:00:00Z" });
     expect(await check()).to.equal("");
   });
@@ -50,7 +58,7 @@ describe("guards that read the cluster", () => {
     stub.objects.push(running());
     expect(await check()).to.equal("");
     stub.objects.push(service, objectOf("Service", "one"));
-    expect(await check()).to.contain("clusterIdentifier");
+    expect(await check()).to.match(/^FrontEndRecreated: .*clusterIdentifier/);
     expect(await check(objectOf("Service", "one"))).to.equal("");
   });
 
@@ -62,7 +70,7 @@ describe("guards that read the cluster", () => {
         rejectOutdatedState(frontEnd, { oldInputs: using(recorded), newInputs: using(next) }),
       );
     stub.objects.push(using("live"));
-    expect(await check("old", "old")).to.contain("is older than front-end one");
+    expect(await check("old", "old")).to.match(/^StateOutdated: .*front-end one/);
     expect(await check("live", "next")).to.equal("");
     expect(await check("old", "live")).to.equal("");
   });
@@ -83,8 +91,8 @@ describe("guards that read the cluster", () => {
       );
     expect(await check(1, "BACKEND")).to.equal("");
     stub.objects.push(running());
-    expect(await check(1, "BACKEND")).to.contain("still has its users, hosts and VMs in SQLite");
-    expect(await check(3, "BACKEND", "MIGRATE_FROM")).to.contain("in SQLite");
+    expect(await check(1, "BACKEND")).to.match(/^DatabaseNotMigrated: .*migrateFrom/);
+    expect(await check(3, "BACKEND", "MIGRATE_FROM")).to.match(/^DatabaseNotMigrated: /);
     expect(await check(1, "BACKEND", "MIGRATE_FROM")).to.equal("");
     expect(await check(1)).to.equal("");
   });
@@ -117,13 +125,13 @@ describe("guards that read the cluster", () => {
       spec: { claimRef: { name: "data-one-0", namespace: "one", ...claimRef } },
     });
 
-    it("reject a missing or replaced PVC, and name the ways through", async () => {
+    it("reject a missing or replaced PVC, and list the remedies", async () => {
       expect(await check({ data: [missing] }))
-        .to.contain("is missing")
+        .to.match(/^DataVolumeLost: .*is missing/)
         .and.contain("set `restore`")
         .and.contain("--replace '**::one-volume-record'");
-      expect(await check({ data: [replaced] })).to.contain("was replaced");
-      expect(await check({ data: [missing], clusterId: "other" })).to.contain("another cluster");
+      expect(await check({ data: [replaced] })).to.match(/^DataVolumeLost: .*was replaced/);
+      expect(await check({ data: [missing], clusterId: "other" })).to.match(/^WrongCluster: /);
     });
 
     it("accept the same PVC, an unknown one, another namespace, and a front-end that never started", async () => {
@@ -137,8 +145,8 @@ describe("guards that read the cluster", () => {
       const restoring = { data: [missing], restore: "latest" };
       expect(await check(restoring, { restore: "latest" })).to.equal("");
       expect(await check({ ...restoring, clusterId: "other" })).to.equal("");
-      expect(await check({ ...restoring, clusterId: "other" }, { restore: "latest" })).to.contain(
-        "another cluster",
+      expect(await check({ ...restoring, clusterId: "other" }, { restore: "latest" })).to.match(
+        /^WrongCluster: /,
       );
     });
 
@@ -166,7 +174,7 @@ describe("guards that read the cluster", () => {
       const claims = { "one/data-one-0": "old", "one/data-one-1": "second" };
       const bothReplaced = { data: [replaced, { ...second, uid: "third" }] };
       expect(await check({ data: [replaced, second] }, { claims })).to.equal("");
-      expect(await check(bothReplaced, { claims })).to.contain("was replaced");
+      expect(await check(bothReplaced, { claims })).to.match(/^DataVolumeLost: .*was replaced/);
       stub.objects.push(running());
       expect(await check(bothReplaced, { claims })).to.equal("");
     });
@@ -180,7 +188,7 @@ describe("guards that read the cluster", () => {
             observe({ data: [terminating, ...others], terminating: [terminating] }),
           );
         });
-      expect(await checkWith()).to.contain("PVC data-one-0 is terminating");
+      expect(await checkWith()).to.match(/^ClaimTerminating: PVC data-one-0 /);
       expect(await checkWith(second)).to.equal("");
     });
   });

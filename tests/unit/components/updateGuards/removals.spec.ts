@@ -2,17 +2,23 @@ import {
   checkDatastoresRemoval,
   checkFederationRemoval,
 } from "../../../../components/updateGuards/removals";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
 const images = { storage: { datastores: {} } };
 
-itSays("another volume of the datastores", checkDatastoresRemoval, {
-  "storage.datastores: is left out, and with it the volume that has images and disks": [
-    [images, {}],
-    [images, { storage: {} }],
-    [images, { storage: { datastores: null } }],
+describeGuard("the guard against removing storage.datastores", checkDatastoresRemoval, {
+  rejects: [
+    {
+      code: "DatastoresRemoved",
+      facts: ["storage.datastores: "],
+      updates: [
+        [images, {}],
+        [images, { storage: {} }],
+        [images, { storage: { datastores: null } }],
+      ],
+    },
   ],
-  "": [
+  accepts: [
     [{ storage: {} }, images],
     [images, images],
     [images, { storage: { datastores: { existingClaim: "copied" } } }],
@@ -23,9 +29,11 @@ itSays("another volume of the datastores", checkDatastoresRemoval, {
 const slave = { federation: { mode: "slave" } };
 const master = { federation: { mode: "master" } };
 
-itSays("another federation", checkFederationRemoval, {
-  'set federation.mode to "master" to have it leave with them.': [[slave, {}]],
-  "": [
+describeGuard("the guard against removing federation", checkFederationRemoval, {
+  rejects: [
+    { code: "FederationRemoved", facts: ['`federation.mode` to "master"'], updates: [[slave, {}]] },
+  ],
+  accepts: [
     [slave, master],
     [master, {}],
     [slave, {}, {}],

@@ -1,19 +1,28 @@
 import { checkServerVersion } from "../../../../components/updateGuards/serverVersion";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
-const server = (reference?: string, more: object = {}) => ({
+const server = (reference?: string, overrides: object = {}) => ({
   database: { bundled: { ...(reference !== undefined && { reference }) } },
-  ...more,
+  ...overrides,
 });
 
-itSays("another version of the bundled database server", checkServerVersion, {
-  'database.bundled.reference: "docker.io/library/mariadb:11.4" is older than the mariadb:12.0 of the last deployment, which has changed the data; give that one or a newer one.':
-    [[server("mariadb:12.0"), server()]],
-  "is older than": [
-    [server(), server("registry.example.net:5000/mariadb:10.11.9-jammy@sha256:ab")],
-    [server("mariadb:11.10"), server("mariadb:11.8")],
+describeGuard("the database downgrade guard", checkServerVersion, {
+  rejects: [
+    {
+      code: "DatabaseDowngrade",
+      facts: ['database.bundled.reference: "docker.io/library/mariadb:11.4"', "mariadb:12.0"],
+      updates: [[server("mariadb:12.0"), server()]],
+    },
+    {
+      code: "DatabaseDowngrade",
+      facts: ["database.bundled.reference: "],
+      updates: [
+        [server(), server("registry.example.net:5000/mariadb:10.11.9-jammy@sha256:ab")],
+        [server("mariadb:11.10"), server("mariadb:11.8")],
+      ],
+    },
   ],
-  "": [
+  accepts: [
     [server("mariadb:11.4.2"), server("mariadb:11.4.1")],
     [server(), server("mariadb:12.0")],
     [server("mariadb:12.0"), server("mariadb")],

@@ -1,74 +1,117 @@
 import { checkSshKeyChange } from "../../../../components/updateGuards/sshKeyChange";
 import { sampleKeys } from "../../../support/sampleKeys";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
 const { pkcs1, pkcs8, sec1, openssh } = sampleKeys;
-const own = (key: { readonly privateKey: string }, keyRotation = {}) => ({
+const customKey = (key: { readonly privateKey: string }, keyRotation = {}) => ({
   credentials: { sshPrivateKey: key.privateKey },
   keyRotation,
 });
-const having = (...sshKeyGenerations: number[]) => ({ keyRotation: { sshKeyGenerations } });
-const announced = { keyRotation: { furtherSshPublicKeys: [`${pkcs1.publicKey} me@example.net`] } };
+const withGenerations = (...sshKeyGenerations: number[]) => ({
+  keyRotation: { sshKeyGenerations },
+});
+const distributed = {
+  keyRotation: { furtherSshPublicKeys: [`${pkcs1.publicKey} me@example.net`] },
+};
 const restore = { snapshot: "latest" };
-const cameUp = (...hypervisorStates: object[]) => ({
+const finishedWith = (...hypervisorStates: object[]) => ({
   imageReference: "registry.example.net/one:7",
   sshPublicKey: openssh.publicKey,
   hypervisorStates,
 });
-const [well, away] = [
+const [healthy, unreachable] = [
   { name: "kvm1", id: 0, state: "on" },
   { name: "kvm2", id: 1, state: "err", error: "can't be reached: no route to host" },
 ];
 const waiting = { name: "kvm3", error: "doesn't let oneadmin in yet; run prepareCommand" };
 
-itSays("a change of oneadmin's SSH key", checkSshKeyChange, {
-  "credentials.sshPrivateKey: hypervisors may not know this key, since the last deployment didn't announce it":
+describeGuard("the guard for oneadmin's SSH key", checkSshKeyChange, {
+  rejects: [
+    {
+      code: "KeyNotDistributed",
+      facts: ["credentials.sshPrivateKey: ", "didn't distribute it"],
+      updates: [
+        [{}, customKey(pkcs1)],
+        [customKey(sec1), customKey(pkcs1)],
+        [distributed, customKey(sec1)],
+      ],
+    },
+    {
+      code: "KeyNotDistributed",
+      facts: ["didn't finish", "Keep the current key"],
+      updates: [[distributed, customKey(pkcs1), {}]],
+    },
+    {
+      code: "SshKeyRemoved",
+      facts: ["credentials.sshPrivateKey: "],
+      updates: [
+        [customKey(pkcs1), {}],
+        [customKey(pkcs1), withGenerations(2)],
+      ],
+    },
+    {
+      code: "KeyNotDistributed",
+      facts: ["keyRotation.sshKeyGenerations: [2]", "didn't finish", "Deploy [1,2]"],
+      updates: [[withGenerations(1, 2), withGenerations(2), {}]],
+    },
+    {
+      code: "KeyNotDistributed",
+      facts: ["because kvm2 ", "`hypervisors`"],
+      updates: [
+        [withGenerations(1, 2), withGenerations(2), finishedWith(healthy, unreachable)],
+        [
+          withGenerations(1, 2),
+          withGenerations(2, 1),
+          finishedWith({ name: "kvm2", id: 1, state: "off" }),
+        ],
+        [distributed, customKey(pkcs1), finishedWith(unreachable)],
+        [
+          withGenerations(1, 2),
+          withGenerations(2),
+          finishedWith({ ...unreachable, hasSshKeys: false }),
+        ],
+      ],
+    },
+    {
+      code: "RotationHasNoEffect",
+      facts: ["keyRotation.sshKeyGenerations: [1,2]", "`restore`"],
+      updates: [[{ restore }, { restore, ...withGenerations(1, 2) }]],
+    },
+    {
+      code: "RotationHasNoEffect",
+      facts: ["keyRotation.sshKeyGenerations: [2]"],
+      updates: [
+        [
+          { restore, ...withGenerations(1, 2) },
+          { restore, ...withGenerations(2) },
+        ],
+      ],
+    },
+  ],
+  accepts: [
+    [withGenerations(1, 2), withGenerations(2)],
+    [withGenerations(1, 2), withGenerations(2), finishedWith(healthy, waiting)],
+    // The host received the key before it became unreachable.
     [
-      [{}, own(pkcs1)],
-      [own(sec1), own(pkcs1)],
-      [announced, own(sec1)],
+      withGenerations(1, 2),
+      withGenerations(2),
+      finishedWith(healthy, { ...unreachable, hasSshKeys: true }),
     ],
-  "since the last update didn't finish; keep the one in use": [[announced, own(pkcs1), {}]],
-  "credentials.sshPrivateKey: is left out, and hypervisors don't know the key that would be made": [
-    [own(pkcs1), {}],
-    [own(pkcs1), having(2)],
-  ],
-  "keyRotation.sshKeyGenerations: [2] puts a key in use that hypervisors may not know, since the last update didn't finish; deploy [1,2] once more first.":
-    [[having(1, 2), having(2), {}]],
-  "since kvm2 couldn't get it and must come back, or leave `hypervisors`": [
-    [having(1, 2), having(2), cameUp(well, away)],
-    [having(1, 2), having(2, 1), cameUp({ name: "kvm2", id: 1, state: "off" })],
-    [announced, own(pkcs1), cameUp(away)],
-    [having(1, 2), having(2), cameUp({ ...away, hasSshKeys: false })],
-  ],
-  "keyRotation.sshKeyGenerations: [1,2] changes no key, since the front-end has that of the backup":
-    [[{ restore }, { restore, ...having(1, 2) }]],
-  "[2] changes no key": [
+    [withGenerations(2, 1), withGenerations(2), finishedWith(unreachable)],
+    [withGenerations(2, 1), withGenerations(2), {}],
+    [withGenerations(1, 2), withGenerations(1, 2), {}],
+    [distributed, customKey(pkcs1), finishedWith(healthy)],
+    [customKey(pkcs1), customKey(pkcs1), {}],
+    // The same key in another format.
+    [customKey(pkcs1), customKey(pkcs8)],
+    // The generated key is now passed as a custom key.
+    [{}, customKey(openssh), finishedWith(healthy)],
+    [{ restore }, customKey(openssh), finishedWith(healthy)],
+    // A backup brings the key that matches its database.
+    [withGenerations(2), { restore, ...withGenerations(2) }],
     [
-      { restore, ...having(1, 2) },
-      { restore, ...having(2) },
-    ],
-  ],
-  "": [
-    [having(1, 2), having(2)],
-    [having(1, 2), having(2), cameUp(well, waiting)],
-    // It got the key before it was away.
-    [having(1, 2), having(2), cameUp(well, { ...away, hasSshKeys: true })],
-    [having(2, 1), having(2), cameUp(away)],
-    [having(2, 1), having(2), {}],
-    [having(1, 2), having(1, 2), {}],
-    [announced, own(pkcs1), cameUp(well)],
-    [own(pkcs1), own(pkcs1), {}],
-    // The same key in another form.
-    [own(pkcs1), own(pkcs8)],
-    // The key that was made is given as one's own.
-    [{}, own(openssh), cameUp(well)],
-    [{ restore }, own(openssh), cameUp(well)],
-    // A backup brings the key that belongs to its database.
-    [having(2), { restore, ...having(2) }],
-    [
-      { restore, ...having(2) },
-      { restore, ...having(2) },
+      { restore, ...withGenerations(2) },
+      { restore, ...withGenerations(2) },
     ],
     [{}, { credentials: { sshPrivateKey: "any" } }],
     [undefined, undefined],

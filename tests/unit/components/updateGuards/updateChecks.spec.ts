@@ -1,26 +1,39 @@
 import { checkAll } from "../../../../components/updateGuards/updateChecks";
-import { itSays } from "../../../support/updateSteps";
+import { describeGuard } from "./describeGuard";
 
 const [before, after] = [[2], [1, 2]];
 
-itSays("several changes that are taken back", checkAll, {
-  "first.\nkeyRotation.databasePasswordGenerations: [3] takes away the password 2": [
-    [
-      {
-        database: { bundled: {} },
-        keyRotation: { sshKeyGenerations: before, databasePasswordGenerations: [2] },
-      },
-      {
-        database: { bundled: {} },
-        keyRotation: { sshKeyGenerations: after, databasePasswordGenerations: [3] },
-      },
-    ],
+describeGuard("the combined update checks", checkAll, {
+  rejects: [
+    {
+      code: "UpdateRejected",
+      facts: [
+        "keyRotation.sshKeyGenerations: [1,2]",
+        "\nkeyRotation.databasePasswordGenerations: [3]",
+      ],
+      updates: [
+        [
+          {
+            database: { bundled: {} },
+            keyRotation: { sshKeyGenerations: before, databasePasswordGenerations: [2] },
+          },
+          {
+            database: { bundled: {} },
+            keyRotation: { sshKeyGenerations: after, databasePasswordGenerations: [3] },
+          },
+        ],
+      ],
+    },
+    {
+      code: "UpdateRejected",
+      facts: ["keyRotation.backupPasswordGenerations: [1] would delete password 2"],
+      updates: [
+        [
+          { backup: {}, keyRotation: { backupPasswordGenerations: [2, 1] } },
+          { backup: {}, keyRotation: { backupPasswordGenerations: [1] } },
+        ],
+      ],
+    },
   ],
-  "Error: keyRotation.backupPasswordGenerations: [1] would have the stack forget the password 2": [
-    [
-      { backup: {}, keyRotation: { backupPasswordGenerations: [2, 1] } },
-      { backup: {}, keyRotation: { backupPasswordGenerations: [1] } },
-    ],
-  ],
-  "": [[{}, {}]],
+  accepts: [[{}, {}]],
 });
