@@ -1,27 +1,27 @@
 import * as pulumi from "@pulumi/pulumi";
 import { onFailure } from "../validation";
 
-/** Advice for an object that exists already, by the URN of its resource. */
-type Advice = (urn: string) => string;
+/** Returns the hint for an object that already exists, given the URN of its resource. */
+type GetHint = (urn: string) => string;
 
-/** Explains what to do when an object exists before Pulumi creates it. Each advice needs a `name` of its own. */
+/** Returns a hook that explains what to do if an object exists before Pulumi creates it. `name` must be unique. */
 export function explainExistingObject(
   name: string,
-  advice: Advice = adoption,
+  getHint: GetHint = describeExistingObject,
 ): pulumi.ResourceHookBinding {
   return onFailure(`${name}-tells-of-left-behind`, ({ errors, urn }) => {
-    const text = adviceOn(errors, urn, advice);
-    if (text !== undefined) void pulumi.log.error(text);
+    const hint = adviceOn(errors, urn, getHint);
+    if (hint !== undefined) void pulumi.log.error(hint);
   });
 }
 
-/** The advice, if the creation failed because the object exists. */
+/** Returns the hint if the creation failed because the object already exists. */
 export function adviceOn(
   errors: readonly string[],
   urn: string,
-  advice: Advice = adoption,
+  getHint: GetHint = describeExistingObject,
 ): string | undefined {
-  return errors.some((error) => /\balready exists\b/.test(error)) ? advice(urn) : undefined;
+  return errors.some((error) => /\balready exists\b/.test(error)) ? getHint(urn) : undefined;
 }
 
 /** Explains how to get a running front-end into the state without giving it new keys. */
@@ -33,7 +33,7 @@ export function describeAdoption(): string {
   );
 }
 
-function adoption(urn: string): string {
+function describeExistingObject(urn: string): string {
   const [type = "", name = ""] = urn.split("::").slice(-2);
   const kind = type.split(":").at(-1) ?? type;
   return `${kind} ${name} exists in the cluster but not in the state of this stack. ${describeAdoption()}`;

@@ -5,7 +5,7 @@ import { type Cluster, type ClusterAccess, objectPath } from "./cluster";
 /** Variable that forces Jobs instead of bare pods, for a policy that the component can't detect. */
 export const noBarePods = "OPENNEBULA_NO_BARE_PODS";
 
-/** Returns false if a cluster policy rejects pods without a controller. Without an engine, the answer is synchronous. */
+/** Returns false if a cluster policy rejects pods without a controller. Synchronous if no engine is attached. */
 export function checkBarePods(
   cluster: ClusterAccess["cluster"],
   namespace: pulumi.Input<string>,
@@ -27,25 +27,28 @@ export function createBarePodOrJob(
   return [pulumi.output(acceptsBarePods.then(create))];
 }
 
-/** Returns true if an admission error says that pods need a controller, as Kyverno's "prevent-bare-pods" does. */
+/** Returns true if an admission error requires pods to have a controller, like Kyverno's "prevent-bare-pods". */
 export function asksForController(error: string): boolean {
   return (
     /denied the request/.test(error) && /\b(bare|naked)[ -]pods?\b|ownerReferences/i.test(error)
   );
 }
 
-/** Finds out with server-side dry runs whether a namespace rejects pods without a controller. */
-export async function rejectsBarePods(cluster: Cluster, wanted = "default"): Promise<boolean> {
+/** Uses server-side dry runs to detect whether a namespace rejects pods without a controller. */
+export async function rejectsBarePods(
+  cluster: Cluster,
+  targetNamespace = "default",
+): Promise<boolean> {
   // Before the namespace exists, the cluster-wide policy shows what to expect.
-  const { status } = await cluster.find("Namespace", wanted);
-  const namespace = status === "missing" ? "default" : wanted;
-  const bare = await tryPod(cluster, namespace, {});
+  const { status } = await cluster.find("Namespace", targetNamespace);
+  const namespace = status === "missing" ? "default" : targetNamespace;
+  const bare = await dryRunPod(cluster, namespace, {});
   if (!/denied the request|security context constraint/.test(bare.message)) return false;
   if (asksForController(bare.message)) return true;
-  return (await tryPod(cluster, namespace, { ownerReferences: [sampleOwner] })).isAccepted;
+  return (await dryRunPod(cluster, namespace, { ownerReferences: [sampleOwner] })).isAccepted;
 }
 
-async function tryPod(cluster: Cluster, namespace: string, metadata: object) {
+async function dryRunPod(cluster: Cluster, namespace: string, metadata: object) {
   const pod = {
     apiVersion: "v1",
     kind: "Pod",

@@ -48,7 +48,7 @@ const collections = {
   StorageClass: ["/apis/storage.k8s.io/v1", "storageclasses"],
 } as const;
 
-/** Kinds that `objectPath` knows. */
+/** Kinds that `getObjectPath` supports. */
 export type Kind = keyof typeof collections;
 
 /** Returns the API path of an object, or of its collection if `name` is omitted. */
@@ -70,7 +70,7 @@ export class Cluster {
   async get(path: string): Promise<Lookup> {
     const response = await this.request("GET", path).catch(() => undefined);
     if (response?.status === 200) return { status: "found", object: response.body };
-    // A proxy's 404 says nothing about the object.
+    // A 404 from a proxy doesn't mean that the object is missing.
     const isMissing = response?.status === 404 && valueAt(response.body, ["kind"]) === "Status";
     return { status: isMissing ? "missing" : "unknown" };
   }
@@ -94,6 +94,6 @@ export async function findLive(
   name: string,
 ): Promise<Lookup> {
   const client = await cluster();
-  const known = client && (await knownValue(namespace));
-  return client && known ? client.find(kind, name, known) : { status: "unknown" };
+  const resolved = client && (await knownValue(namespace));
+  return client && resolved ? client.find(kind, name, resolved) : { status: "unknown" };
 }

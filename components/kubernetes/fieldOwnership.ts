@@ -29,11 +29,7 @@ export function transferFieldsAfterCreate(
   cluster: ClusterAccess["cluster"],
 ): pulumi.ResourceHookBinding {
   if (!isEngineAttached()) return {};
-  const hook = async ({
-    type,
-    name: resource,
-    newOutputs,
-  }: pulumi.ResourceHookArgs): Promise<void> => {
+  const hook = async ({ type, name: resource, newOutputs }: pulumi.ResourceHookArgs) => {
     // By type, so that a patch never gets the fields of the whole object.
     const kind = type.split(":").at(-1) ?? "";
     if (!(kind in resourceNames)) return;
@@ -81,7 +77,7 @@ function findPath(object: unknown): string | undefined {
   return `/${version === "v1" ? "api" : "apis"}/${version}/namespaces/${namespace}/${resource}/${name}`;
 }
 
-/** The JSON patch for a live object; undefined if the object is another one by now, or was created by server-side apply. */
+/** Returns the JSON patch for a live object, or undefined if it was replaced or created by server-side apply. */
 function createPatch(live: unknown, uid: string, manager: string): object[] | undefined {
   const index = arrayAt(live, ["metadata", "managedFields"]).findIndex(
     (entry) =>

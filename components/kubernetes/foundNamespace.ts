@@ -3,50 +3,49 @@ import type * as pulumi from "@pulumi/pulumi";
 import { packageName } from "../util";
 import { valueAt } from "../validation";
 
-/** Metadata of a namespace, as the API server describes it. */
+/** Metadata of a live namespace. */
 export type FoundNamespace = pulumi.Unwrap<k8s.types.input.meta.v1.ObjectMeta>;
 
-/** The label that the API server gives to each namespace: its name. */
+/** Label that the API server sets to the name of each namespace. */
 export const nameLabel = "kubernetes.io/metadata.name";
 
 const enforceLabel = "pod-security.kubernetes.io/enforce";
 
-/** Labels that mark a namespace as a front-end's own, and set its Pod Security. */
+/** Returns the labels that mark a namespace as managed by a front-end, and set its Pod Security level. */
 export function namespaceLabels(name: string, level: string): Record<string, string> {
-  return { ...ownLabels(name), [enforceLabel]: level };
+  return { ...getOwnerLabels(name), [enforceLabel]: level };
 }
 
-function ownLabels(name: string): Record<string, string> {
-  return {
-    "app.kubernetes.io/managed-by": packageName,
-    "app.kubernetes.io/instance": name,
-  };
+function getOwnerLabels(name: string): Record<string, string> {
+  return { "app.kubernetes.io/managed-by": packageName, "app.kubernetes.io/instance": name };
 }
 
-/** True if a front-end of this name made the namespace: it has the front-end's labels, or was just made for it. */
-export function isOwn(found: FoundNamespace, name: string): boolean {
-  return hasOwnLabels(found.labels, name) || isJustMade(found);
+/** Returns true if the front-end `name` created the namespace: it has the owner labels, or was just created. */
+export function isOwn(namespace: FoundNamespace, name: string): boolean {
+  return hasOwnLabels(namespace.labels, name) || isCreatedByPatch(namespace);
 }
 
-/** True if these are labels of a namespace that a front-end of this name made. */
+/** Returns true if `labels` mark a namespace as managed by the front-end `name`. */
 export function hasOwnLabels(labels: unknown, name: string): boolean {
-  return Object.entries(ownLabels(name)).every(([key, value]) => valueAt(labels, [key]) === value);
+  return Object.entries(getOwnerLabels(name)).every(
+    ([key, value]) => valueAt(labels, [key]) === value,
+  );
 }
 
-/** Pod Security that a namespace enforces; without a label of its own the cluster's default, as a rule "privileged". */
+/** Returns the Pod Security level that a namespace enforces. Without the label, assumes the default, "privileged". */
 export function enforcedLevel({ labels = {} }: FoundNamespace): string {
   return labels[enforceLabel] ?? "privileged";
 }
 
-// The creator of a namespace owns the label with its name, since the time of its creation. A program that declares the
-// same label later shares it, without a time of its own since nothing changed.
-function isJustMade({ creationTimestamp = "", managedFields = [] }: FoundNamespace): boolean {
-  const made = Date.parse(creationTimestamp);
+// The creator of a namespace has managed its name label since the creation time. A program that applies the same label
+// later shares ownership, but its entry has no timestamp because nothing changed.
+function isCreatedByPatch({ creationTimestamp = "", managedFields = [] }: FoundNamespace): boolean {
+  const createdAt = Date.parse(creationTimestamp);
   const owners = managedFields.filter(({ fieldsV1 = {} }) =>
     JSON.stringify(fieldsV1).includes(`"f:${nameLabel}"`),
   );
   return (
-    owners.some(({ time = "" }) => Math.abs(Date.parse(time) - made) <= 2000) &&
+    owners.some(({ time = "" }) => Math.abs(Date.parse(time) - createdAt) <= 2000) &&
     owners.every(
       ({ manager = "", operation }) =>
         operation === "Apply" && manager.startsWith("pulumi-kubernetes-"),

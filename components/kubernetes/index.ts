@@ -1,4 +1,4 @@
-// Common parts of all Kubernetes objects: names, labels, the namespace.
+// Shared building blocks for Kubernetes objects: names, labels, the namespace, and access to the live cluster.
 export { createAccount, createResultAccount } from "./serviceAccount";
 export { asksForController, createBarePodOrJob, noBarePods } from "./barePods";
 export * from "./cluster";

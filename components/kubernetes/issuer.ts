@@ -9,36 +9,36 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** Kind of the key of a certificate, in cert-manager's words. */
+/** Private key algorithm of a cert-manager certificate. */
 export const KeyAlgorithm = { ECDSA: "ECDSA", RSA: "RSA" } as const;
 export type KeyAlgorithm = (typeof KeyAlgorithm)[keyof typeof KeyAlgorithm];
 
-/** Issuer of a certificate, in cert-manager's terms. */
+/** Reference to a cert-manager issuer, and options for the certificates that it issues. */
 export interface Issuer {
   /** Name of the Issuer or ClusterIssuer. */
   name: pulumi.Input<string>;
-  /** "Issuer" (in the namespace of the front-end), "ClusterIssuer", or a kind of `group`. Default: "Issuer". */
+  /** "Issuer" (in the front-end's namespace), "ClusterIssuer", or an external kind in `group`. Default: "Issuer". */
   kind?: string;
   /** API group of the issuer. Default: "cert-manager.io". */
   group?: string;
   /**
-   * "ECDSA", or "RSA" for an authority that signs no other keys, such as a role of Vault unless its `key_type` says so. Default:
-   * "ECDSA"; for `ingress` that of cert-manager.
+   * "ECDSA", or "RSA" for a CA that signs only RSA keys, such as a Vault role with the default `key_type`. Default:
+   * "ECDSA"; for `ingress`, cert-manager's default.
    */
   keyAlgorithm?: KeyAlgorithm;
   /**
-   * Common name of the certificate, which older authorities want: a DNS name of at most 64 characters. Default: the first
-   * DNS name with `keyAlgorithm` "RSA", else none.
+   * Common name of the certificate, which older CAs require: a DNS name of at most 64 characters. Default: the first
+   * DNS name if `keyAlgorithm` is "RSA", otherwise none.
    */
   commonName?: string;
 }
 
 export type IssuerSettings = WithDefaults<Issuer, "kind" | "group">;
 
-/** The group of cert-manager's own issuers. */
+/** API group of cert-manager's built-in issuers. */
 export const certManager = "cert-manager.io";
 
-/** Checks the issuer, and fills in what was left out. */
+/** Validates an issuer reference and applies defaults. */
 export function resolveIssuer(
   problems: Problems,
   property: string,
@@ -48,33 +48,33 @@ export function resolveIssuer(
   return checkFields(problems, property, settings, {
     name: objectNameRule,
     group: objectNameRule,
-    kind: (value) => kindViolation(value, settings.group),
+    kind: (value) => checkIssuerKind(value, settings.group),
     commonName: commonNameRule,
   });
 }
 
-const longestCommonName = 64;
+const maxCommonNameLength = 64;
 
 const commonNameRule: Rule<string> = (value) =>
-  isDnsName(value.replace(/^\*\./, "")) && value.length <= longestCommonName
+  isDnsName(value.replace(/^\*\./, "")) && value.length <= maxCommonNameLength
     ? undefined
-    : 'is not a common name; give a DNS name of at most 64 characters, such as "one.example.net".';
+    : 'must be a DNS name of at most 64 characters, such as "one.example.net".';
 
-/** The common name for which an issuer is asked, if any, of a certificate with these DNS names. */
+/** Returns the common name to request for a certificate with these DNS names, if it needs one. */
 export function commonNameOf(
   { commonName, keyAlgorithm }: Pick<Issuer, "commonName" | "keyAlgorithm">,
   dnsNames: readonly string[],
 ): string | undefined {
   if (commonName !== undefined || keyAlgorithm !== KeyAlgorithm.RSA) return commonName;
-  return dnsNames.find((name) => name.length <= longestCommonName);
+  return dnsNames.find((name) => name.length <= maxCommonNameLength);
 }
 
-function kindViolation(kind: string, group: string): Violation | undefined {
+function checkIssuerKind(kind: string, group: string): Violation | undefined {
   if (group === certManager && !["Issuer", "ClusterIssuer"].includes(kind)) {
-    const meant = /cluster/i.test(kind) ? '"ClusterIssuer"' : '"Issuer" or "ClusterIssuer"';
-    return `is not a kind of cert-manager; write ${meant}, or give the \`group\` of another one.`;
+    const suggestion = /cluster/i.test(kind) ? '"ClusterIssuer"' : '"Issuer" or "ClusterIssuer"';
+    return `is not a cert-manager kind. Use ${suggestion}, or set the \`group\` of an external issuer.`;
   }
   return /^[A-Z][A-Za-z0-9]*$/.test(kind)
     ? undefined
-    : 'is not a kind; write one in capitals and small letters such as "ClusterIssuer".';
+    : 'must be a kind in PascalCase, such as "ClusterIssuer".';
 }

@@ -9,13 +9,13 @@ import {
 } from "../validation";
 import { commonLabels, leaderLabel } from "./metadata";
 
-type Texts = Readonly<Record<string, pulumi.Input<string>>>;
+type StringMap = Readonly<Record<string, pulumi.Input<string>>>;
 
-/** Bytes that the annotations of one object may have, keys and values together. */
-const mostAnnotationBytes = 256 * 1024;
+/** Kubernetes' limit for the total size of an object's annotation keys and values. */
+const maxAnnotationBytes = 256 * 1024;
 
-/** Labels that Kubernetes or this package sets, and by which Services and StatefulSet find the pod. */
-const ownLabels: readonly string[] = [
+/** Labels that Kubernetes or this package sets. Services and the StatefulSet select pods by them. */
+const reservedLabels: readonly string[] = [
   ...Object.keys(commonLabels({ name: "", version: "", labels: {} })),
   ...Object.keys(leaderLabel),
   "statefulset.kubernetes.io/pod-name",
@@ -24,15 +24,15 @@ const ownLabels: readonly string[] = [
 ];
 
 const labelRule: Rule<string> = (key) =>
-  ownLabels.includes(key)
-    ? "is set by this package or by Kubernetes, and Services find the pod by such labels; leave it out, or choose another key."
+  reservedLabels.includes(key)
+    ? "is reserved by this package or Kubernetes for selecting pods. Omit it, or use another key."
     : labelKeyRule(key);
 
-/** Checks the labels that a user wants on every object; with another rule for keys, those that select nodes. */
+/** Validates user-supplied labels. Pass another `keyRule` to allow reserved keys, as in a node selector. */
 export function checkLabels(
   problems: Problems,
   property: string,
-  labels: Texts = {},
+  labels: StringMap = {},
   keyRule = labelRule,
 ): void {
   for (const [key, value] of Object.entries(labels)) {
@@ -42,24 +42,22 @@ export function checkLabels(
   }
 }
 
-/** Checks annotations that an object has beside `others`. Values that are known later don't count. */
+/** Validates annotation keys, and the total size together with `inherited`. Unresolved values aren't counted. */
 export function checkAnnotations(
   problems: Problems,
   property: string,
-  annotations: Texts,
-  others: Texts = {},
+  annotations: StringMap,
+  inherited: StringMap = {},
 ): void {
   const keys = Object.keys(annotations);
   if (keys.length === 0) return;
   for (const key of keys) problems.check(property, key, annotationKeyRule);
-  const texts = Object.entries({ ...others, ...annotations }).flatMap(([key, value]) =>
+  const strings = Object.entries({ ...inherited, ...annotations }).flatMap(([key, value]) =>
     typeof value === "string" ? [key, value] : [key],
   );
-  const bytes = texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
-  if (bytes > mostAnnotationBytes) {
-    problems.addWithoutValue(
-      property,
-      `has ${bytes} bytes in its keys and values, and Kubernetes takes ${mostAnnotationBytes} of an object; put large texts into a ConfigMap of your own.`,
-    );
+  const bytes = strings.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
+  if (bytes > maxAnnotationBytes) {
+    const violation = `has ${bytes} bytes of keys and values, but Kubernetes allows ${maxAnnotationBytes} per object. Move large values to a ConfigMap.`;
+    problems.addWithoutValue(property, violation, "OutOfRange");
   }
 }

@@ -7,7 +7,7 @@ type ObjectMeta = k8s.types.input.meta.v1.ObjectMeta;
 
 const frontEndComponent = "front-end";
 
-/** Labels that select the pod. A StatefulSet's selector can't change, so nothing that varies belongs here. */
+/** Returns the labels that select the front-end pods. They must never vary: a StatefulSet's selector is immutable. */
 export function selectorLabels({ name }: Pick<Scope, "name">): Record<string, string> {
   return {
     "app.kubernetes.io/name": "opennebula",
@@ -16,25 +16,25 @@ export function selectorLabels({ name }: Pick<Scope, "name">): Record<string, st
   };
 }
 
-/** Label of the pod that leads. Of several pods, each sets it on itself. */
+/** Label that the leader pod sets on itself if there are several replicas. */
 export const leaderLabel: Readonly<Record<string, string>> = {
   "opennebula-kubernetes/leader": "true",
 };
 
-/** A front-end of one pod or several. */
+/** Name and replica count of a front-end. */
 export interface Replicated {
   readonly name: string;
   readonly replicas: number;
 }
 
-/** Labels that select the pod that serves clients: the leader, or the only one. */
+/** Returns the selector for the pod that serves clients: the leader, or the only pod. */
 export function clientSelector({ name, replicas }: Replicated): Record<string, string> {
-  // Only the first pod, also while the StatefulSet goes from several replicas to one.
+  // Selects only the first pod, even while the StatefulSet scales down to one replica.
   const first = { "statefulset.kubernetes.io/pod-name": podName(name) };
   return { ...selectorLabels({ name }), ...(replicas > 1 ? leaderLabel : first) };
 }
 
-/** Labels of every object. */
+/** Returns the labels that every object has. */
 export function commonLabels(
   { name, version, labels }: Pick<Scope, "name" | "version" | "labels">,
   component: string = frontEndComponent,
@@ -49,12 +49,12 @@ export function commonLabels(
   };
 }
 
-/** Metadata of an object with a name of its own. */
+/** Builds the metadata of an object with a fixed name. */
 export function objectMetadata(name: string, scope: ScopeSettings): ObjectMeta {
   return { ...autonamedMetadata(scope), name };
 }
 
-/** Metadata of an object that Pulumi names: new content makes a new object, and the pods restart with it. */
+/** Builds the metadata of an auto-named object. New content creates a new object, which restarts the pods. */
 export function autonamedMetadata(
   scope: ScopeSettings,
   component: string = frontEndComponent,
@@ -67,8 +67,8 @@ export function autonamedMetadata(
 }
 
 /**
- * Annotations of every object. After `kubectl edit`, a preview that refreshes the state would end with a conflict, and not
- * say that the object gets its declared fields back.
+ * Returns the annotations that every object has. Without `patchForce`, a refreshing preview after `kubectl edit` would
+ * fail with a field conflict instead of showing that the declared fields are restored.
  */
 export function objectAnnotations({
   annotations,
@@ -76,49 +76,49 @@ export function objectAnnotations({
   return { ...annotations, "pulumi.com/patchForce": "true" };
 }
 
-/** The user's annotations, if there are any: an empty map would only show in manifests and previews. */
+/** Returns the user's annotations as metadata. Omits an empty map, which would clutter manifests and previews. */
 export function annotationsOf({
   annotations,
 }: Pick<Scope, "annotations">): Pick<ObjectMeta, "annotations"> {
   return Object.keys(annotations).length === 0 ? {} : { annotations };
 }
 
-/** Name of the Service that gives the pod its DNS name. */
+/** Returns the name of the headless Service, which provides the pods' DNS names. */
 export function headlessName(name: string): string {
   return `${name}-headless`;
 }
 
-/** Name of a pod, as its StatefulSet gives it; without an ordinal, the first pod's. */
+/** Returns the name of a StatefulSet's pod. */
 export function podName(name: string, ordinal = 0): string {
   return `${name}-${ordinal}`;
 }
 
-/** Name of the data volume of a pod, as its StatefulSet's claim templates write it. */
+/** Name of the data volume and of its entry in `volumeClaimTemplates`. */
 export const dataVolume = "data";
 
-/** Name of the claim of a pod's data volume, as a StatefulSet's claim templates write it. */
+/** Returns the name that a StatefulSet gives to the data PVC of a pod. */
 export function claimName(name: string, ordinal = 0): string {
   return `${dataVolume}-${podName(name, ordinal)}`;
 }
 
-/** Parts of a DNS name in the cluster. */
+/** Components of an in-cluster DNS name. */
 export interface ClusterName {
   readonly name: string;
   readonly namespace: pulumi.Input<string>;
   readonly clusterDomain: string;
 }
 
-/** DNS name of the pod in the cluster. */
-export function podDnsName({ name, ...place }: ClusterName): pulumi.Output<string> {
-  return serviceDnsName({ ...place, name: `${podName(name)}.${headlessName(name)}` });
+/** Returns the in-cluster DNS name of the first pod. */
+export function podDnsName({ name, ...domain }: ClusterName): pulumi.Output<string> {
+  return serviceDnsName({ ...domain, name: `${podName(name)}.${headlessName(name)}` });
 }
 
-/** DNS name of the external Service in the cluster. */
+/** Returns the in-cluster DNS name of a Service. */
 export function serviceDnsName(service: ClusterName): pulumi.Output<string> {
   return pulumi.interpolate`${service.name}.${service.namespace}.svc.${service.clusterDomain}`;
 }
 
-/** The list, unless it is empty: an empty one would only show in manifests and previews. */
+/** Returns undefined for an empty list, which would clutter manifests and previews. */
 export function nonEmpty<T>(items: T[]): T[] | undefined {
   return items.length > 0 ? items : undefined;
 }

@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { GuardError } from "../util";
 import {
   beforeUpdate,
   mergeHooks,
@@ -21,7 +22,6 @@ import {
 } from "./foundNamespace";
 import type { Scope, ScopeSettings } from "./scope";
 
-/** A volume whose claim the user made, or not. */
 interface Volume {
   readonly existingClaim?: pulumi.Input<string> | undefined;
 }
@@ -30,10 +30,10 @@ interface VolumeOwner {
   readonly repository: { readonly volume?: Volume | undefined };
 }
 
-// A namespace that outlives `destroy` is there at the next `up`, where an ordinary resource would fail. So one patch sees to it
-// that it exists, and another one labels it as soon as it is known to be this front-end's own.
+// A namespace that outlives `destroy` still exists at the next `up`, where creating a Namespace resource would fail. So
+// one patch ensures that it exists, and a second patch labels it once it is known to belong to this front-end.
 
-/** Settings that decide who owns the namespace, whether it may be deleted, and its Pod Security. */
+/** Settings that determine who owns the namespace, whether `destroy` deletes it, and its Pod Security level. */
 export interface NamespaceSettings {
   readonly createNamespace: boolean;
   readonly expose: { readonly hostNetwork: boolean };
@@ -43,16 +43,16 @@ export interface NamespaceSettings {
   readonly vmBackup?: VolumeOwner | undefined;
 }
 
-/** The name of a namespace that a front-end can have, for itself or beside others. */
+/** Returns the rule for a namespace name. System namespaces are allowed only with `createNamespace: false`. */
 export function namespaceRule(createNamespace: boolean): Rule<string> {
   return (value) =>
     dnsLabelRule(value) ??
     (createNamespace && /^(default|kube-.*)$/.test(value)
-      ? "is one of the cluster's own namespaces, which a front-end neither makes nor labels; give another name, or set `createNamespace: false` to use it as it is."
+      ? "is a system namespace, which the component doesn't create or label. Use another name, or set `createNamespace: false` to use it unchanged."
       : undefined);
 }
 
-/** Creates the namespace, and returns the metadata that every object in it has. */
+/** Creates the namespace, and returns the scope that all objects in it share. */
 export function createScope(
   component: pulumi.Resource,
   settings: NamespaceSettings & ScopeSettings,
@@ -70,24 +70,27 @@ export function createScope(
   return { ...scope, namespace: createNamespace(scope, settings) };
 }
 
-/** Creates the namespace unless it exists or is the user's own, and returns its name. */
+/** Creates the namespace unless it exists or the user manages it, and returns its name. */
 function createNamespace(scope: Scope, settings: NamespaceSettings): pulumi.Output<string> {
   const { name, namespace, opts } = scope;
   if (!settings.createNamespace) return pulumi.output(namespace);
-  if (!outlivesDestroy(settings)) return createOwnNamespace(scope, settings);
-  // A patch creates what is missing and accepts what exists, which a plain Namespace refuses. This one changes nothing
-  // in a namespace that exists: each has this label with this value.
+  if (!outlivesDestroy(settings)) return createDeletableNamespace(scope, settings);
+  // Unlike a Namespace resource, a patch both creates a missing namespace and accepts an existing one. It changes
+  // nothing in an existing namespace, which always has this label.
   const metadata = { name: namespace, labels: { [nameLabel]: namespace } };
   const options = { ...opts, retainOnDelete: true };
   return new k8s.core.v1.NamespacePatch(`${name}-namespace-exists`, { metadata }, options).metadata
     .name;
 }
 
-/** Creates a namespace that `destroy` deletes. One that was to outlive it is taken over if it is this front-end's own. */
-function createOwnNamespace(scope: Scope, settings: NamespaceSettings): pulumi.Output<string> {
+/** Creates a namespace that `destroy` deletes. Adopts a previously retained one if this front-end created it. */
+function createDeletableNamespace(
+  scope: Scope,
+  settings: NamespaceSettings,
+): pulumi.Output<string> {
   const { name, namespace, opts } = scope;
   const resource = `${name}-namespace`;
-  const metadata = { name: namespace, ...namespaceMetadata(scope, settings) };
+  const metadata = { name: namespace, ...buildNamespaceMetadata(scope, settings) };
   const hooks = {
     ...opts.hooks,
     ...explainExistingObject(resource, foreignNamespace),
@@ -100,103 +103,98 @@ function createOwnNamespace(scope: Scope, settings: NamespaceSettings): pulumi.O
     .name;
 }
 
-/** Fails an update by which `destroy` would delete a namespace that the front-end found, with everything in it. */
+/** Rejects an update after which `destroy` would delete a namespace that the front-end didn't create. */
 export function refuseForeign(name: string, inputs: unknown): void {
   const labels = valueAt(inputs, ["metadata", "labels"]);
   if (pulumi.Output.isInstance(labels) || hasOwnLabels(labels, name)) return;
-  throw new Error(
-    "namespace: it isn't this stack's, and with `storage.retain: false`, `destroy` would delete it with everything in it. " +
-      "Set `createNamespace: false`: then only the front-end's own volumes go.",
+  throw new GuardError(
+    "NamespaceNotOwned",
+    "namespace: this stack didn't create the namespace, but with `storage.retain: false`, `destroy` would delete it with all its contents. " +
+      "Set `createNamespace: false`, so that only the front-end's volumes are deleted.",
   );
 }
 
-/** True if the namespace has a claim that `destroy` must leave: the data, backups, or a claim of the user's own. */
+/** Returns true if the namespace has a PVC that `destroy` must keep: retained data, backups, or an existing claim. */
 function outlivesDestroy({ storage, backup, restore, vmBackup }: NamespaceSettings): boolean {
-  const given = [storage, storage.datastores, restore?.repository.volume];
+  const volumes = [storage, storage.datastores, restore?.repository.volume];
   return (
     storage.retain ||
-    [backup, vmBackup].some((one) => one?.repository.volume !== undefined) ||
-    given.some((volume) => volume?.existingClaim !== undefined)
+    [backup, vmBackup].some((owner) => owner?.repository.volume !== undefined) ||
+    volumes.some((volume) => volume?.existingClaim !== undefined)
   );
 }
 
-/** Advice for a namespace that exists. If Pulumi adopted it, `destroy` would delete it with everything in it. */
+/** Returns the hint for a namespace that already exists. Adopting it would let `destroy` delete all its contents. */
 export function foreignNamespace(): string {
   return (
-    "namespace: it exists and isn't in the state of this stack, which makes one of its own with `storage.retain: false`. " +
-    "Run `destroy`, which leaves it alone. Then give another name, or set `createNamespace: false` to use it as it is; one that an interrupted update left empty can be deleted."
+    "namespace: the namespace exists but isn't in the state of this stack, which creates a dedicated one with `storage.retain: false`. " +
+    "Run `destroy`, which doesn't touch it. Then use another name, or set `createNamespace: false` to use it unchanged. If an interrupted update left it empty, you can delete it."
   );
 }
 
 /**
- * Labels the namespace if it is this front-end's own. `witness` is an object in the namespace: at preview it has no uid
- * where the namespace doesn't exist yet.
+ * Labels the namespace if this front-end created it. `service` is any Service in the namespace: in a preview, it has no
+ * UID if the namespace doesn't exist yet.
  */
 export function labelNamespace(
   scope: Scope,
   settings: NamespaceSettings,
-  witness: k8s.core.v1.Service,
+  service: k8s.core.v1.Service,
 ): pulumi.Resource | undefined {
   const { name, namespace, opts } = scope;
   if (!settings.createNamespace || !outlivesDestroy(settings)) return undefined;
-  const exists = witness.metadata.apply(({ uid }) => Boolean(uid));
-  // A read needs an object that exists.
+  const exists = service.metadata.apply(({ uid }) => Boolean(uid));
+  // Reading a missing object fails, so read "default" until the namespace exists.
   const id = pulumi
     .all([exists, namespace])
-    .apply(([isThere, given]) => (isThere ? given : "default"));
-  const found = k8s.core.v1.Namespace.get(`${name}-namespace-found`, id, opts);
-  const own = pulumi
-    .all([exists, found.metadata])
-    .apply(([isThere, metadata]) => !isThere || checkPodSecurity(scope, settings, metadata));
-  const { labels, annotations } = namespaceMetadata(scope, settings);
+    .apply(([doesExist, namespaceName]) => (doesExist ? namespaceName : "default"));
+  const live = k8s.core.v1.Namespace.get(`${name}-namespace-found`, id, opts);
+  const isManaged = pulumi
+    .all([exists, live.metadata])
+    .apply(([doesExist, metadata]) => !doesExist || checkPodSecurity(scope, settings, metadata));
+  const { labels, annotations } = buildNamespaceMetadata(scope, settings);
   const metadata = {
     name: namespace,
-    labels: own.apply((isOurs) => (isOurs ? labels : undefined)),
-    annotations: own.apply((isOurs) => (isOurs ? annotations : undefined)),
+    labels: isManaged.apply((managed) => (managed ? labels : undefined)),
+    annotations: isManaged.apply((managed) => (managed ? annotations : undefined)),
   };
-  // A namespace that `destroy` was to delete is taken over: removed from the program, it would be deleted with its
-  // content.
+  // The alias adopts a previously deletable namespace. Otherwise Pulumi would delete it with all its contents.
   const aliases = [{ type: "kubernetes:core/v1:Namespace" }];
   const options = { ...opts, aliases, retainOnDelete: true };
   return new k8s.core.v1.NamespacePatch(`${name}-namespace`, { metadata }, options);
 }
 
-/** True if the namespace is this front-end's own. A foreign namespace must admit the pods as it is. */
+/** Returns true if this front-end created the namespace. Otherwise, checks that its Pod Security admits the pods. */
 function checkPodSecurity(
   scope: Scope,
   settings: NamespaceSettings,
-  found: FoundNamespace,
+  live: FoundNamespace,
 ): boolean {
-  if (isOwn(found, scope.name)) return true;
-  const level = enforcedLevel(found);
-  const needed = neededLevel(settings);
-  const is = `exists and isn't this stack's, so its labels stay as they are; it enforces Pod Security "${level}"`;
-  if (needed === "privileged" && level !== "privileged") {
-    throw new Error(
-      errorMessage(
-        "namespace",
-        found.name,
-        `${is}, and expose.hostNetwork needs "privileged"; give another name, or have the namespace labelled.`,
-      ),
-    );
+  if (isOwn(live, scope.name)) return true;
+  const level = enforcedLevel(live);
+  const required = getRequiredLevel(settings);
+  const status = `wasn't created by this stack, so its labels aren't changed. It enforces Pod Security "${level}"`;
+  if (required === "privileged" && level !== "privileged") {
+    const violation = `${status}, but \`expose.hostNetwork\` requires "privileged". Use another namespace, or change its label.`;
+    throw new GuardError("PodSecurityTooStrict", errorMessage("namespace", live.name, violation));
   }
-  if (needed === "restricted" && level !== "restricted") {
-    const warning = `${is}, and this front-end would keep "restricted"; give another name, have the namespace labelled, or accept it by \`createNamespace: false\`.`;
-    void pulumi.log.warn(errorMessage("namespace", found.name, warning), scope.opts.parent);
+  if (required === "restricted" && level !== "restricted") {
+    const warning = `${status}, although the front-end complies with "restricted". Use another namespace, change its label, or accept this with \`createNamespace: false\`.`;
+    void pulumi.log.warn(errorMessage("namespace", live.name, warning), scope.opts.parent);
   }
   return false;
 }
 
-function neededLevel({ expose }: NamespaceSettings): string {
+function getRequiredLevel({ expose }: NamespaceSettings): string {
   return expose.hostNetwork ? "privileged" : "restricted";
 }
 
-function namespaceMetadata(
+function buildNamespaceMetadata(
   { name, labels, annotations }: Scope,
   settings: NamespaceSettings,
 ): Pick<Scope, "labels" | "annotations"> {
   return {
-    labels: { ...labels, ...namespaceLabels(name, neededLevel(settings)) },
+    labels: { ...labels, ...namespaceLabels(name, getRequiredLevel(settings)) },
     annotations: { ...annotations, "pulumi.com/patchForce": "true" },
   };
 }

@@ -30,11 +30,11 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
   }
 }
 
-// Pulumi's engine answers false for features that it doesn't know.
+// Pulumi's engine returns false for features that it doesn't know.
 async function isOfflineEvaluation(): Promise<boolean> {
   const monitor = pulumi.runtime.getMonitor();
   if (monitor === undefined) return true;
-  // Imported here, because the commands load this module and must start without the SDK.
+  // Imported lazily, because the CLI loads this module and must start without the SDK.
   const { default: messages } = await import("@pulumi/pulumi/proto/resource_pb.js");
   const request = new messages.SupportsFeatureRequest().setId("offlineEvaluation");
   return new Promise((resolve) => {
@@ -69,7 +69,7 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
       "an inline program can't tell which kubeconfig the provider uses. Set `kubernetes:kubeconfig`, or pass a provider with `kubeconfig`",
     );
   }
-  // The commands resolve a kubeconfig and log in exactly as the provider does, so their code is shared. It is large,
+  // The CLI resolves a kubeconfig and authenticates exactly as the provider does, so its client is reused. It is large,
   // and only needed in a deployment.
   const { openRestClient } = await import("../../cli/lib/kubernetes/restClient.js");
   const settings = {

@@ -18,20 +18,20 @@ export interface DeclaredClaim {
 
 /** Metadata and resource options that all objects of a front-end share. */
 export interface Scope extends ClusterAccess {
-  /** Name of the component: of its StatefulSet, its Services, and the first part of every other name. */
+  /** Name of the component. It names the StatefulSet and the Service, and prefixes all other names. */
   readonly name: string;
   readonly version: string;
   readonly namespace: pulumi.Input<string>;
   readonly labels: Readonly<Record<string, pulumi.Input<string>>>;
   readonly annotations: Readonly<Record<string, pulumi.Input<string>>>;
-  /** Time zone of schedules; undefined for that of the cluster's controllers. */
+  /** Time zone of schedules; undefined for the time zone of the kube-controller-manager. */
   readonly timeZone?: string | undefined;
   readonly opts: pulumi.CustomResourceOptions;
   /** Resources that everything in this scope waits for. */
   readonly steps?: readonly Step[];
   /** The PVCs declared so far. */
   readonly claims: DeclaredClaim[];
-  /** False if each pod needs a controller. A promise if the cluster has to be asked. */
+  /** False if each pod needs a controller. A promise if the cluster has to be queried. */
   readonly acceptsBarePods: boolean | Promise<boolean>;
 }
 
@@ -41,7 +41,7 @@ export type ScopeSettings = Pick<
   "name" | "version" | "namespace" | "labels" | "annotations" | "timeZone"
 >;
 
-/** The same scope for resources that also wait for others. */
+/** Returns a scope whose resources also depend on `steps`. */
 export function after(scope: Scope, ...steps: (Step | undefined)[]): Scope {
   const all = [...(scope.steps ?? []), ...steps.filter((step) => step !== undefined)];
   const resources = all.filter((step) => pulumi.Resource.isInstance(step));
@@ -59,8 +59,8 @@ export function withHooks(scope: Scope, ...bindings: pulumi.ResourceHookBinding[
 }
 
 /**
- * Options for looking up an object that exists. A preview reads nothing that depends on a resource which is to be replaced,
- * and an address that isn't known looks like a change of the pods.
+ * Returns the options for reading an existing object. They drop `dependsOn`, because a preview skips reads that depend
+ * on a replaced resource, and an unknown address would show up as a change to the pods.
  */
 export function lookupOptions({ opts }: Pick<Scope, "opts">): pulumi.CustomResourceOptions {
   return { ...opts, dependsOn: [] };

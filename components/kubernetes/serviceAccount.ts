@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "./scope";
 
-/** Makes an account with these permissions, or gives them to an existing one; returns its name. */
+/** Binds a Role with `rules` to a new ServiceAccount, or to `existing`. Returns the ServiceAccount's name. */
 export function createAccount(
   { opts }: Pick<Scope, "opts">,
   name: string,
@@ -15,22 +15,19 @@ export function createAccount(
   const role = new k8s.rbac.v1.Role(name, { metadata, rules }, opts);
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: role.metadata.name };
   const subjects = [{ kind: "ServiceAccount", name: account }];
-  // Each account gets a resource of its own: if another takes over, the former one keeps its rights until its pods have
-  // ended.
+  // Each ServiceAccount gets a separate RoleBinding, so that the previous one keeps its permissions until its pods
+  // exit.
   const resource = existing === undefined ? name : `${name}-existing`;
-  const named = metadata.name === undefined ? metadata : { ...metadata, name: resource };
-  const binding = new k8s.rbac.v1.RoleBinding(
-    resource,
-    { metadata: named, roleRef, subjects },
-    opts,
-  );
-  // Pods of the account need its rights until they have ended, so the account waits for the binding.
-  return pulumi.all([account, binding.metadata.name]).apply(([own]) => own);
+  const bindingMetadata = metadata.name === undefined ? metadata : { ...metadata, name: resource };
+  const args = { metadata: bindingMetadata, roleRef, subjects };
+  const binding = new k8s.rbac.v1.RoleBinding(resource, args, opts);
+  // Pods need the permissions until they exit, so the returned name depends on the RoleBinding.
+  return pulumi.all([account, binding.metadata.name]).apply(([accountName]) => accountName);
 }
 
 /**
- * Makes an account that may only write one ConfigMap and events of the front-end, or gives an existing one these
- * permissions; returns its name.
+ * Like `createServiceAccount`, with permissions only to update the `result` ConfigMap, create events and read the
+ * front-end's StatefulSet.
  */
 export function createResultAccount(
   scope: Pick<Scope, "opts">,

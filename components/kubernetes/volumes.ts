@@ -8,10 +8,10 @@ type Volume = k8s.types.input.core.v1.Volume;
 /** Mount for temporary files. */
 export const tmpMount = { name: "tmp", mountPath: "/tmp" } as const;
 
-/** Mount for the sockets of daemons, and for files that last as long as the pod. */
+/** Mount for the daemons' sockets, and for files that last as long as the pod. */
 export const runMount = { name: "run", mountPath: "/run" } as const;
 
-/** Makes a Secret that Pulumi names, and returns that name: other content has another one, with which the pods restart. */
+/** Creates an auto-named Secret and returns its name. New content changes the name, which restarts the pods. */
 export function createSecret(
   scope: Scope,
   resource: string,
@@ -22,7 +22,10 @@ export function createSecret(
   return new k8s.core.v1.Secret(resource, args, scope.opts).metadata.name;
 }
 
-/** A volume with all keys of a Secret, or with the named ones. Its files belong to root; oneadmin reads them by its group. */
+/**
+ * Builds a volume with the listed keys of a Secret, or all keys. Root owns the files, and oneadmin's group can read
+ * them.
+ */
 export function secretVolume(
   name: string,
   secretName: pulumi.Input<string>,
@@ -33,12 +36,10 @@ export function secretVolume(
   return { name, secret: items.length === 0 ? secret : { ...secret, items } };
 }
 
-/** A volume in the memory of the node. */
 export function memoryVolume(name: string): Volume {
   return { name, emptyDir: { medium: "Memory" } };
 }
 
-/** A volume with a claim. */
 export function claimVolume(name: string, claimName: pulumi.Input<string>): Volume {
   return { name, persistentVolumeClaim: { claimName } };
 }

@@ -3,7 +3,7 @@ export interface Alert {
   readonly severity: "critical" | "warning";
   /** Name in Prometheus, without the prefix "OpenNebula". */
   readonly name: string;
-  /** PromQL condition. MINE stands for the label matcher of this front-end's metrics. */
+  /** PromQL condition. `MINE` is a placeholder for the label matcher of this front-end's metrics. */
   readonly expr: string;
   /** How long the condition must hold before the alert fires. Default: "0s". */
   readonly for?: string;

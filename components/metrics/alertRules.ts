@@ -4,7 +4,7 @@ import { backups, copies, type SavedSettings, vmBackups } from "./backupAlerts";
 import type { AlertSettings } from "./metrics";
 import { quorumAlerts } from "./quorumAlerts";
 
-/** Settings that decide which alerts exist. */
+/** Settings that determine which alerts exist. */
 export interface AlarmedSettings {
   readonly backup?: SavedSettings;
   readonly vmBackup?: SavedSettings;
@@ -13,25 +13,25 @@ export interface AlarmedSettings {
   readonly tls?: object;
 }
 
-/** The alerts of a front-end, which is called "namespace/name" in its metrics, as Prometheus reads them. */
+/** Builds the Prometheus rule groups for a front-end. `frontEnd` is its "namespace/name" metric label. */
 export function alertRules(
   frontEnd: string,
-  limits: AlertSettings,
+  thresholds: AlertSettings,
   { backup, vmBackup, replicas, monitorPort, tls }: AlarmedSettings,
 ) {
   const [namespace = "", name = ""] = frontEnd.split("/");
   const alerts = [
-    down,
-    ...hosts(limits, monitorPort),
-    ...findings,
-    datastoreFull(limits),
-    ...volumes(limits, namespace, name),
+    downAlert,
+    ...buildHostAlerts(thresholds, monitorPort),
+    ...checkAlerts,
+    buildDatastoreAlert(thresholds),
+    ...buildVolumeAlerts(thresholds, namespace, name),
     ...backups(backup, namespace, name),
     ...vmBackups(vmBackup, name),
     ...copies("backup", backup, name),
     ...copies("vmBackup", vmBackup, name),
-    ...(tls === undefined ? [] : [certificateEnds(limits)]),
-    ...(replicas > 1 ? [...members(limits), ...quorumAlerts] : []),
+    ...(tls === undefined ? [] : [buildCertificateAlert(thresholds)]),
+    ...(replicas > 1 ? [...buildRaftAlerts(thresholds), ...quorumAlerts] : []),
   ];
   const rules = alerts.map((alert) => ({
     alert: `OpenNebula${alert.name}`,
@@ -47,7 +47,7 @@ export function alertRules(
   return { groups: [{ name: `opennebula ${frontEnd}`, rules }] };
 }
 
-const down: Alert = {
+const downAlert: Alert = {
   severity: "critical",
   name: "Down",
   expr: "absent(opennebula_oned_up{MINE} == 1)",
@@ -59,18 +59,18 @@ const down: Alert = {
 
 const host = "{{ $labels.one_host_name }}";
 
-function hosts(
+function buildHostAlerts(
   { hostSilentSeconds, hostOutOfServiceHours }: AlertSettings,
   monitorPort: number,
 ): Alert[] {
-  // A host that its operator has switched off may be silent.
-  const switchedOff = "opennebula_host_state{MINE} == 4 or opennebula_host_state{MINE} == 8";
-  const silence = "time() - opennebula_host_last_monitoring_timestamp_seconds{MINE}";
+  // Disabled (4) and offline (8) hosts aren't expected to send monitoring data.
+  const outOfService = "opennebula_host_state{MINE} == 4 or opennebula_host_state{MINE} == 8";
+  const dataAge = "time() - opennebula_host_last_monitoring_timestamp_seconds{MINE}";
   return [
     {
       severity: "critical",
       name: "HostSilent",
-      expr: `${silence} > ${hostSilentSeconds} unless on (one_host_id) (${switchedOff})`,
+      expr: `${dataAge} > ${hostSilentSeconds} unless on (one_host_id) (${outOfService})`,
       summary: `Host ${host} has sent no monitoring data for {{ $value | humanizeDuration }}.`,
       description: `Check that the host is up, and that DNS, firewalls and the load balancer let it reach UDP port ${monitorPort} of the front-end. \`onehost forceupdate\` restarts its monitoring.`,
     },
@@ -86,7 +86,7 @@ function hosts(
     {
       severity: "warning",
       name: "HostOutOfService",
-      expr: switchedOff,
+      expr: outOfService,
       for: `${hostOutOfServiceHours}h`,
       summary: `Host ${host} has been disabled or offline for ${hostOutOfServiceHours} hours.`,
       description: `If its maintenance is finished, run \`${shell`npx opennebula-kubernetes hypervisors resume ${host}`}\`.`,
@@ -94,11 +94,11 @@ function hosts(
   ];
 }
 
-const advice =
+const checkHint =
   "Run `npx opennebula-kubernetes check` to list the findings, and add `--repair` to fix them.";
 
-/** What the front-end finds out by itself: the first with `recovery`, the others by its daily check. */
-const findings: readonly Alert[] = [
+/** Alerts from the front-end's failover forecast (the first one, with `recovery`) and its daily consistency check. */
+const checkAlerts: readonly Alert[] = [
   {
     severity: "warning",
     name: "HostUnprotected",
@@ -113,7 +113,7 @@ const findings: readonly Alert[] = [
     name: "DiskInDanger",
     expr: "opennebula_check_dangers{MINE} > 0",
     summary: "{{ $value }} VMs or disks are at risk of data loss.",
-    description: `The VMs are locked to protect their disks. ${advice}`,
+    description: `The VMs are locked to protect their disks. ${checkHint}`,
   },
   {
     severity: "warning",
@@ -121,7 +121,7 @@ const findings: readonly Alert[] = [
     expr: "opennebula_check_faults{MINE} > 0",
     summary:
       "The consistency check found {{ $value }} differences between OpenNebula and its hosts.",
-    description: `For example, a VM is running although OpenNebula shows it as off or doesn't know it. ${advice}`,
+    description: `For example, a VM is running although OpenNebula shows it as off or doesn't know it. ${checkHint}`,
   },
   {
     severity: "warning",
@@ -134,29 +134,29 @@ const findings: readonly Alert[] = [
   },
 ];
 
-function datastoreFull({ datastoreFreePercent }: AlertSettings): Alert {
-  // The room of some datastores is that of the hosts: they have none of their own.
-  const share =
+function buildDatastoreAlert({ datastoreFreePercent }: AlertSettings): Alert {
+  // Datastores on the hosts' local storage report a total size of 0.
+  const freeRatio =
     "opennebula_datastore_free_bytes{MINE} / (opennebula_datastore_total_bytes{MINE} > 0)";
   return {
     severity: "warning",
     name: "DatastoreFull",
-    expr: `100 * ${share} < ${datastoreFreePercent}`,
+    expr: `100 * ${freeRatio} < ${datastoreFreePercent}`,
     for: "5m",
     summary: "Datastore {{ $labels.one_datastore_name }} has {{ $value | humanize }}% free space.",
     description: "Delete unused images, or raise `storage.size` or `storage.datastores.size`.",
   };
 }
 
-function volumes(
+function buildVolumeAlerts(
   { datastoreFreePercent: percent }: AlertSettings,
   namespace: string,
   name: string,
 ): Alert[] {
-  // These have figures only where Prometheus asks the kubelets. The data volume is measured in the pod.
-  const claims = `{namespace="${namespace}",persistentvolumeclaim=~"(data-)?${name}-(backup|vm-backup|database).*"}`;
+  // These metrics exist only if Prometheus scrapes the kubelets. The exporter measures the data volume itself.
+  const matcher = `{namespace="${namespace}",persistentvolumeclaim=~"(data-)?${name}-(backup|vm-backup|database).*"}`;
   const [free = "", size = ""] = ["available", "capacity"].map(
-    (kind) => `kubelet_volume_stats_${kind}_bytes${claims}`,
+    (kind) => `kubelet_volume_stats_${kind}_bytes${matcher}`,
   );
   return [
     {
@@ -182,7 +182,7 @@ function volumes(
   ];
 }
 
-function certificateEnds({ certificateDays }: AlertSettings): Alert {
+function buildCertificateAlert({ certificateDays }: AlertSettings): Alert {
   return {
     severity: "warning",
     name: "CertificateEnds",
@@ -194,7 +194,7 @@ function certificateEnds({ certificateDays }: AlertSettings): Alert {
   };
 }
 
-function members({ leaderChangesPerHour }: AlertSettings): Alert[] {
+function buildRaftAlerts({ leaderChangesPerHour }: AlertSettings): Alert[] {
   const terms = "opennebula_ha_term{MINE}[1h]";
   return [
     {

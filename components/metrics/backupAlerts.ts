@@ -2,13 +2,13 @@ import { secondsBetween } from "../kubernetes";
 import { shell } from "../util";
 import type { Alert } from "./alert";
 
-/** Schedules of backups and of their copies. */
+/** Schedules of a backup and of its replication to a secondary repository. */
 export interface SavedSettings {
   readonly schedule: string;
   readonly copy?: { readonly schedule: string };
 }
 
-/** Alerts for backups of the front-end. */
+/** Builds the alerts for front-end backups. */
 export function backups(
   settings: SavedSettings | undefined,
   namespace: string,
@@ -16,7 +16,7 @@ export function backups(
 ): Alert[] {
   const seconds = settings && secondsBetween(settings.schedule);
   if (seconds === undefined) return [];
-  const another = shell`kubectl -n ${namespace} create job --from=cronjob/${name}-backup ${name}-backup-now`;
+  const backupCommand = shell`kubectl -n ${namespace} create job --from=cronjob/${name}-backup ${name}-backup-now`;
   return [
     {
       severity: "critical",
@@ -32,23 +32,23 @@ export function backups(
       name: "BackupBroken",
       expr: "opennebula_backup_verify_failed{MINE} == 1",
       summary: "The restore test of the latest front-end backup failed.",
-      description: `The reason is in \`verifyError\` of the output \`lastBackup\`. Check the repository, and create a new backup with \`${another}\`.`,
+      description: `The reason is in \`verifyError\` of the output \`lastBackup\`. Check the repository, and create a new backup with \`${backupCommand}\`.`,
     },
   ];
 }
 
-/** Alerts for backups of virtual machines. */
+/** Builds the alerts for VM backups. */
 export function vmBackups(settings: SavedSettings | undefined, name: string): Alert[] {
   const seconds = settings && secondsBetween(settings.schedule);
   if (seconds === undefined) return [];
-  const machine = "{{ $labels.one_vm_name }} ({{ $labels.one_vm_id }})";
+  const vm = "{{ $labels.one_vm_name }} ({{ $labels.one_vm_id }})";
   return [
     {
       severity: "critical",
       name: "VmBackupLate",
       expr: `time() - opennebula_vm_backup_timestamp_seconds{MINE} > ${2 * seconds}`,
       for: "15m",
-      summary: `The latest backup of VM ${machine} is {{ $value | humanizeDuration }} old, or there is none.`,
+      summary: `The latest backup of VM ${vm} is {{ $value | humanizeDuration }} old, or there is none.`,
       description: `Check the log of the latest ${name}-vm-backup Job.`,
     },
     {
@@ -56,7 +56,7 @@ export function vmBackups(settings: SavedSettings | undefined, name: string): Al
       name: "VmBackupFailed",
       expr: "opennebula_vm_backup_failed{MINE} == 1",
       for: "15m",
-      summary: `The last backup of VM ${machine} failed.`,
+      summary: `The last backup of VM ${vm} failed.`,
       description: "`onevm show` has the reason. The next run tries again.",
     },
     {
@@ -71,7 +71,7 @@ export function vmBackups(settings: SavedSettings | undefined, name: string): Al
 
 const day = 24 * 3600;
 
-/** Alerts for copies of backups, by the argument that declares them. */
+/** Builds the alerts for `backup.copy` or `vmBackup.copy`. */
 export function copies(
   kind: "backup" | "vmBackup",
   settings: SavedSettings | undefined,
@@ -79,7 +79,7 @@ export function copies(
 ): Alert[] {
   if (settings?.copy === undefined) return [];
   const seconds = secondsBetween(settings.copy.schedule) ?? day;
-  const [cronJob, copied] =
+  const [cronJob, subject] =
     kind === "backup"
       ? [`${name}-backup-copy`, "the front-end's backups"]
       : [`${name}-vm-backup-copy`, "VM backups"];
@@ -89,7 +89,7 @@ export function copies(
       name: "BackupCopyLate",
       expr: `time() - opennebula_backup_copy_timestamp_seconds{MINE,copied="${kind}"} > ${day + 2 * seconds}`,
       for: "6h",
-      summary: `The last copy of ${copied} is {{ $value | humanizeDuration }} old, or there is none.`,
+      summary: `The last copy of ${subject} is {{ $value | humanizeDuration }} old, or there is none.`,
       description: `Backups aren't protected from deletion until they are copied. Check the log of the latest ${cronJob} Job.`,
     },
     {
@@ -97,7 +97,7 @@ export function copies(
       name: "BackupCopyFailed",
       expr: `opennebula_backup_copy_failed{MINE,copied="${kind}"} == 1`,
       for: `${2 * seconds}s`,
-      summary: `Copying ${copied} is failing.`,
+      summary: `Copying ${subject} is failing.`,
       description: `Check \`npx opennebula-kubernetes status\` and the log of the latest ${cronJob} Job. If copies were deleted, find out who has the bucket's key.`,
     },
   ];

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 
-/** A panel of Grafana, with the fields that are used here. */
+/** The subset of a Grafana panel that the dashboard uses. */
 interface Panel {
   readonly title: string;
   /** Default: "timeseries". */
@@ -14,40 +14,40 @@ interface Panel {
 const width = 12;
 const height = 8;
 
-/** Grafana's dashboard of one front-end. */
-export function dashboard(frontEnd: string, hasMembers: boolean): object {
-  const panels = [...common, ...(hasMembers ? [leadership] : [])];
+/** Builds the Grafana dashboard of a front-end. */
+export function dashboard(frontEnd: string, isReplicated: boolean): object {
+  const panels = [...commonPanels, ...(isReplicated ? [electionsPanel] : [])];
   return {
-    uid: uidOf(frontEnd),
+    uid: getDashboardUid(frontEnd),
     title: `OpenNebula ${frontEnd}`,
     tags: ["opennebula"],
     schemaVersion: 39,
     refresh: "30s",
     time: { from: "now-6h", to: "now" },
     templating: { list: [{ name: "source", type: "datasource", query: "prometheus" }] },
-    panels: panels.map((panel, index) => panelOf(panel, index, `front_end="${frontEnd}"`)),
+    panels: panels.map((panel, index) => buildPanel(panel, index, `front_end="${frontEnd}"`)),
   };
 }
 
-// Grafana takes 40 characters. A digest tells long names apart that begin alike.
-function uidOf(frontEnd: string): string {
+// Grafana limits UIDs to 40 characters. The hash keeps long names with a common prefix distinct.
+function getDashboardUid(frontEnd: string): string {
   const uid = `opennebula-${frontEnd.replace(/[^a-zA-Z0-9]/g, "-")}`;
   if (uid.length <= 40) return uid;
   return `${uid.slice(0, 33)}-${createHash("sha256").update(frontEnd).digest("hex").slice(0, 6)}`;
 }
 
-function panelOf(panel: Panel, index: number, mine: string): object {
+function buildPanel(panel: Panel, index: number, matcher: string): object {
   const { title, type = "timeseries", unit, expr, legend, description } = panel;
   return {
     ...{ id: index + 1, title, type, description },
     datasource: { type: "prometheus", uid: "${source}" },
     gridPos: { w: width, h: height, x: (index % 2) * width, y: Math.floor(index / 2) * height },
     fieldConfig: { defaults: { unit }, overrides: [] },
-    targets: [{ refId: "A", expr: expr.replaceAll("MINE", mine), legendFormat: legend }],
+    targets: [{ refId: "A", expr: expr.replaceAll("MINE", matcher), legendFormat: legend }],
   };
 }
 
-const common: readonly Panel[] = [
+const commonPanels: readonly Panel[] = [
   {
     title: "oned answers",
     type: "state-timeline",
@@ -114,7 +114,7 @@ const common: readonly Panel[] = [
   },
 ];
 
-const leadership: Panel = {
+const electionsPanel: Panel = {
   title: "Elections",
   unit: "short",
   expr: "max(opennebula_ha_term{MINE})",

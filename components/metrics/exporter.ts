@@ -6,53 +6,50 @@ import type { PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
 import type { MetricsSettings } from "./metrics";
 
-/** Port of the exporter, the same as that of OpenNebula's own exporter. */
+/** Port of the exporter. It matches the port of the upstream OpenNebula exporter. */
 export const metricsPort = { name: "metrics", number: 9925 } as const;
 
-/** Sources of the exporter beside oned's answers. */
+/** Data sources of the exporter, in addition to the oned API. */
 export interface Measured {
   readonly volumes: PodVolumes;
-  /** Name of the Secret with the certificate, if there is one. */
+  /** Name of the TLS Secret, if TLS is enabled. */
   readonly tls: { readonly secretName?: pulumi.Input<string> };
   /** ConfigMap with the result of the last backup; undefined without backups. */
   readonly backupResult: k8s.core.v1.ConfigMap | undefined;
-  /** The same for copies of backups. */
+  /** ConfigMap with the result of the last backup replication; undefined without a secondary repository. */
   readonly copyResult: k8s.core.v1.ConfigMap | undefined;
 }
 
-/** Name of a front-end in its metrics. */
-export function frontEndLabel({
-  name,
-  namespace,
-}: Pick<Scope, "name" | "namespace">): pulumi.Output<string> {
-  return pulumi.interpolate`${namespace}/${name}`;
+/** Returns the value of the `front_end` metric label. */
+export function frontEndLabel(scope: Pick<Scope, "name" | "namespace">): pulumi.Output<string> {
+  return pulumi.interpolate`${scope.namespace}/${scope.name}`;
 }
 
-const folder = "/etc/opennebula";
-const certificate = "shown-certificate";
+const mountRoot = "/etc/opennebula";
+const certificateVolume = "shown-certificate";
 
-/** The exporter's container, in the pod of oned, whose API it asks. */
+/** Builds the exporter container, which runs in the front-end pod and queries oned. */
 export function exporterPart(
   scope: Scope,
   runtime: Runtime,
   { resources }: MetricsSettings,
   { volumes: { home }, tls: { secretName }, backupResult, copyResult }: Measured,
-  copies: readonly string[],
+  replicatedKinds: readonly string[],
 ): PodPart {
   const results = { "backup-result": backupResult, "copy-result": copyResult };
   const volumes = [
     ...Object.entries(results).flatMap(([name, result]) =>
       result === undefined ? [] : [{ name, configMap: { name: result.metadata.name } }],
     ),
-    // The certificate, which every client gets, without its key.
+    // Mounts only the public certificate, not the private key.
     ...(secretName === undefined
       ? []
-      : [{ ...secretVolume(certificate, secretName, "tls.crt"), name: certificate }]),
+      : [{ ...secretVolume(certificateVolume, secretName, "tls.crt"), name: certificateVolume }]),
   ];
   const variables = {
     OPENNEBULA_FRONT_END: frontEndLabel(scope),
-    ...(secretName && { OPENNEBULA_CERTIFICATE: `${folder}/${certificate}/tls.crt` }),
-    ...(copyResult && { OPENNEBULA_COPIES: copies.join(" ") }),
+    ...(secretName && { OPENNEBULA_CERTIFICATE: `${mountRoot}/${certificateVolume}/tls.crt` }),
+    ...(copyResult && { OPENNEBULA_COPIES: replicatedKinds.join(" ") }),
   };
   const container = {
     ...containerSpec("metrics", runtime),
@@ -61,7 +58,7 @@ export function exporterPart(
     resources,
     volumeMounts: [
       ...home,
-      ...volumes.map(({ name }) => ({ name, mountPath: `${folder}/${name}`, readOnly: true })),
+      ...volumes.map(({ name }) => ({ name, mountPath: `${mountRoot}/${name}`, readOnly: true })),
     ],
   };
   return { containers: [container], volumes };

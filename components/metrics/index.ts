@@ -1,4 +1,4 @@
-// Metrics of the front-end, alerts and a dashboard.
+// Prometheus metrics and alerts, and the Grafana dashboard.
 export { alertRules } from "./alertRules";
 export { type Alerts, type Metrics, type MetricsSettings, resolveMetrics } from "./metrics";
 export { createMetrics } from "./objects";

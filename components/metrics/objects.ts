@@ -16,18 +16,17 @@ import { dashboard } from "./dashboard";
 import { exporterPart, frontEndLabel, type Measured, metricsPort } from "./exporter";
 import type { MetricsSettings } from "./metrics";
 
-/** Settings that decide about metrics and alerts. */
-interface MeasuredSettings extends AlarmedSettings {
+interface MonitoringSettings extends AlarmedSettings {
   readonly metrics?: MetricsSettings;
   readonly access?: AccessSettings;
 }
 
-/** Adds the exporter to the pod, and creates what Prometheus and Grafana need; nothing without `metrics`. */
+/** Creates the resources for Prometheus and Grafana, and returns the exporter's pod part. No-op without `metrics`. */
 export function createMetrics(
   scope: Scope,
   runtime: Runtime,
-  settings: MeasuredSettings,
-  measured: Measured,
+  settings: MonitoringSettings,
+  sources: Measured,
 ): PodPart {
   const { metrics, access, replicas, backup, vmBackup } = settings;
   if (metrics === undefined) return {};
@@ -36,14 +35,14 @@ export function createMetrics(
   const label = frontEndLabel(scope);
   const rules = label.apply((frontEnd) => alertRules(frontEnd, metrics.alerts, settings));
   if (metrics.operator) createOperatorObjects(scope, metrics, rules);
-  else createText(scope, "alerts", "alerts.json", rules);
-  const view = label.apply((frontEnd) => dashboard(frontEnd, replicas > 1));
+  else createJsonConfigMap(scope, "alerts", "alerts.json", rules);
+  const dashboardJson = label.apply((frontEnd) => dashboard(frontEnd, replicas > 1));
   const file = `${scope.name}-opennebula.json`;
-  createText(scope, "dashboard", file, view, metrics.dashboardLabels);
-  const copied = Object.entries({ backup, vmBackup }).flatMap(([kind, saved]) =>
-    saved?.copy === undefined ? [] : [kind],
+  createJsonConfigMap(scope, "dashboard", file, dashboardJson, metrics.dashboardLabels);
+  const replicatedKinds = Object.entries({ backup, vmBackup }).flatMap(([kind, schedules]) =>
+    schedules?.copy === undefined ? [] : [kind],
   );
-  return exporterPart(scope, runtime, metrics, measured, copied);
+  return exporterPart(scope, runtime, metrics, sources, replicatedKinds);
 }
 
 const componentName = "metrics";
@@ -53,15 +52,18 @@ function createService(scope: Scope, replicas: number, metrics: MetricsSettings)
   const resource = `${name}-metrics`;
   const metadata = { ...autonamedMetadata(scope, componentName), name: resource };
   const { name: portName, number } = metricsPort;
-  const scraped = {
+  const scrapeAnnotations = {
     "prometheus.io/scrape": "true",
     "prometheus.io/port": String(number),
     "prometheus.io/path": "/metrics",
   };
-  const annotations = { ...objectAnnotations(scope), ...(metrics.operator ? {} : scraped) };
+  const annotations = {
+    ...objectAnnotations(scope),
+    ...(metrics.operator ? {} : scrapeAnnotations),
+  };
   const spec = {
     clusterIP: "None",
-    // The metrics also say that oned isn't ready.
+    // The exporter must stay reachable to report that oned is down.
     publishNotReadyAddresses: true,
     selector: clientSelector({ name, replicas }),
     ports: [{ name: portName, port: number, targetPort: portName, protocol: "TCP" }],
@@ -85,26 +87,26 @@ function createOperatorObjects(
     ServiceMonitor: { selector: { matchLabels }, endpoints },
     PrometheusRule: rules,
   };
-  const metadata = labelledMetadata(scope, name, operatorLabels);
+  const metadata = buildMetadata(scope, name, operatorLabels);
   for (const [kind, spec] of Object.entries(specs)) {
     const args = { apiVersion: "monitoring.coreos.com/v1", kind, metadata, spec };
     new k8s.apiextensions.CustomResource(`${name}-${kind.toLowerCase()}`, args, opts);
   }
 }
 
-function createText(
+function createJsonConfigMap(
   scope: Scope,
-  part: string,
+  suffix: string,
   file: string,
   content: pulumi.Output<object>,
   labels: MetricsSettings["dashboardLabels"] = {},
 ): void {
-  const resource = `${scope.name}-${part}`;
-  const metadata = labelledMetadata(scope, resource, labels);
+  const resource = `${scope.name}-${suffix}`;
+  const metadata = buildMetadata(scope, resource, labels);
   const data = { [file]: content.apply((value) => JSON.stringify(value, undefined, 2)) };
   new k8s.core.v1.ConfigMap(resource, { metadata, data }, scope.opts);
 }
 
-function labelledMetadata(scope: Scope, name: string, labels: MetricsSettings["operatorLabels"]) {
+function buildMetadata(scope: Scope, name: string, labels: MetricsSettings["operatorLabels"]) {
   return { ...objectMetadata(name, scope), labels: { ...commonLabels(scope), ...labels } };
 }

@@ -15,28 +15,28 @@ import { balancerAddress } from "./service/loadBalancer";
 import type { NetworkSettings } from "./settings";
 import { onegateServicePort, proxiedOnegate, proxiedPorts } from "./tproxy";
 
-/** Addresses of the front-end, and of its OneGate. */
+/** Addresses of the front-end and of its OneGate server. */
 export interface Addresses {
   /** HOSTNAME of oned.conf, or "auto". */
   readonly hostname: pulumi.Output<string>;
   /** MONITOR_ADDRESS of monitord.conf, or "auto". */
   readonly monitorAddress: pulumi.Output<string>;
-  /** Address at which hypervisors find OneGate. */
+  /** Address at which hypervisors reach OneGate. */
   readonly onegateRemoteAddr: pulumi.Output<string>;
-  /** Address at which virtual machines find OneGate; "" if there is none. */
+  /** URL at which VMs reach OneGate, or "" if there is none. */
   readonly onegateEndpoint: pulumi.Output<string>;
-  /** DNS name in the cluster of the pod that leads. */
+  /** In-cluster DNS name of the leader pod. */
   readonly pod: pulumi.Output<string>;
-  /** Address at which clients find the ports of the external Service. */
+  /** Address at which clients reach the external Service. */
   readonly clientAddress: pulumi.Output<string>;
 }
 
-/** An address as a URL takes it: IPv6 in brackets. */
+/** Formats an address as the host of a URL, which puts IPv6 addresses in brackets. */
 export function inUrl(address: string): string {
   return isIPv6(address) ? `[${address}]` : address;
 }
 
-/** Works out every address, the balancer's where the user left one out. */
+/** Resolves all addresses. Those that the user omitted default to the load balancer's address. */
 export function resolveAddresses(
   scope: Pick<Scope, "name" | "opts">,
   settings: NetworkSettings,
@@ -44,69 +44,70 @@ export function resolveAddresses(
 ): Addresses {
   const { expose, tproxy } = settings;
   const [externalIP] = expose.externalIPs;
-  const balanced = expose.type === ServiceType.LoadBalancer;
-  const given = externalIP === undefined ? undefined : pulumi.output(externalIP);
-  const balancer = balanced ? balancerAddress(services, scope) : given;
-  const inCluster = balancer ?? clusterAddress(settings, services);
+  const isLoadBalancer = expose.type === ServiceType.LoadBalancer;
+  const externalAddress = externalIP === undefined ? undefined : pulumi.output(externalIP);
+  const balancer = isLoadBalancer ? balancerAddress(services, scope) : externalAddress;
+  const inCluster = balancer ?? findClusterIp(settings, services);
   const service = serviceDnsName(settings);
   const isSingle = settings.replicas === 1;
-  // A single pod has a name of its own, by which it is found before any Service leads there.
+  // A single pod has a stable DNS name, which resolves before the Service has any endpoint.
   const pod = isSingle ? podDnsName(settings) : service;
-  // The sender of an SSH connection is one pod, or its node.
-  const monitored = givenOr(settings.monitorAddress, () =>
+  // "auto" makes hosts report to the source address of the SSH connection. That is one pod or its node, not the leader.
+  const monitored = resolveInput(settings.monitorAddress, () =>
     withDefault(inCluster, isSingle ? auto : service),
   );
   return {
-    // A balancer with only IPv6 is fine for monitoring, but not for scp's `host:path`. Load balancers of local clusters
+    // An IPv6-only load balancer works for monitoring, but not for scp's `host:path`. Load balancers of local clusters
     // may report "localhost".
-    hostname: givenOr(settings.hostname, () =>
+    hostname: resolveInput(settings.hostname, () =>
       balancer === undefined
         ? withDefault(inCluster, pod)
         : checkDeferredInput("hostname", balancer, hostnameForm),
     ),
     monitorAddress: monitored,
     onegateRemoteAddr: pulumi.output(
-      tproxy.onegateRemoteAddr ?? proxyTarget(settings, monitored, balancer),
+      tproxy.onegateRemoteAddr ?? resolveProxyTarget(settings, monitored, balancer),
     ),
-    onegateEndpoint: givenOr(settings.onegateEndpoint, () => defaultEndpoint(settings, balancer)),
+    onegateEndpoint: resolveInput(settings.onegateEndpoint, () =>
+      getDefaultOnegateEndpoint(settings, balancer),
+    ),
     pod,
     clientAddress: balancer ?? service,
   };
 }
 
 /**
- * The Service's address in the cluster, which nodes reach without its DNS: the way of hypervisors that are nodes. Undefined where
- * there is another way.
+ * Returns the Service's cluster IP, which hypervisors that are also nodes can reach without cluster DNS. Returns
+ * undefined if no hypervisors are declared, the Service is external, or the user set an address.
  */
-function clusterAddress(
+function findClusterIp(
   { hypervisors = [], expose, hostname, monitorAddress }: NetworkSettings,
   [service]: readonly k8s.core.v1.Service[],
 ): pulumi.Output<string | undefined> | undefined {
-  const isGiven = hostname !== undefined || monitorAddress !== undefined;
-  if (getIfKnown(hypervisors)?.length === 0 || isExternal(expose) || isGiven) return undefined;
-  // scp takes no IPv6, and a rehearsal has no cluster that gives an address.
+  const isExplicit = hostname !== undefined || monitorAddress !== undefined;
+  if (getIfKnown(hypervisors)?.length === 0 || isExternal(expose) || isExplicit) return undefined;
+  // scp doesn't accept IPv6, and an offline evaluation has no cluster that assigns an IP.
   return service?.spec.clusterIP.apply((ip: string | undefined) =>
     ip !== undefined && isIPv4(ip) ? ip : undefined,
   );
 }
 
-function withDefault(
-  address: pulumi.Output<string | undefined> | undefined,
-  other: pulumi.Input<string>,
-): pulumi.Output<string> {
-  return pulumi.all([address, other]).apply(([found, instead]) => found ?? instead);
+function withDefault(address: pulumi.Input<string | undefined>, fallback: pulumi.Input<string>) {
+  return pulumi.all([address, fallback]).apply(([value, defaultValue]) => value ?? defaultValue);
 }
 
-// An Output may turn out to be empty, and then counts as not given, as everywhere.
-function givenOr(
+// An Output that resolves to "" counts as unset, as it does for all inputs.
+function resolveInput(
   input: pulumi.Input<string> | undefined,
-  byDefault: () => pulumi.Output<string>,
+  getDefault: () => pulumi.Output<string>,
 ): pulumi.Output<string> {
-  if (input === undefined) return byDefault();
-  return pulumi.output(input).apply((value) => (value === "" ? byDefault() : pulumi.output(value)));
+  if (input === undefined) return getDefault();
+  return pulumi
+    .output(input)
+    .apply((value) => (value === "" ? getDefault() : pulumi.output(value)));
 }
 
-function proxyTarget(
+function resolveProxyTarget(
   { tproxy }: NetworkSettings,
   monitored: pulumi.Output<string>,
   balancer: pulumi.Output<string> | undefined,
@@ -114,12 +115,12 @@ function proxyTarget(
   const target = pulumi
     .all([monitored, balancer ?? ""])
     .apply(([address, fallback]) => (address === auto || isIPv6(address) ? fallback : address));
-  return tproxy.own.length > 0
+  return tproxy.frontEndPorts.length > 0
     ? checkDeferredInput("tproxy.onegateRemoteAddr", target, proxyAddressRule)
     : target;
 }
 
-function defaultEndpoint(
+function getDefaultOnegateEndpoint(
   settings: NetworkSettings,
   balancer: pulumi.Output<string> | undefined,
 ): pulumi.Output<string> {

@@ -4,58 +4,56 @@ import { hasOwnAddress } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 import { hasOwnProxy } from "./trustedProxy";
 
-/**
- * Name by which clients find the front-end. A certificate with only public names doesn't cover the balancer's address.
- */
+/** Returns the host for the `endpoints` output. A name wins if the certificate may not cover the Service's address. */
 export function clientName(
   settings: NetworkSettings,
   address: pulumi.Output<string>,
 ): pulumi.Output<string> {
   const { hostname = auto, tls } = settings;
-  const [site] = siteOf(settings);
-  if (hasForeignNames(settings)) {
-    if (site !== undefined) return pulumi.output(site);
+  const [publicHost] = listDirectPublicHosts(settings);
+  if (hasUnknownCertificateNames(settings)) {
+    if (publicHost !== undefined) return pulumi.output(publicHost);
     return pulumi
       .all([hostname, address])
-      .apply(([name, other]) => (isOutside(name) ? name : other));
+      .apply(([name, fallback]) => (isExternalName(name) ? name : fallback));
   }
   if (tls?.publicNames !== true) return address;
   return pulumi
-    .all([hostname, site ?? address])
-    .apply(([name, other]) => (isPublicName(name) ? name : other));
+    .all([hostname, publicHost ?? address])
+    .apply(([name, fallback]) => (isPublicName(name) ? name : fallback));
 }
 
-/** Warns that clients are told an address which the user's own certificate probably lacks. */
+/** Warns if `endpoints` contains an address that the user-supplied certificate probably doesn't cover. */
 export function unnamedCertificate(settings: NetworkSettings): string[] {
   const { hostname = auto } = settings;
-  if (!hasForeignNames(settings) || siteOf(settings).length > 0) return [];
-  if (typeof hostname !== "string" || isOutside(hostname)) return [];
+  const hasPublicHost = listDirectPublicHosts(settings).length > 0;
+  if (!hasUnknownCertificateNames(settings) || hasPublicHost) return [];
+  if (typeof hostname !== "string" || isExternalName(hostname)) return [];
   return [
-    "tls.certificateSecret: the output `endpoints` has the address of the Service, for which few certificates are good; give `publicUrl` or `hostname` with a name that yours has.",
+    "tls.certificateSecret: the `endpoints` output uses the Service's address, which few certificates cover. Set `publicUrl` or `hostname` to a name in your certificate.",
   ];
 }
 
-// Only the user knows the names in such a certificate, and they seldom include the address that a balancer gives.
-function hasForeignNames({ tls, expose }: NetworkSettings): boolean {
+// The names in a user-supplied certificate are unknown, and rarely include the load balancer's address.
+function hasUnknownCertificateNames({ tls, expose }: NetworkSettings): boolean {
   return tls?.certificateSecret !== undefined && hasOwnAddress(expose);
 }
 
-// An Ingress or a Gateway has no other port of the front-end behind the name.
-function siteOf(settings: NetworkSettings): pulumi.Input<string>[] {
+// Behind an Ingress or a Gateway, the host of `publicUrl` serves only Sunstone, not the other ports.
+function listDirectPublicHosts(settings: NetworkSettings): pulumi.Input<string>[] {
   return hasOwnProxy(settings) ? [] : hostOf(settings.publicUrl);
 }
 
-function isOutside(name: string): boolean {
+function isExternalName(name: string): boolean {
   return isDnsName(name) && name.includes(".") && !/\.svc(\.|$)/i.test(name);
 }
 
-/** True for a name outside of the cluster and of private networks (RFC 6762, RFC 8375, ICANN's "internal"). */
+/** Returns true for a DNS name outside the cluster and private networks (RFC 6762, RFC 8375, ICANN's "internal"). */
 export function isPublicName(name: string): boolean {
-  const isPrivate = /(^|\.)(svc|local|localhost|internal|home\.arpa)$|\.svc\./i;
-  return isDnsName(name) && name.includes(".") && !isPrivate.test(name);
+  return isExternalName(name) && !/(^|\.)(local|localhost|internal|home\.arpa)$/i.test(name);
 }
 
-/** The host of `publicUrl`, if it is given. */
+/** Returns the host of `publicUrl` as a one-element list, or an empty list if the URL is unset. */
 export function hostOf(publicUrl: pulumi.Input<string> | undefined): pulumi.Input<string>[] {
   return publicUrl === undefined ? [] : [mapInput(publicUrl, (url) => new URL(url).hostname)];
 }

@@ -4,22 +4,22 @@ import { inUrl } from "./addresses";
 import { externalPorts } from "./service/externalPorts";
 import type { NetworkSettings } from "./settings";
 
-/** Writes each endpoint as its clients take it. */
+/** Builds the `endpoints` output, with each endpoint in the format that its clients expect. */
 export function endpointsOf(
   settings: NetworkSettings,
   address: pulumi.Output<string>,
 ): pulumi.Output<Endpoints> {
   const ports = externalPorts(settings);
-  return pulumi.all([address, settings.publicUrl]).apply(([plain, publicUrl]) => {
-    const known: Partial<Endpoints> = {};
+  return pulumi.all([address, settings.publicUrl]).apply(([host, publicUrl]) => {
+    const endpoints: Partial<Endpoints> = {};
     for (const { endpoint, isSecure, number } of ports) {
       if (endpoint !== undefined) {
         const scheme = isSecure ? "https" : "http";
-        const at = `${inUrl(plain)}:${number}`;
-        known[endpoint.key] = endpoint.address?.(at, scheme) ?? `${scheme}://${at}`;
+        const hostPort = `${inUrl(host)}:${number}`;
+        endpoints[endpoint.key] = endpoint.address?.(hostPort, scheme) ?? `${scheme}://${hostPort}`;
       }
     }
-    const { xmlrpc = "", ssh = "", ...others } = known;
+    const { xmlrpc = "", ssh = "", ...others } = endpoints;
     if (others.fireedge !== undefined && publicUrl !== undefined) {
       others.fireedge = new URL(sunstonePath, publicUrl).href;
     }

@@ -18,17 +18,17 @@ type EnvVar = k8s.types.input.core.v1.EnvVar;
 
 /** Services and addresses of the front-end. */
 export interface Network extends Addresses {
-  /** Gives the pod its DNS name. */
+  /** Service that provides the pods' DNS names. */
   readonly headlessService: k8s.core.v1.Service;
   /** Services that clients and hypervisors connect to. */
   readonly services: readonly k8s.core.v1.Service[];
-  /** Addresses of the daemons, for clients. */
+  /** Client-facing endpoints of the daemons. */
   readonly endpoints: pulumi.Output<Endpoints>;
-  /** Variables of `prepare`, which writes them into OpenNebula's files. */
+  /** Environment of the `prepare` container, which writes these values to OpenNebula's configuration files. */
   readonly env: EnvVar[];
 }
 
-/** Creates Services and NetworkPolicy. `servers` are the external servers that the pods connect to. */
+/** Creates the Services and the NetworkPolicy. `servers` are the external servers that the pods connect to. */
 export function createNetwork(
   scope: Scope,
   runtime: Runtime,
@@ -45,25 +45,18 @@ export function createNetwork(
     headlessService,
     services,
     endpoints: endpointsOf(settings, clientName(settings, addresses.clientAddress)),
-    env: networkEnvironment(settings, addresses),
+    // An empty variable keeps the packaged default.
+    env: [
+      { name: "OPENNEBULA_HOSTNAME", value: emptyIfAuto(addresses.hostname) },
+      { name: "OPENNEBULA_MONITOR_ADDRESS", value: emptyIfAuto(addresses.monitorAddress) },
+      { name: "OPENNEBULA_MONITOR_PORT", value: String(settings.monitorPort) },
+      { name: "OPENNEBULA_ONEGATE_ENDPOINT", value: addresses.onegateEndpoint },
+      { name: "OPENNEBULA_TPROXY", value: proxyEnvironment(settings, addresses) },
+    ],
   };
 }
 
-/** The addresses for OpenNebula's files. An empty variable leaves the packaged value as it is. */
-export function networkEnvironment(
-  settings: Pick<NetworkSettings, "monitorPort" | "tproxy">,
-  addresses: Addresses,
-): EnvVar[] {
-  return [
-    { name: "OPENNEBULA_HOSTNAME", value: emptyIfAuto(addresses.hostname) },
-    { name: "OPENNEBULA_MONITOR_ADDRESS", value: emptyIfAuto(addresses.monitorAddress) },
-    { name: "OPENNEBULA_MONITOR_PORT", value: String(settings.monitorPort) },
-    { name: "OPENNEBULA_ONEGATE_ENDPOINT", value: addresses.onegateEndpoint },
-    { name: "OPENNEBULA_TPROXY", value: proxyEnvironment(settings, addresses) },
-  ];
-}
-
-/** The entries of the transparent proxy in JSON, as hypervisors receive them; "" without any. */
+/** Serializes the transparent proxy's entries as JSON for the hypervisors. Returns "" if there are none. */
 export function proxyEnvironment(
   { tproxy }: Pick<NetworkSettings, "tproxy">,
   { onegateRemoteAddr }: Pick<Addresses, "onegateRemoteAddr">,
@@ -72,7 +65,7 @@ export function proxyEnvironment(
   return entries.length === 0 ? pulumi.output("") : pulumi.jsonStringify(entries);
 }
 
-/** An address as the image takes it: "auto" is OpenNebula's own choice, so nothing is set. */
+/** Maps "auto" to "", which makes the image leave the address for OpenNebula to detect. */
 export function emptyIfAuto(address: pulumi.Output<string>): pulumi.Output<string> {
-  return address.apply((text) => (text === auto ? "" : text));
+  return address.apply((value) => (value === auto ? "" : value));
 }

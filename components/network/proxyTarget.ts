@@ -5,34 +5,29 @@ import { hasOwnAddress } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 import { onegateServicePort, proxiedPorts } from "./tproxy";
 
-/** Checks that the transparent proxy finds OneGate: without a balancer only the user knows its address. */
+/** Checks that the transparent proxy can reach OneGate. Without a load balancer, the user must set its address. */
 export function checkProxyTarget(
   problems: Problems,
   { tproxy, expose, monitorAddress, services }: NetworkSettings,
 ): void {
   if (tproxy.onegate && tproxy.enabled && !daemonSettings(services, "onegate").enabled) {
-    problems.add(
-      "services.onegate.enabled",
-      false,
-      "leaves the transparent proxy without OneGate behind it; run OneGate, or set `tproxy.onegate: false`.",
-    );
+    const violation =
+      "leaves the transparent proxy without a OneGate to forward to. Enable OneGate, or set `tproxy.onegate: false`.";
+    problems.add("services.onegate.enabled", false, violation, "Conflict");
   }
-  if (tproxy.own.length === 0 || tproxy.onegateRemoteAddr !== undefined) return;
+  if (tproxy.frontEndPorts.length === 0 || tproxy.onegateRemoteAddr !== undefined) return;
   if (hasOwnAddress(expose)) return;
   if (monitorAddress === undefined || monitorAddress === auto) {
-    problems.addWithoutValue(
-      "tproxy.onegateRemoteAddr",
-      `is missing, and with expose.type "${expose.type}" there is no load balancer to take it from; write \`onegateRemoteAddr: 192.0.2.10\`, with the address under which hypervisors reach OneGate, or set \`tproxy.enabled: false\`.`,
-    );
+    const violation = `is required, because expose.type "${expose.type}" has no load balancer address to default to. Set it to the address at which hypervisors reach OneGate, as in \`onegateRemoteAddr: 192.0.2.10\`, or set \`tproxy.enabled: false\`.`;
+    problems.addWithoutValue("tproxy.onegateRemoteAddr", violation, "Required");
   } else if (typeof monitorAddress === "string" && isIPv6(monitorAddress)) {
-    problems.addWithoutValue(
-      "tproxy.onegateRemoteAddr",
-      "is missing, and monitorAddress can't stand in for it: the transparent proxy of the hosts speaks only IPv4; give an IPv4 address or a DNS name.",
-    );
+    const violation =
+      "is required, because `monitorAddress` is an IPv6 address and the transparent proxy supports only IPv4. Use an IPv4 address or a DNS name.";
+    problems.addWithoutValue("tproxy.onegateRemoteAddr", violation, "Required");
   }
 }
 
-/** Checks that the virtual machines of a daemon reach what they need through the transparent proxy. */
+/** Checks that the transparent proxy forwards the ports that the VMs of a daemon, such as OneKS, depend on. */
 export function checkProxiedDaemons(
   problems: Problems,
   { tproxy, services, tls }: NetworkSettings,
@@ -41,15 +36,15 @@ export function checkProxiedDaemons(
     const ports = proxied.map(portNumber);
     const missing = ports.filter((port) => !proxiedPorts(tproxy).includes(port));
     const secured = ports.filter(
-      (port) => port !== onegateServicePort && tproxy.own.includes(port),
+      (port) => port !== onegateServicePort && tproxy.frontEndPorts.includes(port),
     );
     if (missing.length > 0) {
-      const violation = `has virtual machines that need port ${missing.join(" and ")} of the transparent proxy; set \`tproxy.enabled: true\`, with OneGate.`;
-      problems.add(`services.${key}.enabled`, true, violation);
+      const violation = `creates VMs that need port ${missing.join(" and ")} of the transparent proxy. Set \`tproxy.enabled: true\`, with OneGate.`;
+      problems.add(`services.${key}.enabled`, true, violation, "Conflict");
     } else if (tls !== undefined && secured.length > 0) {
       const [port] = secured;
-      const violation = `has virtual machines that speak HTTP to port ${port} of the transparent proxy, where this front-end speaks only TLS with \`tls\`; give \`tproxy.entries\` an entry for ${port} that leads to a proxy of yours without TLS.`;
-      problems.add(`services.${key}.enabled`, true, violation);
+      const violation = `creates VMs that send plain HTTP to port ${port} of the transparent proxy, but with \`tls\` that port accepts only TLS. Add an entry for ${port} to \`tproxy.entries\` that points to a custom proxy without TLS.`;
+      problems.add(`services.${key}.enabled`, true, violation, "Conflict");
     }
   }
 }

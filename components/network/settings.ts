@@ -5,7 +5,7 @@ import type { AccessSettings } from "./policy/access";
 import type { ExposeSettings } from "./service/expose";
 import type { TransparentProxySettings } from "./tproxy";
 
-/** Settings that decide how clients and hypervisors reach the front-end. */
+/** Settings that determine how clients and hypervisors reach the front-end. */
 export interface NetworkSettings extends PortSettings, Replicated {
   readonly namespace: pulumi.Input<string>;
   readonly clusterDomain: string;
@@ -14,7 +14,6 @@ export interface NetworkSettings extends PortSettings, Replicated {
   readonly access?: AccessSettings;
   readonly hostname?: pulumi.Input<string>;
   readonly monitorAddress?: pulumi.Input<string>;
-  /** Hypervisors that are declared. */
   readonly hypervisors?: pulumi.Input<readonly object[]>;
   readonly onegateEndpoint?: pulumi.Input<string>;
   readonly publicUrl?: pulumi.Input<string>;
@@ -22,10 +21,10 @@ export interface NetworkSettings extends PortSettings, Replicated {
     readonly certificateSecret?: pulumi.Input<string>;
     readonly publicNames: boolean;
   };
-  /** Ingress or Gateway that leads to Sunstone, if there is one. */
+  /** Ingress or Gateway in front of Sunstone, if any. */
   readonly ingress?: object;
   readonly gateway?: object;
-  /** Changes that may make FireEdge trust a proxy before it. */
+  /** Configuration overrides, which may make FireEdge trust a reverse proxy. */
   readonly configurationChanges: readonly {
     readonly file: string;
     readonly path: string;

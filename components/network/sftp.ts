@@ -10,19 +10,19 @@ import {
 } from "../validation";
 import type { Store } from "./policy/destinations";
 
-/** A folder of a machine with an SSH server. */
+/** A directory on an SFTP server. */
 export interface SftpFolder {
-  /** DNS name or IPv4 address of the machine. */
+  /** DNS name or IPv4 address of the server. */
   host: pulumi.Input<string>;
-  /** TCP port of its SSH server. Default: 22. */
+  /** SSH port of the server. Default: 22. */
   port?: number;
   /** User to log in as. */
   user: pulumi.Input<string>;
-  /** Absolute path of the folder, which the user may write. */
+  /** Absolute path of the directory. `user` must have write access to it. */
   path: pulumi.Input<string>;
-  /** Private key of the user, PEM or OpenSSH form, without passphrase. */
+  /** Private key of `user`, in PEM or OpenSSH format, without a passphrase. */
   privateKey: pulumi.Input<string>;
-  /** Public SSH host key of the machine, "ssh-ed25519 AAAA…". */
+  /** Public SSH host key of the server, such as "ssh-ed25519 AAAA…". */
   hostKey: pulumi.Input<string>;
 }
 
@@ -30,27 +30,23 @@ const pathRule: Rule<string> = (value) =>
   /^(\/[A-Za-z0-9._-]+)+$/.test(value)
     ? undefined
     : /^[A-Za-z0-9._/-]+$/.test(value) && pathRule(`/${value}`) === undefined
-      ? `is not an absolute path; write "/${value}".`
-      : 'is not an absolute path; write one such as "/srv/backups/opennebula", of letters, digits, ".", "_" and "-".';
+      ? `must be an absolute path. Use "/${value}".`
+      : 'must be an absolute path of letters, digits, ".", "_" and "-", such as "/srv/backups/opennebula".';
 
-/** Checks the folder and fills in what was left out. */
+/** Validates an SFTP directory and applies the default port. */
 export function resolveSftp(problems: Problems, path: string, sftp: SftpFolder): SftpFolder {
-  return checkFields(
-    problems,
-    path,
-    { port: 22, ...sftp },
-    {
-      host: { rule: hypervisorAddressRule, isAddress: true },
-      port: portRule,
-      user: userNameRule,
-      path: pathRule,
-      privateKey: privateKeyInput,
-      hostKey: publicKeyRule,
-    },
-  );
+  const settings = { port: 22, ...sftp };
+  return checkFields(problems, path, settings, {
+    host: { rule: hypervisorAddressRule, isAddress: true },
+    port: portRule,
+    user: userNameRule,
+    path: pathRule,
+    privateKey: privateKeyInput,
+    hostKey: publicKeyRule,
+  });
 }
 
-/** The folder as a store of backups. */
+/** Converts an SFTP directory to the location, server and credentials of a restic repository. */
 export function sftpStore({ host, port = 22, user, path, ...keys }: SftpFolder): Store {
   return {
     location: pulumi.interpolate`sftp:${user}@${host}:${path}`,

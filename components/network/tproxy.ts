@@ -14,30 +14,38 @@ import {
 } from "../validation";
 import { serverOf } from "./policy/destinations";
 
-/** A port that virtual machines connect to at 169.254.16.9, and where the hypervisor's proxy takes it. */
+/** A port that VMs connect to at 169.254.16.9, and the target that the hypervisor's proxy forwards it to. */
 export interface ProxiedService {
-  /** Port that the virtual machine connects to at 169.254.16.9. Ends in :tproxy/:service_port. */
+  /**
+   * Port that VMs connect to at 169.254.16.9. Sets `:service_port` of the `:tproxy` entry in OpenNebulaNetwork.conf.
+   */
   servicePort: number;
-  /** IPv4 address, or DNS name that the hypervisor resolves to one; the hypervisor itself too. Ends in :tproxy/:remote_addr. */
+  /**
+   * Target IPv4 address, or a DNS name that the hypervisor resolves to one. The target may be the hypervisor itself.
+   * Sets `:remote_addr` of the `:tproxy` entry in OpenNebulaNetwork.conf.
+   */
   remoteAddr: pulumi.Input<string>;
-  /** Port there. Ends in :tproxy/:remote_port. */
+  /** Target port. Sets `:remote_port` of the `:tproxy` entry in OpenNebulaNetwork.conf. */
   remotePort: number;
-  /** Names (blanks are fine) or ids of the virtual networks that have it. Default: all of them. Ends in :tproxy/:networks. */
+  /**
+   * Names (spaces are allowed) or IDs of the virtual networks that get this service. Sets `:networks` of the `:tproxy`
+   * entry in OpenNebulaNetwork.conf. Default: all networks.
+   */
   networks?: string[];
 }
 
-/** The transparent proxy of the hypervisors; /var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf, :tproxy. */
+/** The hypervisors' transparent proxy. Sets `:tproxy` in /var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf. */
 export interface TransparentProxy {
-  /** Proxy OneGate's port 5030, and `entries`, from every virtual network. Default: false. */
+  /** Enable the proxy for OneGate (port 5030, on all virtual networks) and for `entries`. Default: false. */
   enabled?: boolean;
-  /** Proxy this front-end's OneGate; false leaves port 5030 to `entries`. Default: true. */
+  /** Forward port 5030 to this front-end's OneGate. If false, `entries` may use that port. Default: true. */
   onegate?: boolean;
   /**
-   * IPv4 address or DNS name under which hypervisors reach OneGate. Default: `monitorAddress` when that is an address,
-   * else the load balancer's address. Ends in :tproxy/:remote_addr of the entry for port 5030.
+   * IPv4 address or DNS name at which hypervisors reach OneGate. Sets `:remote_addr` of the `:tproxy` entry for port
+   * 5030. Default: `monitorAddress` unless that is "auto" or IPv6, otherwise the load balancer's address.
    */
   onegateRemoteAddr?: pulumi.Input<string>;
-  /** Further services to proxy; one per service port. Default: none. */
+  /** Additional services to proxy, each with a unique `servicePort`. Requires `enabled`. Default: none. */
   entries?: ProxiedService[];
 }
 
@@ -45,69 +53,63 @@ export interface TransparentProxySettings extends WithDefaults<
   TransparentProxy,
   "enabled" | "onegate" | "entries"
 > {
-  /** Ports of this front-end that are proxied. */
-  readonly own: readonly number[];
+  /** Ports that the proxy forwards to this front-end. */
+  readonly frontEndPorts: readonly number[];
 }
 
-/** Address at which the hypervisors' proxy takes requests of virtual machines. */
+/** Link-local address at which the hypervisors' proxy accepts connections from VMs. */
 export const proxyAddress = "169.254.16.9";
 
-/** The port OneGate has on the virtual machines' side. */
+/** Port at which VMs connect to OneGate. */
 export const onegateServicePort = portNumber("onegate");
 
-/** URL of OneGate for virtual machines behind the proxy. */
+/** OneGate URL for VMs that use the proxy. */
 export const proxiedOnegate = `http://${proxyAddress}:${onegateServicePort}`;
 
-/** Checks the proxy's arguments and fills in what was left out. */
+/** Validates `tproxy` and applies defaults. */
 export function resolveTransparentProxy(
   problems: Problems,
-  given: TransparentProxy = {},
+  args: TransparentProxy = {},
   services: Services = {},
 ): TransparentProxySettings {
-  const tproxy = { enabled: false, onegate: true, entries: [], ...given };
+  const tproxy = { enabled: false, onegate: true, entries: [], ...args };
   const { enabled, onegate, entries } = tproxy;
   checkServicePorts(problems, entries, onegate);
   if (!enabled && entries.length > 0) {
-    problems.add(
-      "tproxy.entries",
-      entries.length,
-      "entries have no effect while tproxy.enabled is false; write `enabled: true` below `tproxy`, or leave the entries out.",
-    );
+    const violation =
+      "has no effect while `tproxy.enabled` is false. Set it to true, or omit the entries.";
+    problems.addWithoutValue("tproxy.entries", violation, "Conflict");
   }
-  const own = enabled
-    ? [...(onegate ? [onegateServicePort] : []), ...apiPorts(services, entries)]
+  const frontEndPorts = enabled
+    ? [...(onegate ? [onegateServicePort] : []), ...listApiPorts(services, entries)]
     : [];
-  return checkFields<TransparentProxySettings>(
-    problems,
-    "tproxy",
-    { ...tproxy, own },
-    {
-      onegateRemoteAddr: { rule: proxyAddressRule, isAddress: true },
-      entries: {
-        servicePort: portRule,
-        remotePort: portRule,
-        networks: networkRule,
-        remoteAddr: { rule: proxiedAddressRule, isAddress: true },
-      },
+  const settings = { ...tproxy, frontEndPorts };
+  return checkFields<TransparentProxySettings>(problems, "tproxy", settings, {
+    onegateRemoteAddr: { rule: proxyAddressRule, isAddress: true },
+    entries: {
+      servicePort: portRule,
+      remotePort: portRule,
+      networks: networkRule,
+      remoteAddr: { rule: proxiedAddressRule, isAddress: true },
     },
-  );
+  });
 }
 
-// Beside OneGate, which has a switch. An entry of the user's for the same port leads elsewhere.
-function apiPorts(services: Services, entries: readonly ProxiedService[]): number[] {
+// Excludes OneGate, which `tproxy.onegate` controls, and ports that a user's entry forwards elsewhere.
+function listApiPorts(services: Services, entries: readonly ProxiedService[]): number[] {
   return enabledDaemons({ services })
     .flatMap(({ proxied = [] }) => proxied.map(portNumber))
     .filter((port) => port !== onegateServicePort)
     .filter((port) => entries.every(({ servicePort }) => servicePort !== port));
 }
 
-/** Ports that virtual machines can connect to at 169.254.16.9. */
+/** Lists the ports that VMs can connect to at 169.254.16.9. */
 export function proxiedPorts(tproxy: TransparentProxySettings): number[] {
   if (!tproxy.enabled) return [];
-  return [...tproxy.own, ...tproxy.entries.map(({ servicePort }) => servicePort)];
+  return [...tproxy.frontEndPorts, ...tproxy.entries.map(({ servicePort }) => servicePort)];
 }
 
-/** Refuses an address of OneGate that virtual machines can't reach through this proxy, or reach without it. */
+/** Returns a rule that rejects a OneGate URL that VMs can't reach, or that bypasses the enabled proxy. */
 export function onegateEndpointRule(tproxy: TransparentProxySettings): Rule<string> {
   return (value) => {
     const violation = urlRule(value);
@@ -117,31 +119,28 @@ export function onegateEndpointRule(tproxy: TransparentProxySettings): Rule<stri
       const unreachable = onegateHostRule(host);
       if (unreachable !== undefined) return unreachable;
       return tproxy.enabled && tproxy.onegate
-        ? "bypasses the transparent proxy that is on for OneGate; leave it out to have virtual machines use the proxy, or set `tproxy.onegate: false`."
+        ? "bypasses the transparent proxy, which is enabled for OneGate. Omit it so that VMs use the proxy, or set `tproxy.onegate: false`."
         : undefined;
     }
     const ports = proxiedPorts(tproxy);
     if (ports.includes(port)) return undefined;
     return ports.length === 0
-      ? "is at the transparent proxy, which is off; set `tproxy.enabled: true`, or give an address that virtual machines reach without it."
-      : `is at port ${port} of the transparent proxy, which takes ${ports.join(", ")}; give one of these, or add that port to \`tproxy.entries\`.`;
+      ? "points to the transparent proxy, which is disabled. Set `tproxy.enabled: true`, or use an address that VMs can reach directly."
+      : `points to port ${port} of the transparent proxy, which forwards only ${ports.join(", ")}. Use one of these ports, or add the port to \`tproxy.entries\`.`;
   };
 }
 
-/**
- * All entries for the hypervisors' proxy, as :tproxy in OpenNebulaNetwork.conf has them. Those of this front-end come
- * first, since the first entry of a port counts.
- */
+/** Builds the `:tproxy` entries. The front-end's entries come first, because the first entry for a port wins. */
 export function proxyEntries(
-  { enabled, own, entries }: TransparentProxySettings,
+  { enabled, frontEndPorts, entries }: TransparentProxySettings,
   onegateRemoteAddr: pulumi.Input<string>,
 ) {
-  const ownEntries = own.map((port): ProxiedService => ({
+  const frontEndEntries = frontEndPorts.map((port): ProxiedService => ({
     servicePort: port,
     remoteAddr: onegateRemoteAddr,
     remotePort: port,
   }));
-  return (enabled ? [...ownEntries, ...entries] : []).map((entry) => ({
+  return (enabled ? [...frontEndEntries, ...entries] : []).map((entry) => ({
     service_port: entry.servicePort,
     remote_addr: entry.remoteAddr,
     remote_port: entry.remotePort,
@@ -154,16 +153,13 @@ function checkServicePorts(
   entries: readonly ProxiedService[],
   onegate: boolean,
 ): void {
-  const taken = new Map(onegate ? [[onegateServicePort, "OneGate's own entry"]] : []);
+  const taken = new Map(onegate ? [[onegateServicePort, "OneGate"]] : []);
   for (const [index, { servicePort }] of entries.entries()) {
     const owner = taken.get(servicePort);
     if (owner === undefined) taken.set(servicePort, "an earlier entry");
     else {
-      problems.add(
-        `tproxy.entries[${index}].servicePort`,
-        servicePort,
-        `is taken by ${owner} and the hosts use the first one only; give each entry a service port of its own.`,
-      );
+      const violation = `is already used by ${owner}, and hosts use only the first entry for a port. Use a unique service port.`;
+      problems.add(`tproxy.entries[${index}].servicePort`, servicePort, violation, "Duplicate");
     }
   }
 }

@@ -3,46 +3,36 @@ import { getIfKnown, type Problems } from "../validation";
 import { isExternal, TrafficPolicy } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 
-/** True if an Ingress or a Gateway leads to Sunstone. */
-export function hasOwnProxy({
-  ingress,
-  gateway,
-}: Pick<NetworkSettings, "ingress" | "gateway">): boolean {
-  return ingress !== undefined || gateway !== undefined;
+/** Returns true if an Ingress or a Gateway routes to Sunstone. */
+export function hasOwnProxy(settings: Pick<NetworkSettings, "ingress" | "gateway">): boolean {
+  return settings.ingress !== undefined || settings.gateway !== undefined;
 }
 
 /**
- * Login driver of FireEdge that asks for no password, if it is set: it trusts the user's name in the request, which the
- * proxy before it writes. FireEdge can't tell that proxy from anybody else.
+ * Returns FireEdge's `auth` driver if it is passwordless. Such a driver trusts the user name that a reverse proxy puts
+ * in the request, and FireEdge can't distinguish that proxy from any other client.
  */
-export function trustedLogin({
-  configurationChanges,
-  services,
-}: NetworkSettings): string | undefined {
+export function trustedLogin(settings: NetworkSettings): string | undefined {
+  const { configurationChanges, services } = settings;
   if (!daemonSettings(services, "fireedge").enabled) return undefined;
-  const login = configurationChanges
+  const driver = configurationChanges
     .filter(({ file, path }) => file === "/etc/one/fireedge-server.conf" && path === "auth")
     .at(-1)?.value;
-  return login === "remote" || login === "x509" ? login : undefined;
+  return driver === "remote" || driver === "x509" ? driver : undefined;
 }
 
-/** Checks that only the proxy reaches a FireEdge that believes it. */
+/** Checks that only the reverse proxy can reach a FireEdge that uses passwordless authentication. */
 export function checkTrustedProxy(problems: Problems, settings: NetworkSettings): void {
   const { access, expose } = settings;
-  const login = trustedLogin(settings);
-  if (login === undefined) return;
-  const why = `while FireEdge with \`auth: ${login}\` takes every request for one of its proxy`;
+  const driver = trustedLogin(settings);
+  if (driver === undefined) return;
+  const reason = `FireEdge with \`auth: ${driver}\` trusts every request as coming from its reverse proxy`;
   if (expose.hostNetwork) {
-    problems.add(
-      "expose.hostNetwork",
-      true,
-      `opens port 2616 of the node to everybody, ${why}; use a Service, or another \`auth\`.`,
-    );
+    const violation = `exposes port 2616 of the node to any client, but ${reason}. Use a Service, or another \`auth\` driver.`;
+    problems.add("expose.hostNetwork", true, violation, "Conflict");
   } else if (access?.networkPolicy !== true || access.proxies === undefined) {
-    problems.addWithoutValue(
-      "access.proxies",
-      `must name the proxy, ${why}; give the namespace of its pods, such as [{ namespace: "ingress-nginx" }], and leave \`access.networkPolicy\` on.`,
-    );
+    const violation = `is required, because ${reason}. Set the namespace of the proxy's pods, such as [{ namespace: "ingress-nginx" }], and keep \`access.networkPolicy\` enabled.`;
+    problems.addWithoutValue("access.proxies", violation, "Required");
   } else if (
     !hasOwnProxy(settings) &&
     isExternal(expose) &&
@@ -50,10 +40,8 @@ export function checkTrustedProxy(problems: Problems, settings: NetworkSettings)
     (getIfKnown(access.proxies)?.some(({ range }) => range !== undefined) ?? true) &&
     expose.externalTrafficPolicy !== TrafficPolicy.Local
   ) {
-    problems.add(
-      "expose.externalTrafficPolicy",
-      expose.externalTrafficPolicy ?? TrafficPolicy.Cluster,
-      `hides who sends behind the addresses of nodes, ${why}; set it to "Local".`,
-    );
+    const policy = expose.externalTrafficPolicy ?? TrafficPolicy.Cluster;
+    const violation = `replaces source addresses with node addresses, but ${reason}. Set it to "Local".`;
+    problems.add("expose.externalTrafficPolicy", policy, violation, "Conflict");
   }
 }

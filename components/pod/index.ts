@@ -1,4 +1,4 @@
-// The front-end's pod, the StatefulSet around it, and the Job that waits for it. No feature is known here by name.
+// The front-end pod, its StatefulSet, and the Job that waits for it. Features plug in through `PodPart`.
 export { daemonContainer, podNameVariable } from "./pod";
 export { type ContainerPart, type PodPart, type RolloutGuard, timeZonePart } from "./part";
 export { sshClientEnvironment, sshClientMounts, sshClientVolumes } from "./sshClient";

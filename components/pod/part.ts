@@ -2,30 +2,32 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 type Container = k8s.types.input.core.v1.Container;
-type OwnFields = Pick<Container, "lifecycle" | "startupProbe" | "readinessProbe" | "livenessProbe">;
+type LifecycleFields = Pick<
+  Container,
+  "lifecycle" | "startupProbe" | "readinessProbe" | "livenessProbe"
+>;
 
-/** Part that a feature adds to the front-end's pod. It is empty while the feature is off. */
+/** What a feature adds to the front-end pod. Empty if the feature is disabled. */
 export interface PodPart {
-  /** Labels of the pod. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Fields of the pod's spec beside containers and volumes. */
+  /** Pod spec fields other than containers and volumes. */
   readonly spec?: Partial<k8s.types.input.core.v1.PodSpec>;
   readonly volumes?: readonly k8s.types.input.core.v1.Volume[];
-  /** Containers that run before `prepare`, one by one. */
+  /** Init containers that run before `prepare`, in order. */
   readonly initContainers?: readonly Container[];
-  /** Containers that start before oned and end after it. */
+  /** Native sidecars, which start before oned and stop after it. */
   readonly sidecars?: readonly Container[];
-  /** Containers beside oned. */
+  /** Regular containers that run alongside oned. */
   readonly containers?: readonly Container[];
   /** Additions to the init container `prepare`. */
   readonly prepare?: ContainerPart;
-  /** Additions to the container of oned. */
+  /** Additions to the oned container. */
   readonly oned?: ContainerPart;
-  /** Additions to the container of the SSH server. */
+  /** Additions to the sshd container. */
   readonly sshd?: ContainerPart;
   /** Additions to the containers of all daemons except sidecars. */
   readonly daemons?: ContainerPart;
-  /** Checks around a restart of the pods. Only one feature may have them. */
+  /** Checks around a rollout. At most one feature may set this. */
   readonly rolloutGuard?: RolloutGuard;
 }
 
@@ -35,34 +37,34 @@ export interface RolloutGuard {
   readonly statefulSetHooks: pulumi.ResourceHookBinding;
   /** Hooks of the Job that waits for the pods. */
   readonly startHooks?: pulumi.ResourceHookBinding;
-  /** Runs once that Job has succeeded, also in previews and updates that change nothing. */
+  /** Runs once the start Job has succeeded, also in previews and updates that change nothing. */
   readonly afterStart?: () => Promise<void>;
 }
 
-/** Additions to a container. */
-export interface ContainerPart extends OwnFields {
+/** What a feature adds to one container. */
+export interface ContainerPart extends LifecycleFields {
   readonly env?: readonly k8s.types.input.core.v1.EnvVar[];
   readonly volumeMounts?: readonly k8s.types.input.core.v1.VolumeMount[];
 }
 
-/** All parts as one, in their order. */
+/** Merges container parts, preserving the order of their variables and mounts. */
 export function joinedContainerParts(parts: readonly (ContainerPart | undefined)[]) {
-  const all = parts.filter((part) => part !== undefined);
-  const env = all.flatMap((part) => part.env ?? []);
-  const volumeMounts = all.flatMap((part) => part.volumeMounts ?? []);
-  const fields = all.map(({ env: _env, volumeMounts: _volumeMounts, ...own }) => own);
+  const present = parts.filter((part) => part !== undefined);
+  const env = present.flatMap((part) => part.env ?? []);
+  const volumeMounts = present.flatMap((part) => part.volumeMounts ?? []);
+  const fields = present.map(({ env: _env, volumeMounts: _volumeMounts, ...rest }) => rest);
   return { ...joinedFields({}, ...fields), env, volumeMounts };
 }
 
-/** The fields of several objects in one. None may have what another has: one of the two would get lost in silence. */
+/** Merges objects. Throws if two of them have the same key, because one value would be silently dropped. */
 export function joinedFields<T extends object>(first: T, ...others: readonly Partial<T>[]): T {
   const keys = [first, ...others].flatMap((fields) => Object.keys(fields));
-  const twice = keys.find((key, index) => keys.indexOf(key) < index);
-  if (twice !== undefined) throw new Error(`Two features give the pod ${twice}; join them in one.`);
-  return others.reduce<T>((all, fields) => ({ ...all, ...fields }), first);
+  const duplicate = keys.find((key, index) => keys.indexOf(key) < index);
+  if (duplicate !== undefined) throw new Error(`Two features set the pod field ${duplicate}.`);
+  return others.reduce<T>((merged, fields) => ({ ...merged, ...fields }), first);
 }
 
-/** Sets the time zone in which OpenNebula's daemons reckon days and months. Default: UTC. */
+/** Sets the time zone that OpenNebula's daemons use for day and month boundaries. Default: UTC. */
 export function timeZonePart({ timeZone }: { readonly timeZone?: string | undefined }): PodPart {
   if (timeZone === undefined) return {};
   const env = [{ name: "TZ", value: timeZone }];

@@ -23,7 +23,7 @@ import { type ContainerPart, joinedContainerParts, joinedFields, type PodPart } 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 
-/** Parts of every front-end's pod. */
+/** The parts that every front-end pod has. */
 export interface PodCore {
   readonly runtime: Runtime;
   readonly volumes: PodVolumes;
@@ -32,12 +32,12 @@ export interface PodCore {
   readonly network: Pick<Network, "hostname" | "env">;
 }
 
-/** The settings that decide what the pod runs, and in which network. */
+/** Settings that determine the pod's daemons and network mode. */
 export interface PodSettings extends PortSettings {
   readonly expose: { readonly hostNetwork: boolean };
 }
 
-/** Name of the pod. In the network of a node, the hostname is the node's. */
+/** Variable with the pod name. The hostname can't be used: with `hostNetwork`, it is the node's. */
 export const podNameVariable = {
   name: "OPENNEBULA_POD",
   valueFrom: { fieldRef: { fieldPath: "metadata.name" } },
@@ -45,22 +45,22 @@ export const podNameVariable = {
 
 const sysctls = [{ name: "net.ipv4.ip_unprivileged_port_start", value: "22" }];
 
-/** The front-end's pod: Pod Security "restricted", one image, one role per container. */
+/** Builds the front-end pod: Pod Security "restricted", one image, and one daemon per container. */
 export function podSpec(core: PodCore, settings: PodSettings, parts: readonly PodPart[]): PodSpec {
   const { runtime, volumes, database, configuration, network } = core;
   const base = basePodSpec(runtime);
-  const daemons = daemonContainers(core, settings, parts);
+  const daemons = buildDaemonContainers(core, settings, parts);
   const isSidecar = ({ restartPolicy }: Container): boolean => restartPolicy !== undefined;
   return {
     ...base,
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 120,
     ...joinedFields<Partial<PodSpec>>({}, ...parts.map(({ spec = {} }) => spec)),
-    ...networkSpec(settings, base),
+    ...buildNetworkSpec(settings, base),
     hostAliases: network.hostname.apply(hostAliases),
     initContainers: limited(runtime, [
       ...parts.flatMap(({ initContainers = [] }) => initContainers),
-      prepareContainer(core, parts),
+      buildPrepareContainer(core, parts),
       ...daemons.filter(isSidecar),
       ...parts.flatMap((part) => part.sidecars ?? []),
     ]),
@@ -77,8 +77,8 @@ export function podSpec(core: PodCore, settings: PodSettings, parts: readonly Po
   };
 }
 
-// sshd listens on 22 without any capability. A node's own network keeps the sysctl of the node.
-function networkSpec(
+// The sysctl lets sshd bind port 22 without capabilities. With `hostNetwork`, the node's sysctl applies instead.
+function buildNetworkSpec(
   { expose }: PodSettings,
   { securityContext }: BasePodSpec,
 ): Pick<PodSpec, "securityContext" | "hostNetwork" | "dnsPolicy"> {
@@ -87,14 +87,14 @@ function networkSpec(
     : { securityContext: { ...securityContext, sysctls } };
 }
 
-/** Leads the pod to itself by its external name: not every load balancer lets a pod reach itself. */
+/** Resolves the external hostname to loopback inside the pod, because some load balancers lack hairpin support. */
 export function hostAliases(hostname: string): k8s.types.input.core.v1.HostAlias[] {
   const isExternalName = hostname !== auto && isIP(hostname) === 0 && !hostname.includes(".svc.");
   return isExternalName ? [{ ip: "127.0.0.1", hostnames: [hostname] }] : [];
 }
 
-/** Writes OpenNebula's files, before its daemons start. */
-function prepareContainer(
+/** Builds the init container that writes OpenNebula's configuration files. */
+function buildPrepareContainer(
   { runtime, volumes, database, configuration, network }: PodCore,
   parts: readonly PodPart[],
 ): Container {
@@ -112,8 +112,8 @@ function prepareContainer(
   };
 }
 
-// A daemon with `runsWith` has its container from the part of that feature.
-function daemonContainers(
+// A daemon with `runsWith` gets its container from the pod part of that feature.
+function buildDaemonContainers(
   core: PodCore,
   settings: PortSettings,
   parts: readonly PodPart[],
@@ -124,7 +124,7 @@ function daemonContainers(
       const { name, needs = [], sidecar } = daemon;
       const container = daemonContainer(daemon, core.runtime, settings, [
         { volumeMounts: core.volumes.home },
-        ...needs.map((need) => partFor(need, core)),
+        ...needs.map((need) => getPartForNeed(need, core)),
         ...(sidecar ? [] : parts.map((part) => part.daemons)),
         ...(name === "oned" ? parts.map(({ oned }) => oned) : []),
         ...(name === "sshd" ? parts.map(({ sshd }) => sshd) : []),
@@ -133,7 +133,7 @@ function daemonContainers(
     });
 }
 
-function partFor(need: DaemonNeed, { database, configuration }: PodCore): ContainerPart {
+function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore): ContainerPart {
   switch (need) {
     case "database":
       return {
@@ -143,7 +143,7 @@ function partFor(need: DaemonNeed, { database, configuration }: PodCore): Contai
     case "hostKey":
       return { volumeMounts: [hostKeyMount] };
     case "hosts":
-      // The kubelet's own /etc/hosts can't be changed.
+      // The /etc/hosts that the kubelet provides can't be modified.
       return {
         volumeMounts: [
           { name: runMount.name, mountPath: "/etc/hosts", subPath: "one/hosts", readOnly: true },
@@ -152,10 +152,10 @@ function partFor(need: DaemonNeed, { database, configuration }: PodCore): Contai
   }
 }
 
-// The image then restarts a daemon that fails inside its container.
-const restarting = { name: "OPENNEBULA_ON_FAILURE", value: FailurePolicy.Warn };
+// Makes the image restart a failed daemon inside its container.
+const restartVariable = { name: "OPENNEBULA_ON_FAILURE", value: FailurePolicy.Warn };
 
-/** The container of a daemon of the table. */
+/** Builds the container of a daemon. */
 export function daemonContainer(
   daemon: Daemon<DaemonName>,
   runtime: Runtime,
@@ -173,7 +173,7 @@ export function daemonContainer(
     ...probesFor(daemon, onFailure),
     ...fields,
     ports: nonEmpty(ports),
-    env: nonEmpty([...(onFailure === FailurePolicy.Warn ? [restarting] : []), ...env]),
+    env: nonEmpty([...(onFailure === FailurePolicy.Warn ? [restartVariable] : []), ...env]),
     volumeMounts,
     resources,
   };

@@ -4,7 +4,7 @@ import { type Configuration, credentialsMount, hostKeyMount } from "../configura
 import { memoryVolume, runMount, type Scope, secretVolume, tmpMount } from "../kubernetes";
 import type { Network } from "../network";
 
-/** Variables of a Job that logs in to the front-end by SSH and writes its result into a ConfigMap. */
+/** Builds the environment of a Job that connects to the front-end over SSH and writes its result to a ConfigMap. */
 export function sshClientEnvironment(
   { name, namespace }: Pick<Scope, "name" | "namespace">,
   { pod }: Pick<Network, "pod">,
@@ -20,7 +20,7 @@ export function sshClientEnvironment(
 
 const key = "ssh-private-key";
 
-/** Volumes of such a Job: its SSH key and the front-end's public host key, and no other secret. */
+/** Builds the volumes of an SSH client Job. They expose only its SSH key and the front-end's public host key. */
 export function sshClientVolumes({
   credentials,
   hostKey,
@@ -45,7 +45,7 @@ export function sshClientVolumes({
   ];
 }
 
-/** Mounts of these volumes. */
+/** Mounts for the volumes of an SSH client Job. */
 export const sshClientMounts: readonly k8s.types.input.core.v1.VolumeMount[] = [
   runMount,
   tmpMount,

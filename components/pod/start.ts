@@ -11,18 +11,18 @@ import { startedMarkerAccess } from "../storage";
 import { mergeHooks, type Problems, wholeNumberRule } from "../validation";
 import type { FrontEnd } from "./statefulset";
 
-/** Component in the labels of the Job's objects, by which the Services leave them out. */
+/** Component label of the start Job's objects. It keeps the Job's pod out of the Services' selectors. */
 export const startComponent = "start";
 
-const timeoutRule = wholeNumberRule("a time to wait", 60, 86_400, "seconds");
+const timeoutRule = wholeNumberRule("a valid timeout", 60, 86_400, "seconds");
 
-/** Arguments that decide how long `up` waits for the pods. */
+/** Inputs that determine how long `up` waits for the pods. */
 export interface StartArgs {
   readonly replicas?: number;
   readonly startTimeoutSeconds?: number;
 }
 
-/** Seconds within which the pods must be ready; several start one by one. */
+/** Returns the timeout for the pods to become ready. The default grows with `replicas`, which start in sequence. */
 export function resolveStartTimeout(
   problems: Problems,
   { replicas = 1, startTimeoutSeconds }: StartArgs,
@@ -32,10 +32,10 @@ export function resolveStartTimeout(
   return startTimeoutSeconds;
 }
 
-// The node pulls the Job's image first, and the Job ends by itself.
+// Time for pulling the Job's image, on top of the timeout that the Job enforces itself.
 const pullSeconds = 120;
 
-/** Creates the Job that waits for the pods. If it fails, its log says why a pod has stopped. */
+/** Creates the Job that waits for the pods to become ready. If it fails, its log reports why a pod stopped. */
 export function createStartJob(
   scope: Scope,
   runtime: Runtime,
@@ -52,7 +52,7 @@ export function createStartJob(
     component: startComponent,
     deadline: startTimeoutSeconds + pullSeconds,
     waits: true,
-    // Names of pods and events aren't known, so it may list all.
+    // Pod and event names aren't known in advance, so `list` can't be restricted by name.
     account: createAccount(scope, resource, metadata, [
       { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [name], verbs: ["get"] },
       { apiGroups: [""], resources: ["pods", "events"], verbs: ["list"] },
@@ -63,7 +63,7 @@ export function createStartJob(
       { name: "OPENNEBULA_STATEFULSET", value: name },
       { name: "OPENNEBULA_START_SECONDS", value: String(startTimeoutSeconds) },
       marker.variable,
-      // A Job runs once. With another value it is another Job, which waits again.
+      // A Job runs only once. A new value replaces the Job, so that it waits for the new rollout.
       { name: "OPENNEBULA_ROLLOUT", value: rollout },
     ],
     requests: { cpu: "25m", memory: "32Mi" },

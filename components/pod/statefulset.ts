@@ -17,15 +17,15 @@ import { joinedFields, type PodPart, type RolloutGuard } from "./part";
 import { type PodCore, type PodSettings, podSpec } from "./pod";
 
 /**
- * Pulumi waits only until the controller has seen the StatefulSet. A Job waits for the pods, since Pulumi would wait ten
- * minutes for one that can't start. Unlike `skipAwait` this leaves the deletion awaited.
+ * Makes Pulumi wait only until the StatefulSet exists. The start Job waits for the pods instead, because Pulumi would
+ * wait 10 minutes for a pod that can't start. Unlike `skipAwait`, this still awaits deletion.
  */
 const waitForController = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 
 const claimOptions: pulumi.CustomResourceOptions = {
-  // Kubernetes can't change a claim template: the claims themselves grow, and the template is for later ones.
+  // `volumeClaimTemplates` is immutable. The PVCs are expanded directly, and the template applies only to new ones.
   ignoreChanges: ["spec.volumeClaimTemplates"],
-  // But a claim of the template's goes before one that is given, so that only another StatefulSet mounts that.
+  // A template overrides a volume of the same name, so switching to `existingClaim` needs a new StatefulSet.
   replaceOnChanges: ["spec.template.spec.volumes[0].persistentVolumeClaim.claimName"],
   deleteBeforeReplace: true,
 };
@@ -38,7 +38,7 @@ export interface FrontEnd {
   readonly rolloutGuard?: RolloutGuard | undefined;
 }
 
-/** Creates the StatefulSet of a pod that has these parts. */
+/** Creates the front-end's StatefulSet from the core and the features' pod parts. */
 export function createStatefulSet(
   scope: Scope,
   core: PodCore,
@@ -67,20 +67,24 @@ export function createStatefulSet(
   const hooks = mergeHooks(scope.opts.hooks, rolloutGuard?.statefulSetHooks);
   const opts = { ...scope.opts, ...claimOptions, hooks };
   const statefulSet = new k8s.apps.v1.StatefulSet(name, { metadata, spec }, opts);
-  // As the cluster has it: `transforms` change it behind this program's back.
-  const { spec: deployed, metadata: own } = statefulSet;
-  const rollout = pulumi.all([deployed.replicas, deployed.template, own.uid]).apply(digestOf);
+  // Hashes the outputs rather than the inputs, because `transforms` may change the StatefulSet.
+  const { spec: deployed, metadata: liveMetadata } = statefulSet;
+  const rollout = pulumi
+    .all([deployed.replicas, deployed.template, liveMetadata.uid])
+    .apply(digestOf);
   return { statefulSet, rollout, rolloutGuard };
 }
 
-/** The same for the same content: the engine gives fields in any order, and empty ones only sometimes. */
+/** Returns a stable hash. The engine returns fields in any order, and includes null fields only sometimes. */
 export function digestOf(deployed: unknown): string {
-  const text = JSON.stringify(deployed, inOrder);
-  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+  const json = JSON.stringify(deployed, sortFields);
+  return createHash("sha256").update(json).digest("hex").slice(0, 16);
 }
 
-function inOrder(_key: string, value: unknown): unknown {
+function sortFields(_key: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-  const given = Object.entries(value).filter(([, field]) => field !== null && field !== undefined);
-  return Object.fromEntries(given.sort(([a], [b]) => (a < b ? -1 : 1)));
+  const entries = Object.entries(value).filter(
+    ([, field]) => field !== null && field !== undefined,
+  );
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }

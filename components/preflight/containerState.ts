@@ -1,4 +1,4 @@
-/** End of a container. */
+/** State of a terminated container. */
 export interface Terminated {
   readonly exitCode: number;
   readonly reason?: string;
@@ -13,7 +13,7 @@ interface ContainerStatus {
   };
 }
 
-/** State of the test pod. */
+/** The fields of the preflight pod that the checks read. */
 export interface TestPodState {
   readonly spec?: {
     readonly containers: readonly { readonly name: string; readonly image?: string }[];

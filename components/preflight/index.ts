@@ -1,3 +1,3 @@
-// Tries what a new pod needs before an old one is stopped.
+// Verifies that new pods can start before any running pod is stopped.
 export { isFinal } from "./podResult";
 export { createTestPod } from "./preflightPod";

@@ -1,10 +1,10 @@
-import { errorMessage, valueAt } from "../validation";
+import { arrayAt, errorMessage, valueAt } from "../validation";
 import type { Terminated, TestPodState } from "./containerState";
 import { interfaceOf, unknownArguments } from "./imageApiVersion";
 import { missingCode } from "./requiredObjects";
 
-// Problems that may be over when the kubelet tries again. Older kubelets don't repeat the cause.
-const passing = [
+// Errors that may clear when the kubelet retries. Older kubelets omit the cause from the back-off message.
+const transientErrors = [
   "^Back-off pulling image [^ ]+$",
   "i/o timeout",
   "TLS handshake timeout",
@@ -19,45 +19,45 @@ const passing = [
   "Gateway Time-?out",
 ].join("|");
 
-/** True if a container that waits with this message won't start by itself. */
+/** Returns true if a container's waiting message reports an error that retries won't fix. */
 export function isFinal(message: string): boolean {
-  return message !== "" && !new RegExp(passing).test(message);
+  return message !== "" && !new RegExp(transientErrors).test(message);
 }
 
 /**
- * Makes Pulumi wait until the pod has ended, or reports why it can't begin. Without this, Pulumi would wait for a
- * success, and a pod whose image can't be pulled never ends.
+ * Makes Pulumi wait until the pod has finished or reports a permanent error. By default, Pulumi waits for success, and
+ * a pod whose image can't be pulled never finishes.
  */
 export const waitForOutcome = {
-  "pulumi.com/waitFor": `jsonpath={$[?@.phase == "Succeeded" || @.phase == "Failed" || @.containerStatuses[?@.state.waiting.message && !search(@.state.waiting.message, "${passing}")]]}`,
+  "pulumi.com/waitFor": `jsonpath={$[?@.phase == "Succeeded" || @.phase == "Failed" || @.containerStatuses[?@.state.waiting.message && !search(@.state.waiting.message, "${transientErrors}")]]}`,
 };
 
-/** The sentence for an object that needs one of these images, if its container didn't run. */
+/** Returns an error message if the preflight container for one of `images` failed to run. */
 export function violationFor(
   images: readonly unknown[],
   { spec, status }: TestPodState,
-  argumentsOf: Readonly<Record<string, string>>,
+  inputPaths: Readonly<Record<string, string>>,
 ): string | undefined {
   for (const { name, image } of spec?.containers ?? []) {
-    const found = status?.containerStatuses?.find((container) => container.name === name);
-    const { waiting, terminated } = found?.state ?? {};
+    const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
+    const { waiting, terminated } = containerStatus?.state ?? {};
     if (!images.includes(image)) continue;
     if (terminated?.exitCode === missingCode) {
       return `${(terminated.message ?? "").trim()} ${unharmed}`;
     }
     const reason =
       waiting?.message ??
-      (terminated?.exitCode ? endOf(terminated) : undefined) ??
-      // The pod was evicted, or took too long.
+      (terminated?.exitCode ? describeExit(terminated) : undefined) ??
+      // The pod was evicted or exceeded its deadline.
       (status?.phase === "Failed" && terminated === undefined ? status.message : undefined);
     if (reason === undefined) continue;
     const violation = `can't run in this cluster: ${reason.trim()}. ${unharmed}`;
-    return errorMessage(argumentsOf[name] ?? name, image, violation);
+    return errorMessage(inputPaths[name] ?? name, image, violation);
   }
   return undefined;
 }
 
-/** The sentence for an object that needs this image, if the image is too old for what is declared. */
+/** Returns an error message if the front-end image is one of `images` and is too old for the inputs. */
 export function ageViolation(
   images: readonly unknown[],
   { spec, status }: TestPodState,
@@ -65,36 +65,36 @@ export function ageViolation(
 ): string | undefined {
   const name = "front-end";
   const image = spec?.containers.find((container) => container.name === name)?.image;
-  const found = status?.containerStatuses?.find((container) => container.name === name);
-  const number = interfaceOf(found?.state?.terminated);
-  if (image === undefined || number === undefined || !images.includes(image)) return undefined;
-  return ageSentence(image, unknownArguments(number, args));
+  const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
+  const version = interfaceOf(containerStatus?.state?.terminated);
+  if (image === undefined || version === undefined || !images.includes(image)) return undefined;
+  return ageSentence(image, unknownArguments(version, args));
 }
 
-/** The sentence about an image that would ignore these arguments; undefined if there are none. */
-export function ageSentence(image: string, unknown: readonly string[]): string | undefined {
-  if (unknown.length === 0) return undefined;
-  const violation = `is of an earlier release, and would ignore ${unknown.join(" and ")}; build an image from the folder docker of this release, or leave ${unknown.length === 1 ? "this argument" : "these arguments"} out. ${unharmed}`;
+/**
+ * Returns the message for an image that would ignore these inputs, or undefined if there are none. The message is part
+ * of the preflight Job's spec, so rewording it replaces the Job.
+ */
+export function ageSentence(image: string, inputs: readonly string[]): string | undefined {
+  if (inputs.length === 0) return undefined;
+  const violation = `is of an earlier release, and would ignore ${inputs.join(" and ")}; build an image from the folder docker of this release, or leave ${inputs.length === 1 ? "this argument" : "these arguments"} out. Nothing that runs was stopped.`;
   return errorMessage("image.reference", image, violation);
 }
 
-/** The end of each sentence. */
-export const unharmed = "Nothing that runs was stopped.";
+/** Closing sentence of a preflight error. */
+export const unharmed = "No running pod was stopped.";
 
-function endOf({ message, reason = "", exitCode }: Terminated): string {
+function describeExit({ message, reason = "", exitCode }: Terminated): string {
   return message ?? `${reason}, exit code ${exitCode}`;
 }
 
-/** The images that the pods of an object need. */
+/** Lists the container images in the inputs of a workload, such as a StatefulSet, Job or CronJob. */
 export function imagesIn(inputs: unknown): unknown[] {
   const spec = valueAt(inputs, ["spec"]);
-  const pods = [spec, valueAt(spec, ["jobTemplate", "spec"])].map((maker) =>
-    valueAt(maker, ["template", "spec"]),
+  const pods = [spec, valueAt(spec, ["jobTemplate", "spec"])].map((workload) =>
+    valueAt(workload, ["template", "spec"]),
   );
-  return pods.flatMap((pod) =>
-    ["initContainers", "containers"].flatMap((kind) => {
-      const containers = valueAt(pod, [kind]);
-      return Array.isArray(containers) ? containers.map((one) => valueAt(one, ["image"])) : [];
-    }),
-  );
+  return pods
+    .flatMap((pod) => [...arrayAt(pod, ["initContainers"]), ...arrayAt(pod, ["containers"])])
+    .map((container) => valueAt(container, ["image"]));
 }

@@ -14,16 +14,16 @@ import type { NeedSettings, Search } from "./requiredObjects";
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** Settings that decide what a new pod needs. */
+/** Settings that determine what a new pod depends on. */
 export interface TestPodSettings extends NeedSettings {
-  /** Pulling a large image takes as long here as in the front-end's own pod. */
+  /** Also limits the preflight pod, which pulls the same image as the front-end pod. */
   readonly startTimeoutSeconds: number;
   readonly replicas: number;
   readonly storage: ExistingClaim & { readonly datastores?: ExistingClaim };
   readonly image: { readonly build?: object };
   readonly internetProxy?: Parameters<typeof proxyVariables>[0];
-  readonly backup?: AccountOwner;
-  readonly restore?: AccountOwner & { readonly repository: { readonly volume?: ExistingClaim } };
+  readonly backup?: RepositoryOwner;
+  readonly restore?: RepositoryOwner & { readonly repository: { readonly volume?: ExistingClaim } };
   readonly database?: object | { readonly bundled: { readonly reference: pulumi.Input<string> } };
 }
 
@@ -31,29 +31,28 @@ interface ExistingClaim {
   readonly existingClaim?: pulumi.Input<string>;
 }
 
-interface AccountOwner {
+interface RepositoryOwner {
   readonly repository: {
     readonly s3?: { readonly existingServiceAccount?: pulumi.Input<string> };
   };
 }
 
-/** The pod that tries what new ones need. */
+/** Builds the spec of the preflight pod. */
 export function trialSpec(
   scope: Scope,
   runtime: Runtime,
   settings: TestPodSettings,
-  search: Search,
+  check: Search,
 ): k8s.types.input.core.v1.PodSpec {
   return {
     ...basePodSpec(runtime),
-    // The next pod then finds its image on that node.
+    // Pulls the image on the node where the next front-end pod will need it.
     affinity: frontEndAffinity(scope, runtime),
-    // The pod doesn't go on trying for ever.
     activeDeadlineSeconds: settings.startTimeoutSeconds + 60,
     automountServiceAccountToken: false,
     restartPolicy: "Never",
-    containers: containersFor(runtime, settings, search),
-    volumes: [...search.volumes, ...listSharedVolumes(scope, settings)],
+    containers: buildContainers(runtime, settings, check),
+    volumes: [...check.volumes, ...listSharedVolumes(scope, settings)],
   };
 }
 
@@ -71,25 +70,25 @@ function listSharedVolumes(
   return [claimVolume("datastores", `${name}${claimSuffix.datastores}`)];
 }
 
-/** The containers of the pod: one for each image. */
-function containersFor(
+/** Builds one container for each image. */
+function buildContainers(
   runtime: Runtime,
   settings: TestPodSettings,
-  { command, args, env: more = [], volumeMounts }: Search,
+  { command, args, env: extraEnv = [], volumeMounts }: Search,
 ): Container[] {
-  // The pod has limits only if the other pods have. So a quota that asks for limits refuses it at once, and the cluster
-  // names the cause.
+  // The pod has limits only if the other pods do. A quota that requires limits therefore rejects it at once, and the
+  // API server reports the cause.
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
   const { database, storage, restore } = settings;
   const volumes = [storage, storage.datastores, restore?.repository.volume];
   const claims = volumes.flatMap(({ existingClaim } = {}) => existingClaim ?? []);
-  // By this proxy, the front-end's pod gets the migrators.
+  // The front-end pod downloads the migrators through this proxy.
   const { internetProxy } = settings;
   const variables = {
     ...Object.fromEntries(claims.map((value, index) => [`CLAIM_${index}`, value])),
     ...(internetProxy && proxyVariables(internetProxy, "localhost,127.0.0.1")),
   };
-  const env = [...Object.entries(variables).map(([name, value]) => ({ name, value })), ...more];
+  const env = [...Object.entries(variables).map(([name, value]) => ({ name, value })), ...extraEnv];
   const containers = [
     { ...containerSpec("front-end", runtime), command, args, env, resources, volumeMounts },
   ];

@@ -2,21 +2,21 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { outsideMeshes, type Runtime } from "../image";
 import { annotationsOf, autonamedMetadata, commonLabels, type Scope } from "../kubernetes";
-import { onFailure } from "../validation";
+import { mergeHooks, onFailure } from "../validation";
 import { formerInterfaces, interfaceFile, unknownArguments } from "./imageApiVersion";
 import { ageSentence, unharmed } from "./podResult";
 import { type TestPodSettings, trialSpec } from "./podSpec";
 import { missingCode, searchFor } from "./requiredObjects";
 
-// The engine doesn't learn what a Job's pod has said, unless it fails.
-const ageScript = `
+// The engine sees the output of a Job's pod only on failure, so the pod has to check the API version itself.
+const versionScript = `
 number=1
 [ ! -r ${interfaceFile} ] || number=$(cat ${interfaceFile})
 if sentence=$(printenv "TOO_OLD_$number"); then echo "$sentence"; exit ${missingCode}; fi`;
 
 /**
- * The test where the cluster takes no pod without a controller. Elsewhere a pod is better: of a Job's pod, Pulumi only sees
- * whether it ends, so the command \`up\` has to end a Job whose image can't be pulled.
+ * Runs the preflight check as a Job, for clusters that reject bare pods. Elsewhere a pod is preferable: Pulumi sees
+ * only whether a Job finishes, so the CLI's `up` has to abort a Job whose image can't be pulled.
  */
 export function createTestJob(
   scope: Scope,
@@ -24,12 +24,12 @@ export function createTestJob(
   settings: TestPodSettings,
   args: object,
 ): k8s.batch.v1.Job {
-  const { command, ...search } = searchFor(settings);
+  const { command, ...check } = searchFor(settings);
   const [shell = "", option = "", script = "", ...rest] = command;
   const spec = trialSpec(scope, runtime, settings, {
-    ...search,
-    command: [shell, option, ageScript + script, ...rest],
-    env: ageVariables(runtime.image, args),
+    ...check,
+    command: [shell, option, versionScript + script, ...rest],
+    env: buildVersionVariables(runtime.image, args),
   });
   const seconds = settings.startTimeoutSeconds;
   const annotations = {
@@ -39,47 +39,45 @@ export function createTestJob(
   };
   const labels = { ...outsideMeshes, ...commonLabels(scope, "trial") };
   const template = { metadata: { labels, ...annotationsOf(scope) }, spec };
-  return new k8s.batch.v1.Job(
-    `${scope.name}-trial`,
-    {
-      metadata: { ...autonamedMetadata(scope, "trial"), annotations },
-      spec: { backoffLimit: 0, activeDeadlineSeconds: seconds + 60, template },
-    },
-    { ...scope.opts, hooks: tellingWhy(scope, runtime) },
-  );
+  const metadata = { ...autonamedMetadata(scope, "trial"), annotations };
+  const jobSpec = { backoffLimit: 0, activeDeadlineSeconds: seconds + 60, template };
+  const opts = { ...scope.opts, hooks: createFailureHooks(scope, runtime) };
+  return new k8s.batch.v1.Job(`${scope.name}-trial`, { metadata, spec: jobSpec }, opts);
 }
 
-function ageVariables(image: pulumi.Output<string>, args: object) {
-  return formerInterfaces.flatMap((number) => {
-    const unknown = unknownArguments(number, args);
-    if (unknown.length === 0) return [];
-    const value = image.apply((reference) => ageSentence(reference, unknown) ?? "");
-    return [{ name: `TOO_OLD_${number}`, value }];
+function buildVersionVariables(image: pulumi.Output<string>, args: object) {
+  return formerInterfaces.flatMap((version) => {
+    const unsupported = unknownArguments(version, args);
+    if (unsupported.length === 0) return [];
+    const value = image.apply((reference) => ageSentence(reference, unsupported) ?? "");
+    return [{ name: `TOO_OLD_${version}`, value }];
   });
 }
 
-/** Says why the test failed: the provider's own words begin with the state of the Job. */
-function tellingWhy({ name, opts: { hooks } }: Scope, { image }: Runtime) {
+/** Returns hooks that log why the check failed. The provider's error buries the reason behind the Job's state. */
+function createFailureHooks({ name, opts: { hooks } }: Scope, { image }: Runtime) {
   let reference = "";
-  image.apply((known) => {
-    reference = known;
+  image.apply((resolved) => {
+    reference = resolved;
   });
-  const { onError = [] } = onFailure(`${name}-tells-why-its-test-failed`, ({ errors }) => {
+  const explain = onFailure(`${name}-tells-why-its-test-failed`, ({ errors }) => {
     const reason = reasonIn(errors, reference);
     if (reason !== undefined) void pulumi.log.error(reason);
   });
-  return { ...hooks, onError: [...(hooks?.onError ?? []), ...onError] };
+  return mergeHooks(hooks, explain);
 }
 
-const said = /\[Pod [^\]]+\]: (?:containers with unready status: \[[^\]]*\])?\[(\w+)\] ([^\n]+)/g;
+const containerError =
+  /\[Pod [^\]]+\]: (?:containers with unready status: \[[^\]]*\])?\[(\w+)\] ([^\n]+)/g;
 
-/** What the cluster said of the pod's containers; undefined if it said nothing. */
+/** Extracts the reason of a container's failure from the provider's errors. Returns undefined if there is none. */
 export function reasonIn(errors: readonly string[], image: string): string | undefined {
-  const found = [...errors.join("\n").matchAll(said)];
-  const [, state, text = ""] = found.find(([, word]) => word !== "ContainerStatusUnknown") ?? [];
+  const matches = [...errors.join("\n").matchAll(containerError)];
+  const [, state, text = ""] =
+    matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
-  // The script ends with a sentence of its own.
+  // The script printed a complete message: see `buildObjectCheck` and `describeOutdatedImage`.
   if (/^(\w+\.|remotes: ).*(make it|leave th)/.test(text)) return `${text.trim()} ${unharmed}`;
   const property = text.includes(image) ? "image" : "database.bundled.reference";
-  return `${property}: it can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${unharmed}`;
+  return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${unharmed}`;
 }

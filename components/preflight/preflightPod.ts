@@ -11,7 +11,8 @@ import {
   type Scope,
   withHooks,
 } from "../kubernetes";
-import { beforeChange, onFailure } from "../validation";
+import { GuardError } from "../util";
+import { beforeChange, mergeHooks, onFailure } from "../validation";
 import type { TestPodState } from "./containerState";
 import { migratorsViolation } from "./migrators";
 import { ageViolation, imagesIn, violationFor, waitForOutcome } from "./podResult";
@@ -20,9 +21,8 @@ import { createTestJob } from "./preflightJob";
 import { searchFor } from "./requiredObjects";
 
 /**
- * Tries in a separate pod what new pods need, before an old one is stopped: the images, and the user's own objects.
- * Returns the scope for everything that needs them: nothing in it changes until the test pod has succeeded, and the image
- * knows the arguments.
+ * Runs a preflight pod that verifies the images and user-supplied objects before any running pod is stopped. Returns a
+ * scope whose resources change only if the pod succeeded and the image supports all inputs.
  */
 export function createTestPod(
   scope: Scope,
@@ -30,89 +30,76 @@ export function createTestPod(
   settings: TestPodSettings,
   args: object,
 ): Scope {
-  const argumentsOf = {
+  const inputPaths = {
     "front-end": settings.image.build === undefined ? "image.reference" : "image.build",
     database: "database.bundled.reference",
   };
-  // Stays empty with a Job, which fails by itself.
-  let tried: TestPodState = {};
+  // Stays empty with a Job, which fails the update by itself.
+  let result: TestPodState = {};
   const steps = createBarePodOrJob(scope, (acceptsBarePods) => {
     if (!acceptsBarePods) {
       const job = createTestJob(scope, runtime, settings, args);
-      return [job, ...findObjects(scope, job, settings)];
+      return [job, ...readExistingObjects(scope, job, settings)];
     }
     const pod = createPod(scope, runtime, settings);
     pulumi.all([pod.spec, pod.status]).apply(([spec, status]) => {
-      tried = { spec, status };
+      result = { spec, status };
     });
-    return [pod, ...findObjects(scope, pod, settings)];
+    return [pod, ...readExistingObjects(scope, pod, settings)];
   });
   const check = beforeChange(`${scope.name}-needs-its-test-pod`, ({ oldInputs, newInputs }) => {
     const images = imagesIn(newInputs);
     const violation =
-      violationFor(images, tried, argumentsOf) ??
-      ageViolation(images, tried, args) ??
-      migratorsViolation(tried, oldInputs, newInputs);
-    if (violation !== undefined) throw new Error(violation);
+      violationFor(images, result, inputPaths) ??
+      ageViolation(images, result, args) ??
+      migratorsViolation(result, oldInputs, newInputs);
+    if (violation !== undefined) throw new GuardError("PreflightFailed", violation);
   });
   return withHooks(after(scope, ...steps), check);
 }
 
 /**
- * Reads the user's claims and accounts: without its account, a Job waits for its pod in silence. The pod mounts no claim,
- * since a volume may get its node or zone by the first pod that does.
+ * Reads the user-supplied PVCs and ServiceAccounts, because a Job without its ServiceAccount hangs without an error. The
+ * preflight pod doesn't mount these PVCs: the first pod that mounts a volume may determine its node or zone.
  */
-function findObjects(
+function readExistingObjects(
   { name, namespace, opts }: Scope,
-  tester: k8s.core.v1.Pod | k8s.batch.v1.Job,
+  preflight: k8s.core.v1.Pod | k8s.batch.v1.Job,
   { storage, backup, restore }: TestPodSettings,
 ): pulumi.Resource[] {
-  // A preview that doesn't know the tester yet reads nothing: the program may be about to make the object.
-  const idOf = (object: pulumi.Input<string>): pulumi.Output<string> =>
-    pulumi.all([namespace, object, tester.metadata.uid]).apply(([place, own]) => `${place}/${own}`);
-  const claims = Object.entries({
-    data: storage,
-    datastores: storage.datastores,
-    restore: restore?.repository.volume,
-  });
-  const accounts = Object.entries({ backup, restore });
-  return [
-    ...claims.flatMap(([part, { existingClaim: claim } = {}]) =>
-      claim === undefined
-        ? []
-        : [k8s.core.v1.PersistentVolumeClaim.get(`${name}-${part}-claim`, idOf(claim), opts)],
-    ),
-    ...accounts.flatMap(([part, { repository: { s3 } } = { repository: {} }]) =>
-      s3?.existingServiceAccount === undefined
-        ? []
-        : [
-            k8s.core.v1.ServiceAccount.get(
-              `${name}-${part}-account`,
-              idOf(s3.existingServiceAccount),
-              opts,
-            ),
-          ],
-    ),
-  ];
+  // While the preflight UID is unknown, a preview reads nothing: the program may be about to create the object.
+  const getId = (object: pulumi.Input<string>): pulumi.Output<string> =>
+    pulumi.all([namespace, object, preflight.metadata.uid]).apply((id) => `${id[0]}/${id[1]}`);
+  const { PersistentVolumeClaim, ServiceAccount } = k8s.core.v1;
+  const objects = [
+    ["data-claim", PersistentVolumeClaim, storage.existingClaim],
+    ["datastores-claim", PersistentVolumeClaim, storage.datastores?.existingClaim],
+    ["restore-claim", PersistentVolumeClaim, restore?.repository.volume?.existingClaim],
+    ["backup-account", ServiceAccount, backup?.repository.s3?.existingServiceAccount],
+    ["restore-account", ServiceAccount, restore?.repository.s3?.existingServiceAccount],
+  ] as const;
+  return objects.flatMap(([suffix, type, object]) =>
+    object === undefined ? [] : [type.get(`${name}-${suffix}`, getId(object), opts)],
+  );
 }
 
-// A changed need makes a new pod, and so does a failed test: its status in the cluster isn't the declared one.
-const again: pulumi.CustomResourceOptions = {
+// Replaces the pod if its spec changes, and after a failure, because its status then differs from the declared one.
+const rerunOptions: pulumi.CustomResourceOptions = {
   replaceOnChanges: ["spec", "status"],
   transformations: [
     ({ props, opts }) => ({ props: { ...props, status: { phase: "Succeeded" } }, opts }),
   ],
 };
 
-/** True if a quota refuses a pod without limits. */
+/** Returns true if an error reports that a ResourceQuota rejected a pod without limits. */
 export function asksForLimits(error: string): boolean {
   return /failed quota: .*must specify/.test(error);
 }
 
-const bareAdvice = `A cluster policy rejects the preflight pod because it has no controller. Set ${noBarePods}=true to run the preflight check as a Job.`;
+const barePodHint = `A cluster policy rejects the preflight pod because it has no controller. Set ${noBarePods}=true to run the preflight check as a Job.`;
 
-const missingLimits =
-  'containerLimits: the quota of the namespace takes no container without limits; give some for all that have none, such as { cpu: "2", memory: "2Gi" }.';
+const missingLimitsHint =
+  'containerLimits: the namespace\'s ResourceQuota rejects containers without limits. Set default limits, such as { cpu: "2", memory: "2Gi" }.';
 
 function createPod(scope: Scope, runtime: Runtime, settings: TestPodSettings): k8s.core.v1.Pod {
   const metadata = autonamedMetadata(scope, "trial");
@@ -124,16 +111,11 @@ function createPod(scope: Scope, runtime: Runtime, settings: TestPodSettings): k
     "pulumi.com/timeoutSeconds": String(startTimeoutSeconds),
   };
   const spec = trialSpec(scope, runtime, settings, searchFor(settings));
-  const { hooks } = scope.opts;
-  const { onError = [] } = onFailure(`${scope.name}-tells-of-quota`, ({ errors }) => {
-    if (errors.some(asksForLimits)) void pulumi.log.error(missingLimits);
-    if (errors.some(asksForController)) void pulumi.log.error(bareAdvice);
+  const explain = onFailure(`${scope.name}-tells-of-quota`, ({ errors }) => {
+    if (errors.some(asksForLimits)) void pulumi.log.error(missingLimitsHint);
+    if (errors.some(asksForController)) void pulumi.log.error(barePodHint);
   });
-  const told = { ...hooks, onError: [...(hooks?.onError ?? []), ...onError] };
-  const opts = { ...scope.opts, ...again, hooks: told };
-  return new k8s.core.v1.Pod(
-    `${scope.name}-trial`,
-    { metadata: { ...metadata, labels, annotations }, spec },
-    opts,
-  );
+  const opts = { ...scope.opts, ...rerunOptions, hooks: mergeHooks(scope.opts.hooks, explain) };
+  const args = { metadata: { ...metadata, labels, annotations }, spec };
+  return new k8s.core.v1.Pod(`${scope.name}-trial`, args, opts);
 }

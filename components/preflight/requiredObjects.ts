@@ -1,56 +1,56 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { interfaceFile } from "./imageApiVersion";
-import { migratorsScript } from "./migrators";
 
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeProjection = k8s.types.input.core.v1.VolumeProjection;
 
-/** A file that is kept in an object of the user's. */
-interface KeptFile {
+/** A `remotes` file, which may come from a user-supplied Secret or ConfigMap. */
+interface RemoteFile {
   readonly path: string;
   readonly key: string;
   readonly existingSecret?: pulumi.Input<string>;
   readonly existingConfigMap?: pulumi.Input<string>;
 }
 
-/** Secrets and ConfigMaps of the user's that the front-end's pod needs. */
+/** Settings that refer to user-supplied Secrets and ConfigMaps. */
 export interface NeedSettings {
   readonly tls?: { readonly certificateSecret?: pulumi.Input<string> };
-  readonly remotes: readonly KeptFile[];
+  readonly remotes: readonly RemoteFile[];
 }
 
-/** A key that such an object has to have: without it the pod waits, and says nothing. */
-interface Need {
+/** A key that a Secret or ConfigMap must have. Without it, the front-end pod would hang without an error. */
+interface RequiredKey {
   readonly argument: string;
   readonly kind: "Secret" | "ConfigMap";
   readonly name: pulumi.Input<string>;
   readonly key: string;
 }
 
-function needsOf({ tls, remotes }: NeedSettings): Need[] {
-  const needs: Need[] = [];
+function listRequiredKeys({ tls, remotes }: NeedSettings): RequiredKey[] {
+  const required: RequiredKey[] = [];
   const certificate = tls?.certificateSecret;
   if (certificate !== undefined) {
-    const need = { argument: "tls.certificateSecret", kind: "Secret", name: certificate } as const;
-    needs.push({ ...need, key: "tls.crt" }, { ...need, key: "tls.key" });
+    const base = { argument: "tls.certificateSecret", kind: "Secret", name: certificate } as const;
+    required.push({ ...base, key: "tls.crt" }, { ...base, key: "tls.key" });
   }
-  for (const { path, key, existingSecret, existingConfigMap } of remotes) {
-    const need = { argument: `remotes: ${path}`, key };
-    if (existingSecret !== undefined) needs.push({ ...need, kind: "Secret", name: existingSecret });
-    if (existingConfigMap !== undefined) {
-      needs.push({ ...need, kind: "ConfigMap", name: existingConfigMap });
-    }
+  for (const { path, key, existingSecret: secret, existingConfigMap: configMap } of remotes) {
+    const base = { argument: `remotes: ${path}`, key };
+    if (secret !== undefined) required.push({ ...base, kind: "Secret", name: secret });
+    if (configMap !== undefined) required.push({ ...base, kind: "ConfigMap", name: configMap });
   }
-  return needs;
+  return required;
 }
 
-/** Exit code of a container whose last message names something that is missing. */
+/** Exit code of a preflight container whose last log line is a complete error message. */
 export const missingCode = 66;
+
+/** Script in a published image that prints why it can't download the database migrators. Other images include them. */
+const migratorsScript = "/usr/local/lib/opennebula-kubernetes/database/reach-migrators";
 
 const mountPath = "/needs";
 
-// An object that is made in the same `up` may come a little later, and the kubelet looks again every minute or so.
+// The same update may create an object a little later, and the kubelet refreshes volumes about once a minute.
 const script = `
 number=0
 for need; do
@@ -67,7 +67,7 @@ if [ -w /dev/termination-log ]; then
   [ ! -r ${migratorsScript} ] || bash ${migratorsScript} >>/dev/termination-log || true
 fi`;
 
-/** Command of a container that looks for files, and the volumes to search. */
+/** Command and volumes of the container that checks for required keys. */
 export interface Search {
   readonly command: string[];
   readonly args: pulumi.Input<string>[];
@@ -76,24 +76,26 @@ export interface Search {
   readonly volumeMounts: k8s.types.input.core.v1.VolumeMount[];
 }
 
-/** Makes a container fail, with a sentence, if something is missing. */
+/** Builds a check that fails with an error message if a required Secret or ConfigMap key is missing. */
 export function searchFor(settings: NeedSettings): Search {
-  const needs = needsOf(settings);
+  const required = listRequiredKeys(settings);
   const command = ["sh", "-c", script, "sh"];
-  if (needs.length === 0) return { command, args: [], volumes: [], volumeMounts: [] };
+  if (required.length === 0) return { command, args: [], volumes: [], volumeMounts: [] };
   return {
     command,
-    args: needs.map(
+    args: required.map(
       ({ argument, kind, name, key }) =>
         pulumi.interpolate`${argument}: the namespace has no ${kind} "${name}" with the key "${key}"; make it, or name another one.`,
     ),
-    volumes: [{ name: "needs", projected: { defaultMode: 0o440, sources: needs.map(sourceOf) } }],
+    volumes: [
+      { name: "needs", projected: { defaultMode: 0o440, sources: required.map(toProjection) } },
+    ],
     volumeMounts: [{ name: "needs", mountPath, readOnly: true }],
   };
 }
 
-// Optional, so that the container says what is missing: else its pod would wait for it.
-function sourceOf({ kind, name, key }: Need, index: number): VolumeProjection {
+// The source is optional, so that the container starts and reports what is missing instead of staying pending.
+function toProjection({ kind, name, key }: RequiredKey, index: number): VolumeProjection {
   const source = { name, optional: true, items: [{ key, path: String(index) }] };
   return kind === "Secret" ? { secret: source } : { configMap: source };
 }

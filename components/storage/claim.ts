@@ -1,25 +1,27 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "../kubernetes";
+import { GuardError } from "../util";
 import {
   amountOf,
   beforeCreate,
   beforeUpdate,
   type Inputs,
   mergeHooks,
-  valueAt,
+  stringAt,
   errorMessage,
 } from "../validation";
-import { checkExpansion, checkNewClaim } from "./claimChecks";
+import { checkExpansion, checkNewClaim, sizePath } from "./claimChecks";
 import type { VolumeSettings } from "./storage";
 
 type ObjectMeta = k8s.types.input.meta.v1.ObjectMeta;
+type Options = pulumi.CustomResourceOptions;
+type Manifest = Readonly<{ metadata: ObjectMeta; spec: ClaimSpec }>;
 
-// Fields that a claim and a patch of a claim share.
+// Fields that a PVC and a PVC patch share.
 type ClaimSpec = k8s.types.input.core.v1.PersistentVolumeClaimSpec &
   k8s.types.input.core.v1.PersistentVolumeClaimSpecPatch;
 
-/** The claim of a volume. */
 export function claimSpec({ size, accessMode, storageClass }: VolumeSettings): ClaimSpec {
   return {
     accessModes: [accessMode],
@@ -29,22 +31,22 @@ export function claimSpec({ size, accessMode, storageClass }: VolumeSettings): C
 }
 
 /**
- * Where volumes wait for a pod, the provider waits for a claim that isn't bound yet. One that a pod has used is, so its update would fail
- * after five minutes. Unlike `skipAwait` this leaves the deletion awaited.
+ * Makes Pulumi wait only until the PVC exists. With `WaitForFirstConsumer`, the provider waits for an unbound PVC, so
+ * updating a bound one would fail after 5 minutes. Unlike `skipAwait`, this still awaits deletion.
  */
 const waitForCluster = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 
-/** A claim that the front-end needs. */
+/** Options of `createClaim`. */
 export interface ClaimArgs {
-  /** The volume. An `existingClaim` is used as it is. */
+  /** Volume settings. An `existingClaim` is used unchanged. */
   readonly volume: VolumeSettings;
-  /** The argument that gives the size, for messages. */
+  /** Path of the size input, for error messages. */
   readonly property: string;
-  /** True if the claim outlives `destroy`. */
+  /** True if the PVC outlives `destroy`. */
   readonly retain: boolean;
 }
 
-/** Creates a claim unless the user has one, and returns its name. */
+/** Creates a PVC unless `existingClaim` is set, and returns its name. */
 export function createClaim(
   scope: Scope,
   resource: string,
@@ -56,66 +58,48 @@ export function createClaim(
     scope.opts.hooks,
     beforeCreate(`${resource}-gets-a-volume`, ({ newInputs }) => checkNewClaim(scope, newInputs)),
     beforeUpdate(`${resource}-keeps-its-size`, (inputs) => {
-      // The API server refuses a smaller claim too, but its message names neither the argument nor what to do.
+      // The API server also rejects shrinking, but its message names neither the input nor a remedy.
       refuseShrinking(inputs, property);
       return checkExpansion(scope, inputs.newInputs);
     }),
   );
-  // Of one name there is one claim. So one that would have to be replaced stops the update, and isn't deleted with its data.
+  // A replacement then fails on the duplicate name, instead of first deleting the PVC with its data.
   const opts = { ...scope.opts, deleteBeforeReplace: false, hooks };
   const create = retain ? createRetainedClaim : createDeletableClaim;
-  const claim = create(resource, metadata, claimSpec(volume), opts);
+  const claim = create(resource, { metadata, spec: claimSpec(volume) }, opts);
   const { name } = claim.metadata;
-  const uid = claim.metadata.apply((found: { uid?: string }) => found.uid ?? "");
+  const uid = claim.metadata.apply((live: { uid?: string }) => live.uid ?? "");
   scope.claims.push({ name, uid, id: claim.id, retain });
   return name;
 }
 
-function createDeletableClaim(
-  resource: string,
-  metadata: ObjectMeta,
-  spec: ClaimSpec,
-  opts: pulumi.CustomResourceOptions,
-): k8s.core.v1.PersistentVolumeClaim {
-  // A claim that was to outlive `destroy` is in the cluster already, and can't be made again.
+function createDeletableClaim(resource: string, { metadata, spec }: Manifest, opts: Options) {
+  // The alias adopts a previously retained PVC, which already exists and can't be created again.
   const aliases = [{ type: "kubernetes:core/v1:PersistentVolumeClaimPatch" }];
   const args = { metadata: annotate(metadata, waitForCluster), spec };
   return new k8s.core.v1.PersistentVolumeClaim(resource, args, { ...opts, aliases });
 }
 
 // A patch creates what is missing and adopts what an earlier `destroy` left, data included.
-function createRetainedClaim(
-  resource: string,
-  metadata: ObjectMeta,
-  spec: ClaimSpec,
-  opts: pulumi.CustomResourceOptions,
-): k8s.core.v1.PersistentVolumeClaimPatch {
-  // The provider must not wait for it: a claim that is bound already causes no event, and it would wait for one until
-  // its time is up. The pod waits.
+function createRetainedClaim(resource: string, { metadata, spec }: Manifest, opts: Options) {
+  // The provider must not wait: an already bound PVC emits no event, so the wait would time out. The pod waits instead.
   const annotations = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };
-  // A claim that `destroy` was to delete is taken over: removed from the program, it would be deleted with its data.
+  // The alias adopts a previously deletable PVC. Otherwise Pulumi would delete it with its data.
   const aliases = [{ type: "kubernetes:core/v1:PersistentVolumeClaim" }];
   const args = { metadata: annotate(metadata, annotations), spec };
   const options = { ...opts, aliases, retainOnDelete: true };
   return new k8s.core.v1.PersistentVolumeClaimPatch(resource, args, options);
 }
 
-function annotate(metadata: ObjectMeta, more: Readonly<Record<string, string>>): ObjectMeta {
-  const annotations = pulumi.output(metadata.annotations).apply((own) => ({ ...own, ...more }));
+function annotate(metadata: ObjectMeta, extra: Readonly<Record<string, string>>): ObjectMeta {
+  const annotations = pulumi.output(metadata.annotations).apply((base) => ({ ...base, ...extra }));
   return { ...metadata, annotations };
 }
 
-/** Fails an update that would make the claim smaller, at preview already. */
+/** Rejects an update that would shrink a PVC. */
 export function refuseShrinking({ oldInputs, newInputs }: Inputs, property = "storage.size"): void {
-  const from = requestedSize(oldInputs);
-  const to = requestedSize(newInputs);
-  if (from === undefined || to === undefined) return;
-  if (amountOf(to) >= amountOf(from)) return;
-  const violation = `is smaller than the ${from} of the existing claim, and a volume can't shrink; give ${from} or more, or restore a backup into a new front-end.`;
-  throw new Error(errorMessage(property, to, violation));
-}
-
-function requestedSize(inputs: unknown): string | undefined {
-  const storage = valueAt(inputs, ["spec", "resources", "requests", "storage"]);
-  return typeof storage === "string" ? storage : undefined;
+  const [from, to] = [oldInputs, newInputs].map((inputs) => stringAt(inputs, sizePath));
+  if (from === undefined || to === undefined || amountOf(to) >= amountOf(from)) return;
+  const violation = `is smaller than the existing PVC (${from}), and volumes can't shrink. Use ${from} or more, or restore a backup into a new front-end.`;
+  throw new GuardError("VolumeShrinks", errorMessage(property, to, violation));
 }

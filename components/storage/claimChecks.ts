@@ -1,13 +1,13 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, findLive, type LiveFrontEnd } from "../kubernetes";
-import { shell } from "../util";
+import { GuardError, shell } from "../util";
 import { amountOf, stringAt, valueAt } from "../validation";
 import { describeReattachment, findReleasedVolume } from "./retention";
 
 // The same program may create or change the StorageClass, so a preview only warns about it.
 
-const sizePath = ["spec", "resources", "requests", "storage"];
+export const sizePath = ["spec", "resources", "requests", "storage"];
 const classPath = ["spec", "storageClassName"];
 
 /** Rejects expanding a PVC whose StorageClass doesn't allow it. */
@@ -15,17 +15,17 @@ export async function checkExpansion(frontEnd: LiveFrontEnd, claim: unknown): Pr
   const [name, size] = [stringAt(claim, ["metadata", "name"]), stringAt(claim, sizePath)];
   if (name === undefined || size === undefined) return;
   const { object: live } = await findLive(frontEnd, "PersistentVolumeClaim", name);
-  const [present, storageClass] = [stringAt(live, sizePath), stringAt(live, classPath)];
-  if (present === undefined || !storageClass || amountOf(size) <= amountOf(present)) return;
+  const [current, storageClass] = [stringAt(live, sizePath), stringAt(live, classPath)];
+  if (current === undefined || !storageClass || amountOf(size) <= amountOf(current)) return;
   const lookup = await (await frontEnd.cluster())?.find("StorageClass", storageClass);
   if (lookup?.status !== "found" || valueAt(lookup.object, ["allowVolumeExpansion"]) === true) {
     return;
   }
   const command = shell`kubectl patch storageclass ${storageClass} -p ${'{"allowVolumeExpansion":true}'}`;
   const message =
-    `PVC ${name} can't be expanded from ${present} to ${size}, because StorageClass ${storageClass} doesn't allow volume expansion. ` +
+    `PVC ${name} can't be expanded from ${current} to ${size}, because StorageClass ${storageClass} doesn't allow volume expansion. ` +
     `Revert the size or, if the driver supports expansion, run: ${command}`;
-  if (!pulumi.runtime.isDryRun()) throw new Error(message);
+  if (!pulumi.runtime.isDryRun()) throw new GuardError("VolumeExpansionNotAllowed", message);
   void pulumi.log.warn(message);
 }
 
@@ -42,19 +42,22 @@ export async function checkNewClaim(
   if ((await findLive(frontEnd, "PersistentVolumeClaim", name)).status !== "missing") return;
   const volumes = await cluster.list("PersistentVolume");
   warnOfReleasedVolume(volumes ?? [], name, stringAt(claim, ["metadata", "namespace"]));
-  const wanted = stringAt(claim, classPath);
+  const className = stringAt(claim, classPath);
   // Static volumes may name a class that has no StorageClass object.
-  if (!wanted || (volumes?.some((volume) => stringAt(volume, classPath) === wanted) ?? true)) {
+  if (
+    !className ||
+    (volumes?.some((volume) => stringAt(volume, classPath) === className) ?? true)
+  ) {
     return;
   }
   // Only a running front-end has something to lose: its pod would stop and wait for the volume.
   const isRunning = (await findLive(frontEnd, "StatefulSet", frontEnd.name)).status === "found";
   const isFatal = isRunning && !pulumi.runtime.isDryRun();
-  if (!(await isClassMissing(cluster, wanted, isFatal ? waitSeconds : 0))) return;
+  if (!(await isClassMissing(cluster, className, isFatal ? waitSeconds : 0))) return;
   const classes = (await cluster.list("StorageClass")) ?? [];
   const names = classes.map((found) => stringAt(found, ["metadata", "name"])).join(", ");
-  const message = `PVC ${name} won't get a volume, because the cluster has no StorageClass ${wanted} (available: ${names || "none"}). Correct \`storageClass\`, or create the class.`;
-  if (isFatal) throw new Error(message);
+  const message = `PVC ${name} won't get a volume, because the cluster has no StorageClass ${className} (available: ${names || "none"}). Correct \`storageClass\`, or create the class.`;
+  if (isFatal) throw new GuardError("StorageClassNotFound", message);
   void pulumi.log.warn(message);
 }
 

@@ -1,4 +1,4 @@
-// The volumes: data, images, and what is written anew at each start.
+// Volumes for data and images, and the scratch volumes that are recreated at each pod start.
 export { createClaim } from "./claim";
 export { describeReattachment, findReleasedVolume, retainVolumes } from "./retention";
 export * from "./startedMarker";

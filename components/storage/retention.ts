@@ -102,7 +102,7 @@ async function readPolicy(
   return stringAt((await cluster.find("StorageClass", storageClass)).object, ["reclaimPolicy"]);
 }
 
-/** Returns false only if the API server says that the user may not patch PersistentVolumes. */
+/** Returns false only if the API server reports that the user may not patch PersistentVolumes. */
 async function mayPatchVolumes(cluster: Cluster): Promise<boolean> {
   const review = {
     apiVersion: "authorization.k8s.io/v1",

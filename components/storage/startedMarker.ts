@@ -1,8 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { type Replicated } from "../kubernetes";
 
-// A StatefulSet recreates a deleted PVC without any update, so no hook can stop the empty cloud. The pod has to know from
-// outside its volume that the front-end has run before. The start Job notes that in a ConfigMap, which the StatefulSet
-// owns. It isn't declared, because rendered manifests would then contain it before the first start.
+// A StatefulSet recreates a deleted PVC without any update, so no hook can prevent starting on an empty volume. The pod
+// needs a record outside its volume that the front-end has run before. The start Job stores it in a ConfigMap that the
+// StatefulSet owns. The ConfigMap isn't declared, because rendered manifests would then contain it before the first
+// start.
 
 /** Returns the name of the ConfigMap that exists once the front-end has started. */
 export function startedMarkerName(frontEnd: string): string {
@@ -27,14 +29,8 @@ export function startedMarkerAccess(frontEnd: string): {
   };
 }
 
-/** Returns the part of the pod by which a single replica refuses to start on an empty volume. Several replicas refill each other's. */
-export function startedMarkerPart({
-  name,
-  replicas,
-}: {
-  readonly name: string;
-  readonly replicas: number;
-}): {
+/** Builds the pod part that stops a single replica from starting on an empty volume. Replicas resync each other. */
+export function startedMarkerPart({ name, replicas }: Replicated): {
   readonly oned?: { readonly env: k8s.types.input.core.v1.EnvVar[] };
 } {
   if (replicas > 1) return {};

@@ -7,38 +7,40 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** Access modes of a volume, in Kubernetes' words. */
+/** Kubernetes access mode of a volume. */
 export const AccessMode = {
-  /** The pods of one node can mount it. */
+  /** Pods on a single node can mount the volume. */
   ReadWriteOnce: "ReadWriteOnce",
-  /** Only one pod can mount it: the safest mode, if the storage class has it (CSI). */
+  /** Only one pod can mount the volume. This is the safest mode, but requires a CSI driver. */
   ReadWriteOncePod: "ReadWriteOncePod",
-  /** Pods of several nodes can mount it. */
+  /** Pods on multiple nodes can mount the volume. */
   ReadWriteMany: "ReadWriteMany",
 } as const;
 export type AccessMode = (typeof AccessMode)[keyof typeof AccessMode];
 
-/** The data volume: SQLite database, keys, logs, and images unless they have a volume of their own. */
+/** The data volume. It holds the SQLite database, keys, logs and, unless `datastores` is set, images. */
 export interface Storage {
-  /** Size, a Kubernetes quantity of bytes. It can grow where the storage class allows it, never shrink. Default: "20Gi". */
+  /**
+   * Size as a Kubernetes quantity. It can grow if the StorageClass allows expansion, but not shrink. Default: "20Gi".
+   */
   size?: pulumi.Input<string>;
-  /** StorageClass of the claim. Default: the cluster's own. */
+  /** StorageClass of the PVC. It can't be changed later. Default: the cluster's default StorageClass. */
   storageClass?: pulumi.Input<string>;
-  /** "ReadWriteOnce", "ReadWriteOncePod" or "ReadWriteMany". Default: "ReadWriteOnce". */
+  /** "ReadWriteOnce", "ReadWriteOncePod" or "ReadWriteMany". It can't be changed later. Default: "ReadWriteOnce". */
   accessMode?: AccessMode;
   /**
-   * Name of an existing PersistentVolumeClaim to use instead of a new one. `size` and `accessMode` have no effect then,
-   * and `storageClass` is refused.
+   * Name of an existing PersistentVolumeClaim to use instead of creating one. `size` and `accessMode` are then ignored,
+   * and `storageClass` is rejected.
    */
   existingClaim?: pulumi.Input<string>;
   /**
-   * Leave the claim, and the namespace around it, in place at `pulumi destroy`; the next `up` finds them. A volume with
-   * backups stays in any case, and so do claims that you made. Default: true.
+   * Keep the PVC and its namespace on `pulumi destroy`, so that the next `up` reuses them. Backup volumes and existing
+   * claims are always kept. Default: true.
    */
   retain?: boolean;
   /**
-   * A separate volume for images and disks, for example of another class. It is retained like the data volume. Default:
-   * on the data volume.
+   * A separate volume for images and VM disks, for example with another StorageClass. `retain` applies to it too.
+   * Default: stored on the data volume.
    */
   datastores?: Datastores;
 }
@@ -48,7 +50,7 @@ export interface StorageSettings
   readonly datastores?: VolumeSettings;
 }
 
-/** Checks the volumes' arguments and fills in what was left out. */
+/** Validates `storage` and applies defaults. */
 export function resolveStorage(problems: Problems, storage: Storage = {}): StorageSettings {
   const { retain = true, datastores } = storage;
   const path = "storage.datastores";
@@ -60,29 +62,29 @@ export function resolveStorage(problems: Problems, storage: Storage = {}): Stora
 }
 
 /**
- * A separate volume for images and the files of virtual machines, /var/lib/one/datastores. Datastores on the data
- * volume are copied to it before oned starts.
+ * A separate volume for images and VM files, mounted at /var/lib/one/datastores. Existing datastores on the data volume
+ * are copied to it before oned starts.
  */
 export interface Datastores {
-  /** Size, a Kubernetes quantity of bytes. It can grow where the storage class allows it, never shrink. Default: "100Gi". */
-  size?: pulumi.Input<string>;
-  /** StorageClass of the claim. Default: the cluster's own. */
-  storageClass?: pulumi.Input<string>;
   /**
-   * "ReadWriteOnce", "ReadWriteOncePod" or "ReadWriteMany", which NFS has. Default: "ReadWriteOnce".
+   * Size as a Kubernetes quantity. It can grow if the StorageClass allows expansion, but not shrink. Default: "100Gi".
    */
+  size?: pulumi.Input<string>;
+  /** StorageClass of the PVC. It can't be changed later. Default: the cluster's default StorageClass. */
+  storageClass?: pulumi.Input<string>;
+  /** "ReadWriteOnce", "ReadWriteOncePod" or "ReadWriteMany" (as with NFS). Default: "ReadWriteOnce". */
   accessMode?: AccessMode;
   /**
-   * Name of an existing PersistentVolumeClaim to use instead of a new one, for example an NFS export that hypervisors
-   * mount too: user 9869 must be able to write it. `size` and `accessMode` have no effect then, and `storageClass` is
-   * refused.
+   * Name of an existing PersistentVolumeClaim to use instead of creating one, such as an NFS export that the
+   * hypervisors also mount. UID 9869 needs write access. `size` and `accessMode` are then ignored, and `storageClass`
+   * is rejected.
    */
   existingClaim?: pulumi.Input<string>;
 }
 
 export type VolumeSettings = WithDefaults<Datastores, "size" | "accessMode">;
 
-/** Checks the arguments of a volume and fills in what was left out. */
+/** Validates the inputs of a volume and applies defaults. */
 export function resolveVolume(
   problems: Problems,
   path: string,
@@ -96,17 +98,15 @@ export function resolveVolume(
   });
 }
 
-/** Does the same as `resolveVolume`, for a claim that an existing one leaves without a class. */
+/** Like `resolveVolume`, but also rejects `storageClass` together with `existingClaim`. */
 export function resolveOwnVolume(
   problems: Problems,
   path: string,
   volume: Datastores,
 ): VolumeSettings {
   if (volume.existingClaim !== undefined && volume.storageClass !== undefined) {
-    problems.addWithoutValue(
-      `${path}.storageClass`,
-      `has no effect on the claim that ${path}.existingClaim names; leave one of the two out.`,
-    );
+    const violation = `has no effect with \`${path}.existingClaim\`. Omit one of the two.`;
+    problems.addWithoutValue(`${path}.storageClass`, violation, "Conflict");
   }
   return resolveVolume(problems, path, volume);
 }

@@ -17,16 +17,16 @@ type Claim = k8s.types.input.core.v1.PersistentVolumeClaim;
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeMount = k8s.types.input.core.v1.VolumeMount;
 
-/** The volumes on which every pod works, and where its containers mount them. */
+/** The volumes of every front-end pod, and their mounts. */
 export interface PodVolumes {
   readonly volumes: Volume[];
-  /** From these the StatefulSet creates a claim again after it was deleted. */
+  /** Templates from which the StatefulSet recreates a deleted PVC. */
   readonly claimTemplates: Claim[];
-  /** Mounts of containers that prepare the data before OpenNebula starts: the volumes as a whole. */
+  /** Mounts of the volumes' root directories, for the init containers that prepare the data. */
   readonly whole: VolumeMount[];
-  /** Mounts of what is written anew at each start of the pod. */
+  /** Mounts of the scratch volumes, which are recreated at each pod start. */
   readonly scratch: readonly VolumeMount[];
-  /** Mounts of OpenNebula's daemons, at the places of its packages. */
+  /** Mounts for OpenNebula's daemons, at the paths that its packages use. */
   readonly home: VolumeMount[];
 }
 
@@ -46,19 +46,26 @@ const scratchMounts: readonly VolumeMount[] = [
   { name: "var-tmp", mountPath: "/var/tmp" },
 ];
 
-/** Creates the claims, and says where containers mount them. */
+/** Creates the PVCs, and returns the pod's volumes and mounts. */
 export function createVolumes(
   scope: Scope,
   { storage, replicas }: { readonly storage: StorageSettings; readonly replicas: number },
 ): PodVolumes {
   const claim = createDataClaims(scope, storage, replicas);
-  const datastores = createDatastoresClaim(scope, storage);
-  // Hypervisors mount an export of NFS as a whole, so its root has the datastores.
+  const resource = `${scope.name}${claimSuffix.datastores}`;
+  const datastores =
+    storage.datastores &&
+    createClaim(scope, resource, objectMetadata(resource, scope), {
+      volume: storage.datastores,
+      property: "storage.datastores.size",
+      retain: storage.retain,
+    });
+  // No `subPath`: hypervisors mount the root of an NFS export, so the datastores must be at the root.
   const mountDatastores = (mountPath: string): VolumeMount[] =>
     datastores === undefined ? [] : [{ name: "datastores", mountPath }];
   return {
     volumes: [
-      // By its claim template the StatefulSet gives each pod its own claim instead.
+      // If there is a `volumeClaimTemplates` entry, it overrides this volume with each pod's PVC.
       claimVolume(dataVolume, claim),
       ...(datastores === undefined ? [] : [claimVolume("datastores", datastores)]),
       ...scratchVolumes,
@@ -78,10 +85,10 @@ export function createVolumes(
   };
 }
 
-/** Ends of the claims' names. A change's plan knows the volumes by them. */
+/** Suffixes of the PVCs' resource names. The CLI's plan identifies the volumes by them. */
 export const claimSuffix = { data: "-data", datastores: "-datastores" } as const;
 
-/** Creates a claim for each pod unless the user has one, and returns the first one's name when all exist. */
+/** Creates a PVC per replica unless `existingClaim` is set. Returns the first PVC's name once all exist. */
 function createDataClaims(
   scope: Scope,
   storage: StorageSettings,
@@ -97,17 +104,4 @@ function createDataClaims(
     ),
   );
   return pulumi.all(claims).apply(([first = ""]) => first);
-}
-
-function createDatastoresClaim(
-  scope: Scope,
-  { datastores, retain }: StorageSettings,
-): pulumi.Output<string> | undefined {
-  if (datastores === undefined) return undefined;
-  const resource = `${scope.name}${claimSuffix.datastores}`;
-  return createClaim(scope, resource, objectMetadata(resource, scope), {
-    volume: datastores,
-    property: "storage.datastores.size",
-    retain,
-  });
 }

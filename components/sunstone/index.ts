@@ -1,4 +1,4 @@
-// Sunstone under a name of its own, by an Ingress or a Gateway.
+// Exposes Sunstone at a public URL through an Ingress or a Gateway.
 export {
   resolvePublicUrl,
   type SunstoneGateway,

@@ -9,28 +9,28 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** An Ingress that leads to Sunstone under `publicUrl`. */
+/** An Ingress that routes `publicUrl` to Sunstone. */
 export interface SunstoneIngress {
-  /** Class of the Ingress. Default: the cluster's own. */
+  /** Name of the IngressClass. Default: the cluster's default IngressClass. */
   className?: pulumi.Input<string>;
   /**
-   * Annotations of the Ingress. It always has those that keep consoles open and let images of any size through, for
-   * controllers of NGINX and HAProxy; yours win over them. Default: none beyond them.
+   * Annotations of the Ingress. They override the built-in annotations for NGINX and HAProxy controllers, which keep
+   * consoles open and allow image uploads of any size. Default: only the built-in annotations.
    */
   annotations?: Record<string, pulumi.Input<string>>;
-  /** Name of a Secret of type kubernetes.io/tls in the namespace. Default: the controller's own certificate. */
+  /** Name of a kubernetes.io/tls Secret in the namespace. Default: the controller's default certificate. */
   tlsSecret?: pulumi.Input<string>;
-  /** Issuer by which cert-manager makes the certificate, in the Secret "<name>-ingress-tls". Default: none. */
+  /** cert-manager issuer for the Secret "<name>-ingress-tls". Conflicts with `tlsSecret`. Default: none. */
   issuer?: Issuer;
 }
 
-/** A Gateway by which Sunstone is reached under `publicUrl`, through an HTTPRoute. */
+/** An existing Gateway that routes `publicUrl` to Sunstone through an HTTPRoute. */
 export interface SunstoneGateway {
   /** Name of the Gateway. */
   name: pulumi.Input<string>;
-  /** Namespace of the Gateway. Default: that of the front-end. */
+  /** Namespace of the Gateway. Default: the front-end's namespace. */
   namespace?: pulumi.Input<string>;
-  /** Name of one of its listeners. Default: all that take the host. */
+  /** Name of the Gateway listener to attach to. Default: all listeners that match the host. */
   sectionName?: pulumi.Input<string>;
 }
 
@@ -38,34 +38,33 @@ export interface SunstoneIngressSettings extends WithDefaults<SunstoneIngress, "
   readonly issuer?: IssuerSettings;
 }
 
-/** Public URL of Sunstone, and the Ingress or Gateway that leads there. */
+/** Public URL of Sunstone, and the Ingress or Gateway that serves it. */
 export interface PublicPlace {
   readonly publicUrl?: pulumi.Input<string>;
   readonly ingress?: SunstoneIngressSettings;
   readonly gateway?: SunstoneGateway;
 }
 
-/** Arguments that are checked together with `publicUrl`. */
+/** Inputs that are validated together with `publicUrl`. */
 export interface PublicArgs extends Omit<PublicPlace, "ingress"> {
   readonly ingress?: SunstoneIngress;
   readonly tls?: object;
-  /** Annotations of every object. */
+  /** Annotations that apply to all objects. */
   readonly annotations?: Record<string, pulumi.Input<string>>;
 }
 
-/** Checks Sunstone's public URL and the Ingress or Gateway that leads there, and fills in what was left out. */
+/** Validates `publicUrl`, `ingress` and `gateway`, and applies defaults. */
 export function resolvePublicUrl(problems: Problems, args: PublicArgs): PublicPlace {
   const { publicUrl, ingress, gateway } = args;
-  for (const [property, way] of Object.entries({ ingress, gateway })) {
-    if (way !== undefined && publicUrl === undefined) {
-      problems.addWithoutValue(
-        property,
-        `needs a public name; write \`publicUrl: https://cloud.example.net\` beside \`${property}\`, with your own name.`,
-      );
+  for (const [property, route] of Object.entries({ ingress, gateway })) {
+    if (route !== undefined && publicUrl === undefined) {
+      const violation = `requires \`publicUrl\`. Set it next to \`${property}\`, as in \`publicUrl: https://cloud.example.net\`.`;
+      problems.addWithoutValue(property, violation, "Required");
     }
   }
   if (ingress !== undefined && gateway !== undefined) {
-    problems.addWithoutValue("gateway", "can't be used with `ingress`; give one of the two.");
+    const violation = "can't be used with `ingress`. Set only one of the two.";
+    problems.addWithoutValue("gateway", violation, "Conflict");
   }
   const rules = {
     publicUrl: publicUrlRule(args),
@@ -77,25 +76,25 @@ export function resolvePublicUrl(problems: Problems, args: PublicArgs): PublicPl
   };
 }
 
-/** Checks the address at which browsers open Sunstone. */
+/** Returns the rule for the URL at which browsers open Sunstone. */
 export function publicUrlRule({ ingress, tls }: Omit<PublicArgs, "publicUrl">): Rule<string> {
   return (value) => {
     const url = URL.canParse(value) ? new URL(value) : undefined;
     if (url === undefined || !/^https?:\/\//i.test(value) || !isDnsName(url.hostname)) {
       const isName = /^[\w.-]+\.[a-z]+(:\d+)?\/?$/i.test(value);
       const example = isName ? `https://${value.replace(/\/$/, "")}` : "https://cloud.example.net";
-      return `is not an address with a DNS name; write ${isName ? "" : "one such as "}"${example}".`;
+      return `must be a URL with a DNS name${isName ? ". Use" : ", such as"} "${example}".`;
     }
     if (url.pathname !== "/") {
-      return `has a path, and FireEdge's pages know no other than /fireedge; write "${url.origin}".`;
+      return `must not have a path, because FireEdge is always served at /fireedge. Use "${url.origin}".`;
     }
     if (url.search !== "" || url.hash !== "" || url.username !== "" || /:\/?$/.test(value)) {
-      return `has more than scheme, host and port; write "${url.origin}".`;
+      return `must have only a scheme, host and port. Use "${url.origin}".`;
     }
     const isEncrypted =
       tls !== undefined || ingress?.tlsSecret !== undefined || ingress?.issuer !== undefined;
     return url.protocol === "http:" && isEncrypted
-      ? `begins with http, and TLS is on; write ${JSON.stringify(value.replace("http", "https"))}.`
+      ? `must use HTTPS, because TLS is enabled. Use ${JSON.stringify(value.replace("http", "https"))}.`
       : undefined;
   };
 }
@@ -103,19 +102,17 @@ export function publicUrlRule({ ingress, tls }: Omit<PublicArgs, "publicUrl">): 
 function resolveIngress(
   problems: Problems,
   ingress: SunstoneIngress,
-  others: PublicArgs["annotations"],
+  commonAnnotations: PublicArgs["annotations"],
 ): SunstoneIngressSettings {
-  const { annotations = {}, issuer, ...own } = ingress;
-  checkAnnotations(problems, "ingress.annotations", annotations, others);
-  if (issuer !== undefined && own.tlsSecret !== undefined) {
-    problems.addWithoutValue(
-      "ingress.issuer",
-      "can't be used with `ingress.tlsSecret`; give one of the two.",
-    );
+  const { annotations = {}, issuer, ...rest } = ingress;
+  checkAnnotations(problems, "ingress.annotations", annotations, commonAnnotations);
+  if (issuer !== undefined && rest.tlsSecret !== undefined) {
+    const violation = "can't be used with `ingress.tlsSecret`. Set only one of the two.";
+    problems.addWithoutValue("ingress.issuer", violation, "Conflict");
   }
   const rules = { className: objectNameRule, tlsSecret: objectNameRule };
   return {
-    ...checkFields(problems, "ingress", { ...own, annotations }, rules),
+    ...checkFields(problems, "ingress", { ...rest, annotations }, rules),
     issuer: issuer && resolveIssuer(problems, "ingress.issuer", issuer),
   };
 }

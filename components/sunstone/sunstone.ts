@@ -17,19 +17,18 @@ import type { PublicPlace, SunstoneGateway, SunstoneIngressSettings } from "./pu
 type IngressSpec = k8s.types.input.networking.v1.IngressSpec;
 type Annotations = Record<string, pulumi.Input<string>>;
 
-/** Settings of Sunstone's public address, and of the access to it. */
 interface SunstoneSettings extends PublicPlace {
   readonly access?: AccessSettings;
   readonly replicas: number;
 }
 
-/** Leads the name of `publicUrl` to FireEdge, by an Ingress or a Gateway, if one is asked for. */
+/** Routes the host of `publicUrl` to FireEdge through an Ingress or an HTTPRoute, if either is configured. */
 export function createSunstone(scope: Scope, settings: SunstoneSettings): void {
   const { name, opts } = scope;
   const { publicUrl, ingress, gateway, access } = settings;
   if (publicUrl === undefined || (ingress === undefined && gateway === undefined)) return;
   const host = mapInput(publicUrl, (url) => new URL(url).hostname);
-  const backend = backendName(name);
+  const backend = getBackendName(name);
   createBackend(scope, settings.replicas, backend);
   allowPeers(scope, access, backend, access?.proxies, ["fireedge"]);
   if (ingress !== undefined) {
@@ -37,9 +36,9 @@ export function createSunstone(scope: Scope, settings: SunstoneSettings): void {
       const { hostname, protocol } = new URL(url);
       return ingressSpec(name, hostname, protocol === "https:", ingress);
     });
-    const annotations = mapInput(host, (known) => ({
+    const annotations = mapInput(host, (hostname) => ({
       ...objectAnnotations(scope),
-      ...ingressAnnotations(name, known, ingress),
+      ...ingressAnnotations(name, hostname, ingress),
     }));
     const metadata = { ...objectMetadata(name, scope), annotations };
     new k8s.networking.v1.Ingress(name, { metadata, spec }, opts);
@@ -52,11 +51,12 @@ export function createSunstone(scope: Scope, settings: SunstoneSettings): void {
   }
 }
 
-function backendName(name: string): string {
+function getBackendName(name: string): string {
   return `${name}-fireedge`;
 }
 
-// With TLS the external Service has only FireEdge's TLS port, and an Ingress or a Gateway speaks HTTP to FireEdge.
+// With TLS, the external Service exposes only FireEdge's TLS port, but an Ingress or a Gateway connects over plain
+// HTTP.
 function createBackend(scope: Scope, replicas: number, backend: string): void {
   const number = portNumber("fireedge");
   const port = { name: "fireedge", port: number, targetPort: "fireedge", protocol: "TCP" };
@@ -69,20 +69,19 @@ function createBackend(scope: Scope, replicas: number, backend: string): void {
   new k8s.core.v1.Service(backend, { metadata: objectMetadata(backend, scope), spec }, scope.opts);
 }
 
-// FireEdge itself leads from the root to Sunstone.
+// FireEdge redirects the root path to Sunstone.
 const paths = [
   { path: `/${sunstonePath.split("/")[1] ?? ""}`, isPrefix: true },
   { path: "/", isPrefix: false },
 ] as const;
 
-/** The Ingress' spec. */
 export function ingressSpec(
   name: string,
   host: string,
   isEncrypted: boolean,
   { className, issuer, tlsSecret }: SunstoneIngressSettings,
 ): IngressSpec {
-  const service = { name: backendName(name), port: { name: "fireedge" } };
+  const service = { name: getBackendName(name), port: { name: "fireedge" } };
   const secretName = tlsSecret ?? (issuer === undefined ? undefined : `${name}-ingress-tls`);
   return {
     ingressClassName: className,
@@ -102,7 +101,7 @@ export function ingressSpec(
   };
 }
 
-/** The Ingress' annotations: consoles stay open for an hour without traffic, and an image has any size. */
+/** Builds the Ingress annotations, which keep idle consoles open for an hour and allow uploads of any size. */
 export function ingressAnnotations(
   name: string,
   host: string,
@@ -114,29 +113,29 @@ export function ingressAnnotations(
     "nginx.ingress.kubernetes.io/proxy-request-buffering": "off",
     "nginx.ingress.kubernetes.io/proxy-read-timeout": "3600",
     "nginx.ingress.kubernetes.io/proxy-send-timeout": "3600",
-    // The controller of NGINX's own makers
+    // NGINX Ingress Controller (F5)
     "nginx.org/client-max-body-size": "0",
     "nginx.org/proxy-read-timeout": "3600s",
     "nginx.org/proxy-send-timeout": "3600s",
-    "nginx.org/websocket-services": backendName(name),
-    // The two controllers with HAProxy, which keep websockets for an hour and take any size unasked
+    "nginx.org/websocket-services": getBackendName(name),
+    // Both HAProxy controllers. By default, they keep WebSockets open for an hour and don't limit the body size.
     "haproxy.org/timeout-server": "3600s",
     "haproxy-ingress.github.io/timeout-server": "3600s",
-    ...(issuer && issuerAnnotations(issuer, host)),
-    // Not every controller reports an Ingress' address, and nothing here depends on it.
+    ...(issuer && buildIssuerAnnotations(issuer, host)),
+    // Some controllers never report an Ingress address, and nothing depends on it.
     "pulumi.com/skipAwait": "true",
     ...annotations,
   };
 }
 
-function issuerAnnotations(issuer: IssuerSettings, host: string): Annotations {
+function buildIssuerAnnotations(issuer: IssuerSettings, host: string): Annotations {
   const { name, kind, group, keyAlgorithm } = issuer;
   const commonName = commonNameOf(issuer, [host]);
-  const isForeign = group !== certManager;
-  const key = !isForeign && kind === "ClusterIssuer" ? "cluster-issuer" : "issuer";
+  const isExternalIssuer = group !== certManager;
+  const key = !isExternalIssuer && kind === "ClusterIssuer" ? "cluster-issuer" : "issuer";
   return {
     [`cert-manager.io/${key}`]: name,
-    ...(isForeign && {
+    ...(isExternalIssuer && {
       "cert-manager.io/issuer-kind": kind,
       "cert-manager.io/issuer-group": group,
     }),
@@ -145,7 +144,6 @@ function issuerAnnotations(issuer: IssuerSettings, host: string): Annotations {
   };
 }
 
-/** The HTTPRoute's spec. */
 export function routeSpec(
   backend: string,
   host: pulumi.Input<string>,
@@ -160,7 +158,7 @@ export function routeSpec(
           path: { type: isPrefix ? "PathPrefix" : "Exact", value: path },
         })),
         backendRefs: [{ name: backend, port: portNumber("fireedge") }],
-        // An upload takes as long as it takes.
+        // Disables the timeout, because image uploads can take arbitrarily long.
         timeouts: { request: "0s" },
       },
     ],

@@ -1,4 +1,5 @@
-// TLS for clients: the certificate, and the container that speaks it.
+// TLS for clients: the certificate, and the container that terminates TLS.
 export { checkPublicNames } from "./names";
-export { resolveTls, type SelfSigned, type Tls, type TlsSettings } from "./settings";
-export { type Certificate, createTls } from "./tls";
+export { resolveTls } from "./settings";
+export type { Certificate, SelfSigned, Tls, TlsSettings } from "./settings";
+export { createTls } from "./tls";

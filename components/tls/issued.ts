@@ -9,25 +9,27 @@ import {
   type Scope,
 } from "../kubernetes";
 import { shell } from "../util";
-import { onFailure } from "../validation";
+import { mergeHooks, onFailure } from "../validation";
 import type { CertificateNames } from "./names";
 
-/** A certificate that an issuer is to make. */
+/** A request for a certificate from a cert-manager issuer. */
 export interface CertificateRequest {
   readonly issuer: IssuerSettings;
   readonly names: CertificateNames;
-  /** Seconds until `up` fails without it. */
+  /** How long `up` waits for the certificate. */
   readonly timeoutSeconds: number;
 }
 
-/** Spec of the Certificate that cert-manager is to make. */
+/** Builds the spec of a cert-manager Certificate. */
 export function certificateSpec(secretName: string, { issuer, names }: CertificateRequest) {
   const { name, kind, group, keyAlgorithm = KeyAlgorithm.ECDSA, commonName } = issuer;
-  const isNamed = commonName !== undefined || keyAlgorithm === KeyAlgorithm.RSA;
+  const hasCommonName = commonName !== undefined || keyAlgorithm === KeyAlgorithm.RSA;
   const size = keyAlgorithm === KeyAlgorithm.RSA ? 2048 : 256;
   return {
     secretName,
-    ...(isNamed ? { commonName: names.dnsNames.apply((all) => commonNameOf(issuer, all)) } : {}),
+    ...(hasCommonName
+      ? { commonName: names.dnsNames.apply((dnsNames) => commonNameOf(issuer, dnsNames)) }
+      : {}),
     ...names,
     issuerRef: { name, kind, group },
     privateKey: { algorithm: keyAlgorithm, size, rotationPolicy: "Always" },
@@ -35,53 +37,43 @@ export function certificateSpec(secretName: string, { issuer, names }: Certifica
   };
 }
 
-/** Makes cert-manager issue a certificate, and waits until its Secret exists. */
+/** Creates a cert-manager Certificate, and waits until it is ready. */
 export function createIssued(
   scope: Scope,
   resource: string,
   request: CertificateRequest,
 ): pulumi.Resource {
-  const { annotations: _own, ...metadata } = objectMetadata(resource, scope);
+  const { name, namespace, opts } = scope;
   const annotations = { ...objectAnnotations(scope), "pulumi.com/waitFor": "condition=Ready" };
-  return new k8s.apiextensions.CustomResource(
-    resource,
-    {
-      apiVersion: "cert-manager.io/v1",
-      kind: "Certificate",
-      metadata: { ...metadata, annotations },
-      spec: certificateSpec(resource, request),
-    },
-    { ...scope.opts, ...waiting(scope, request) },
-  );
-}
-
-function waiting(
-  { name, namespace, opts: { hooks } }: Scope,
-  { issuer, timeoutSeconds }: CertificateRequest,
-): pulumi.CustomResourceOptions {
-  const time = `${timeoutSeconds}s`;
-  const told = onFailure(`${name}-tells-of-issuer`, () => {
-    pulumi
-      .output({ issuer, namespace })
-      .apply((known) => pulumi.log.error(missingIssuer(known.issuer, known.namespace)));
-  });
-  const onError = [...(hooks?.onError ?? []), ...(told.onError ?? [])];
-  return {
-    customTimeouts: { create: time, update: time },
-    ...(onError.length === 0 ? {} : { hooks: { ...hooks, onError } }),
+  const args = {
+    apiVersion: "cert-manager.io/v1",
+    kind: "Certificate",
+    metadata: { ...objectMetadata(resource, scope), annotations },
+    spec: certificateSpec(resource, request),
   };
+  const explainTimeout = onFailure(`${name}-tells-of-issuer`, () => {
+    pulumi
+      .output({ issuer: request.issuer, namespace })
+      .apply((resolved) => pulumi.log.error(missingIssuer(resolved.issuer, resolved.namespace)));
+  });
+  const timeout = `${request.timeoutSeconds}s`;
+  return new k8s.apiextensions.CustomResource(resource, args, {
+    ...opts,
+    customTimeouts: { create: timeout, update: timeout },
+    hooks: mergeHooks(opts.hooks, explainTimeout),
+  });
 }
 
-/** Advice for a certificate that cert-manager doesn't make in time. */
+/** Returns the error message for a certificate that cert-manager didn't issue in time. */
 export function missingIssuer(
   { name, kind, group }: pulumi.Unwrap<IssuerSettings>,
   namespace: string,
 ): string {
-  const place = kind === "Issuer" ? ` in the namespace ${namespace}` : "";
+  const location = kind === "Issuer" ? ` in namespace ${namespace}` : "";
   return (
-    `tls.issuer: cert-manager made no certificate by ${kind} "${name}" (${group}) in time. See whether it exists` +
-    `${place} and is ready (\`${shell`kubectl get ${kind.toLowerCase()} ${name}`}\`), and \`kubectl describe certificaterequest\` ` +
-    "for its reason; give `tls.timeoutSeconds` to one that takes long. A public authority such as Let's Encrypt needs " +
-    '`tls.publicNames: true`, and Vault by default `tls.issuer.keyAlgorithm: "RSA"`.'
+    `tls.issuer: timed out waiting for a certificate from ${kind} "${name}" (${group}). Check that the issuer exists` +
+    `${location} and is ready (\`${shell`kubectl get ${kind.toLowerCase()} ${name}`}\`), and run \`kubectl describe certificaterequest\` ` +
+    "for the reason. For a slow issuer, raise `tls.timeoutSeconds`. A public CA such as Let's Encrypt requires " +
+    '`tls.publicNames: true`, and Vault by default requires `tls.issuer.keyAlgorithm: "RSA"`.'
   );
 }

@@ -18,33 +18,33 @@ import {
 } from "../validation";
 import type { TlsSettings } from "./settings";
 
-/** Names and addresses in a certificate. */
+/** Subject alternative names of a certificate. */
 export interface CertificateNames {
   readonly dnsNames: pulumi.Output<string[]>;
   readonly ipAddresses: pulumi.Output<string[]>;
 }
 
-/** Settings that decide about the certificate, and which ports use TLS. */
+/** Settings that determine the certificate, and which ports use TLS. */
 export interface EncryptedSettings extends NetworkSettings {
   readonly tls?: TlsSettings;
 }
 
-/** The names and addresses for which a certificate is asked. */
+/** Returns the DNS names and IP addresses to request a certificate for. */
 export function certificateNames(
   settings: EncryptedSettings,
   addresses: Pick<Addresses, "hostname" | "clientAddress">,
 ): CertificateNames {
   const isPublic = settings.tls?.publicNames === true;
-  const all = isPublic ? publicNames(settings) : everyName(settings, addresses);
-  const only = (isKind: (name: string) => boolean): pulumi.Output<string[]> =>
-    all.apply((names) => [...new Set(names.filter((name) => name !== auto && isKind(name)))]);
+  const all = isPublic ? listPublicNames(settings) : listAllNames(settings, addresses);
+  const filterNames = (predicate: (name: string) => boolean): pulumi.Output<string[]> =>
+    all.apply((names) => [...new Set(names.filter((name) => name !== auto && predicate(name)))]);
   return {
-    dnsNames: only((name) => isDnsName(name.replace(/^\*\./, ""))),
-    ipAddresses: only((name) => isIP(name) !== 0),
+    dnsNames: filterNames((name) => isDnsName(name.replace(/^\*\./, ""))),
+    ipAddresses: filterNames((name) => isIP(name) !== 0),
   };
 }
 
-/** Checks that there is a name for which a public authority can be asked. */
+/** Checks that `tls.publicNames` leaves at least one name to request from a public CA. */
 export function checkPublicNames(
   problems: Problems,
   { hostname, publicUrl, tls }: EncryptedSettings,
@@ -52,26 +52,24 @@ export function checkPublicNames(
   if (tls?.issuer === undefined || !tls.publicNames) return;
   const isNamed = isDeferred(hostname) || (typeof hostname === "string" && isPublicName(hostname));
   if (isNamed || publicUrl !== undefined || getIfKnown(tls.names)?.length !== 0) return;
-  problems.add(
-    "tls.publicNames",
-    true,
-    'leaves no name for the certificate; give `publicUrl`, a public `hostname`, or `tls.names` such as ["one.example.net"].',
-  );
+  const violation =
+    'leaves no name for the certificate. Set `publicUrl`, a public `hostname`, or `tls.names`, such as ["one.example.net"].';
+  problems.add("tls.publicNames", true, violation, "Conflict");
 }
 
-// Only the owner of a balancer's address could prove it to a public authority.
-function publicNames({ hostname, publicUrl, tls }: EncryptedSettings): pulumi.Output<string[]> {
+// Excludes the load balancer's address, because a public CA can validate it only for its owner.
+function listPublicNames({ hostname, publicUrl, tls }: EncryptedSettings): pulumi.Output<string[]> {
   return pulumi
-    .output({ site: hostOf(publicUrl), own: hostname, further: tls?.names ?? [] })
-    .apply(({ site, own = auto, further }) => [
-      ...site,
-      ...(isPublicName(own) ? [own] : []),
-      ...further,
+    .output({ hosts: hostOf(publicUrl), hostname, names: tls?.names ?? [] })
+    .apply(({ hosts, hostname = auto, names }) => [
+      ...hosts,
+      ...[hostname].filter(isPublicName),
+      ...names,
     ]);
 }
 
-// Every name and address by which a client may connect, as far as they are known.
-function everyName(
+// Lists every known name and address that a client may connect to.
+function listAllNames(
   settings: EncryptedSettings,
   addresses: Pick<Addresses, "hostname" | "clientAddress">,
 ): pulumi.Output<string[]> {
@@ -79,20 +77,20 @@ function everyName(
   const first = [...hostOf(publicUrl), addresses.hostname, addresses.clientAddress];
   const last = [
     ...expose.externalIPs,
-    ...clusterNames(settings),
+    ...listClusterNames(settings),
     ...["localhost", "127.0.0.1"],
-    // Address of the hypervisors' proxy, as virtual machines see it.
+    // VMs connect to this address of the hypervisors' transparent proxy.
     ...(tproxy.enabled ? [proxyAddress] : []),
   ];
   return pulumi.output(concatInputs(first, tls?.names ?? [], last));
 }
 
-// Short names are included as far as a resolver in the cluster completes them.
-function clusterNames(settings: NetworkSettings): pulumi.Input<string>[] {
+// Includes the short names that the cluster's DNS search path completes.
+function listClusterNames(settings: NetworkSettings): pulumi.Input<string>[] {
   const { name, namespace, replicas } = settings;
-  const full = serviceDnsName(settings);
+  const fqdn = serviceDnsName(settings);
   return [
-    full,
+    fqdn,
     name,
     pulumi.interpolate`${name}.${namespace}`,
     pulumi.interpolate`${name}.${namespace}.svc`,

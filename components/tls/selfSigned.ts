@@ -3,70 +3,65 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { objectMetadata, type Scope } from "../kubernetes";
 import type { CertificateNames } from "./names";
-import type { SelfSignedSettings } from "./settings";
+import type { Certificate, SelfSignedSettings } from "./settings";
 
-// Every client since 2014 takes it, and it costs the front-end a tenth of what RSA does.
-const keyKind: tls.PrivateKeyArgs = { algorithm: "ECDSA", ecdsaCurve: "P256" };
+// Clients have supported P-256 since 2014, and it costs the front-end a tenth of the CPU time of RSA.
+const keyArgs: tls.PrivateKeyArgs = { algorithm: "ECDSA", ecdsaCurve: "P256" };
 
-/** Days that the authority is valid: longer than anybody keeps a front-end, since its clients are told of each one. */
-const authorityDays = 7300;
+/** The CA outlives any front-end, because a new CA would have to be distributed to all clients. */
+const caValidityDays = 7300;
 
-/** Creates an authority once, and a certificate of it that is renewed. */
+/** Creates a long-lived CA, and a renewable server certificate that the CA signs. */
 export function createSelfSigned(
   scope: Scope,
   resource: string,
   { validityDays }: SelfSignedSettings,
   names: CertificateNames,
-) {
+): Certificate {
   const { name, opts } = scope;
-  const authority = createAuthority(`${resource}-ca`, name, validityDays, opts);
-  const { privateKeyPem } = new tls.PrivateKey(resource, keyKind, opts);
+  const ca = createCa(`${resource}-ca`, name, validityDays, opts);
+  const { privateKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
   const subject = { commonName: name };
   const request = new tls.CertRequest(resource, { privateKeyPem, subject, ...names }, opts);
-  const certificate = new tls.LocallySignedCert(
-    resource,
-    {
-      certRequestPem: request.certRequestPem,
-      caPrivateKeyPem: authority.privateKeyPem,
-      caCertPem: authority.certPem,
-      allowedUses: ["digital_signature", "server_auth"],
-      validityPeriodHours: validityDays * 24,
-      earlyRenewalHours: validityDays * 8,
-    },
-    opts,
-  );
-  const publicAuthority = pulumi.unsecret(authority.certPem);
+  const args = {
+    certRequestPem: request.certRequestPem,
+    caPrivateKeyPem: ca.privateKeyPem,
+    caCertPem: ca.certPem,
+    allowedUses: ["digital_signature", "server_auth"],
+    validityPeriodHours: validityDays * 24,
+    earlyRenewalHours: validityDays * 8,
+  };
+  const certificate = new tls.LocallySignedCert(resource, args, opts);
+  const caCertificate = pulumi.unsecret(ca.certPem);
   const stringData = {
     "tls.crt": certificate.certPem,
     "tls.key": privateKeyPem,
-    "ca.crt": publicAuthority,
+    "ca.crt": caCertificate,
   };
-  // The Secret keeps its name, so that a renewed certificate arrives while the pod runs. Other content replaces the
-  // Secret, and Pulumi would replace whatever has a property of it: so the name isn't taken from the resource.
-  const secret = new k8s.core.v1.Secret(
-    resource,
-    { metadata: objectMetadata(resource, scope), type: "kubernetes.io/tls", stringData },
-    opts,
-  );
-  return { secretName: resource, certificate: secret, authority: publicAuthority };
+  // The Secret has a fixed name, so that a running pod receives a renewed certificate. New content replaces the Secret,
+  // and Pulumi would then replace every resource that uses one of its outputs, so the name is returned as a plain
+  // string.
+  const secretArgs = { metadata: objectMetadata(resource, scope), type: "kubernetes.io/tls" };
+  const secret = new k8s.core.v1.Secret(resource, { ...secretArgs, stringData }, opts);
+  return { secretName: resource, certificate: secret, authority: caCertificate };
 }
 
-function createAuthority(
+function createCa(
   resource: string,
   name: string,
   validityDays: number,
   opts: pulumi.CustomResourceOptions,
 ): tls.SelfSignedCert {
-  const { privateKeyPem } = new tls.PrivateKey(resource, keyKind, opts);
-  const authority: tls.SelfSignedCertArgs = {
+  const { privateKeyPem } = new tls.PrivateKey(resource, keyArgs, opts);
+  const args: tls.SelfSignedCertArgs = {
     privateKeyPem,
     isCaCertificate: true,
     setSubjectKeyId: true,
     allowedUses: ["cert_signing", "crl_signing"],
     subject: { commonName: `OpenNebula ${name}` },
-    validityPeriodHours: authorityDays * 24,
-    // No certificate may outlive the authority.
+    validityPeriodHours: caValidityDays * 24,
+    // A certificate must not outlive its CA.
     earlyRenewalHours: validityDays * 24,
   };
-  return new tls.SelfSignedCert(resource, authority, opts);
+  return new tls.SelfSignedCert(resource, args, opts);
 }

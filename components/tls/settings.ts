@@ -12,41 +12,42 @@ import {
   type WithDefaults,
 } from "../validation";
 
-/** A certificate that the component makes and renews. */
+/** A certificate that the component issues and renews with a generated CA. */
 export interface SelfSigned {
   /**
-   * Days that the certificate is valid. In the last third of them, `up --refresh` makes another one, by the same
-   * authority; nothing restarts. Default: 730.
+   * Validity of the certificate in days, from 1 to 3650. In the last third of that period, `up --refresh` renews the
+   * certificate with the same CA, without a restart. Default: 730.
    */
   validityDays?: number;
 }
 
 /**
- * TLS 1.2 and 1.3 on every port that clients connect to: XML-RPC, gRPC, Sunstone, OneFlow and OneGate keep their
- * numbers and speak only TLS. Give exactly one source of the certificate: `selfSigned`, `certificateSecret` or
- * `issuer`. A new certificate takes effect without a restart.
+ * TLS 1.2 and 1.3 on all client ports. XML-RPC, gRPC, Sunstone, OneFlow and OneGate keep their port numbers and accept
+ * only TLS. Set exactly one certificate source: `selfSigned`, `certificateSecret` or `issuer`. A new certificate takes
+ * effect without a restart.
  */
 export interface Tls {
-  /** A certificate of the component's own authority, whose certificate is the output `caCertificate`. */
+  /** Issue the certificate with a generated CA. The `caCertificate` output contains the CA's certificate. */
   selfSigned?: SelfSigned;
-  /** Name of a Secret of type kubernetes.io/tls in the namespace, which you make and renew. */
+  /** Name of a kubernetes.io/tls Secret in the namespace. You create and renew the Secret. */
   certificateSecret?: pulumi.Input<string>;
-  /** A certificate by cert-manager, which renews it. */
+  /** cert-manager issuer that issues and renews the certificate. */
   issuer?: Issuer;
   /**
-   * Further DNS names and IP addresses in the certificate, such as those of the nodes. It always has `hostname`, the
-   * host of `publicUrl`, the address of the load balancer, `expose.externalIPs` and the names in the cluster, unless
-   * `publicNames` is set. Not with `certificateSecret`. Default: none.
+   * Additional DNS names and IP addresses for the certificate, such as those of the nodes. Unless `publicNames` is set,
+   * it always includes `hostname`, the host of `publicUrl`, the load balancer's address, `expose.externalIPs` and the
+   * in-cluster names. Conflicts with `certificateSecret`. Default: none.
    */
   names?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Ask `issuer` only for the host of `publicUrl`, for `hostname` if it is a public DNS name, and for `names`. A public
-   * authority such as Let's Encrypt (ACME) needs this: it refuses a request with names of the cluster. Clients in the
-   * cluster then connect to the public name. Default: false.
+   * Request from `issuer` only the host of `publicUrl`, `hostname` if it is a public DNS name, and `names`. Required
+   * for a public CA such as Let's Encrypt (ACME), which rejects in-cluster names. Clients in the cluster must then
+   * connect to the public name. Default: false.
    */
   publicNames?: boolean;
   /**
-   * Seconds that `up` waits for the first certificate of `issuer` before it fails. Default: 60; 300 with `publicNames`.
+   * Seconds that `up` waits for the first certificate from `issuer`, from 10 to 3600. Default: 60; 300 with
+   * `publicNames`.
    */
   timeoutSeconds?: number;
 }
@@ -57,21 +58,34 @@ export interface TlsSettings extends WithDefaults<Tls, "names" | "publicNames" |
   readonly issuer?: IssuerSettings;
 }
 
+/** The front-end's TLS certificate, stored in a Secret. */
+export interface Certificate {
+  /** Name of the Secret; undefined without TLS. */
+  readonly secretName?: pulumi.Input<string>;
+  /** Resource that must exist before the pods start; undefined for a user-supplied Secret. */
+  readonly certificate?: pulumi.Resource;
+  /** PEM certificate of the generated CA, or "" if there is none. */
+  readonly authority: pulumi.Output<string>;
+}
+
 const sources = ["selfSigned", "certificateSecret", "issuer"] as const;
 
-/** Checks where the certificate comes from and fills in what was left out. */
+/** Validates `tls` and applies defaults. Returns undefined if TLS is disabled. */
 export function resolveTls(problems: Problems, tls: Tls | undefined): TlsSettings | undefined {
   if (tls === undefined) return undefined;
   checkSources(problems, tls);
   const { certificateSecret, issuer, names = [], publicNames = false } = tls;
   if (certificateSecret !== undefined && getIfKnown(names)?.length !== 0) {
-    problems.addWithoutValue(
-      "tls.names",
-      "has no effect on the certificate of `tls.certificateSecret`, which is yours; leave it out.",
-    );
+    const violation = "has no effect on the certificate in `tls.certificateSecret`. Omit it.";
+    problems.addWithoutValue("tls.names", violation, "Conflict");
   }
   if (publicNames && issuer === undefined) {
-    problems.add("tls.publicNames", true, "has an effect only with `tls.issuer`; leave it out.");
+    problems.add(
+      "tls.publicNames",
+      true,
+      "has no effect without `tls.issuer`. Omit it.",
+      "Conflict",
+    );
   }
   const settings = {
     timeoutSeconds: publicNames ? 300 : 60,
@@ -81,26 +95,27 @@ export function resolveTls(problems: Problems, tls: Tls | undefined): TlsSetting
     issuer: issuer && resolveIssuer(problems, "tls.issuer", issuer),
   };
   return checkFields<TlsSettings>(problems, "tls", settings, {
-    timeoutSeconds: wholeNumberRule("a time to wait", 10, 3600, "seconds"),
+    timeoutSeconds: wholeNumberRule("a valid timeout", 10, 3600, "seconds"),
     names: certificateNameRule,
     certificateSecret: objectNameRule,
-    selfSigned: { validityDays: wholeNumberRule("a validity", 1, 3650, "days") },
+    selfSigned: { validityDays: wholeNumberRule("a valid period", 1, 3650, "days") },
   });
 }
 
-/** Names and addresses that a certificate can have. */
+/** Accepts a DNS name, a wildcard name or an IP address. */
 export const certificateNameRule: Rule<string> = (value) =>
   isIP(value) !== 0 || isDnsName(value.replace(/^\*\./, ""))
     ? undefined
-    : 'is neither a DNS name nor an IP address; give one such as "cloud.example.net", without scheme and port.';
+    : 'must be a DNS name or an IP address without scheme or port, such as "cloud.example.net".';
 
 function checkSources(problems: Problems, tls: Tls): void {
-  const given = sources.filter((source) => tls[source] !== undefined);
-  if (given.length === 1) return;
-  problems.addWithoutValue(
-    "tls",
-    given.length === 0
-      ? "doesn't say where the certificate comes from; write `selfSigned: {}` below `tls`, or `certificateSecret` or `issuer`."
-      : `says of several places that the certificate comes from there (${given.join(", ")}); give one of them.`,
-  );
+  const present = sources.filter((source) => tls[source] !== undefined);
+  if (present.length === 0) {
+    const violation =
+      "requires a certificate source. Set `selfSigned: {}`, `certificateSecret` or `issuer` under `tls`.";
+    problems.addWithoutValue("tls", violation, "Required");
+  } else if (present.length > 1) {
+    const violation = `has several certificate sources (${present.join(", ")}). Set only one.`;
+    problems.addWithoutValue("tls", violation, "Conflict");
+  }
 }

@@ -8,19 +8,9 @@ import { daemonContainer, type PodPart } from "../pod";
 import { createIssued } from "./issued";
 import { certificateNames, type EncryptedSettings } from "./names";
 import { createSelfSigned } from "./selfSigned";
-import type { TlsSettings } from "./settings";
+import type { Certificate, TlsSettings } from "./settings";
 
-/** A certificate in a Secret. */
-export interface Certificate {
-  /** Name of the Secret; undefined without TLS. */
-  readonly secretName?: pulumi.Input<string>;
-  /** Resource that must exist before the pods start; undefined if the user makes the Secret. */
-  readonly certificate?: pulumi.Resource;
-  /** Certificate of the authority that the component made, in PEM; "" without one. */
-  readonly authority: pulumi.Output<string>;
-}
-
-/** Creates the certificate, and the container that speaks TLS for the others. */
+/** Creates the certificate, and the container that terminates TLS for the daemons. */
 export function createTls(
   scope: Scope,
   runtime: Runtime,
@@ -31,22 +21,21 @@ export function createTls(
   if (tls === undefined) return { authority: pulumi.output("") };
   const certificate = createCertificate(scope, tls, settings, addresses);
   const { secretName = "" } = certificate;
-  const hidden = loopbackDaemons(settings);
-  // The whole volume, so that a renewed certificate arrives.
+  const loopbackOnly = loopbackDaemons(settings);
+  // No `subPath`, because the kubelet wouldn't update such a mount when the certificate is renewed.
   const mount = { name: "certificate", mountPath: "/etc/opennebula/tls", readOnly: true };
-  const part = { env: [portPairs(settings)], volumeMounts: [tmpMount, mount] };
+  const part = { env: [buildPortMapVariable(settings)], volumeMounts: [tmpMount, mount] };
   return {
     ...certificate,
     volumes: [secretVolume("certificate", secretName)],
     containers: [daemonContainer(daemonNamed("tls"), runtime, settings, [part])],
-    // This variable is only set if needed, since one more variable would restart every pod.
-    ...(hidden.length === 0
+    // Set only when needed, because adding a variable would restart every pod.
+    ...(loopbackOnly.length === 0
       ? {}
-      : { prepare: { env: [{ name: "OPENNEBULA_HIDDEN_ROLES", value: hidden.join(" ") }] } }),
+      : { prepare: { env: [{ name: "OPENNEBULA_HIDDEN_ROLES", value: loopbackOnly.join(" ") }] } }),
   };
 }
 
-/** Has the certificate made, or takes the user's own. */
 function createCertificate(
   scope: Scope,
   tls: TlsSettings,
@@ -67,8 +56,8 @@ function createCertificate(
     : createSelfSigned(scope, secretName, selfSigned, names);
 }
 
-/** Pairs of a TLS port and the plain port behind it, with the protocol where the TLS proxy has to know it. */
-function portPairs(settings: PortSettings): k8s.types.input.core.v1.EnvVar {
+/** Builds the variable that maps each TLS port to its plain port, with the protocol if the TLS proxy needs it. */
+function buildPortMapVariable(settings: PortSettings): k8s.types.input.core.v1.EnvVar {
   const ports = listeningPorts(settings);
   const pairs = ports.flatMap(({ number, secures, speaks }) => {
     const plain = ports.find(({ name }) => name === secures);

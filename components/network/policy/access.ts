@@ -16,49 +16,48 @@ import { type ExposeSettings, hasOwnAddress, ServiceType, TrafficPolicy } from "
 import type { Destination } from "./destinations";
 import { type AccessPeer, checkPeers, peerRules, requireEntries } from "./peers";
 
-/** Limits for connections to the front-end and from it. */
+/** Restrictions on the front-end's incoming and outgoing connections. */
 export interface Access {
   /**
-   * Address ranges in CIDR form of the hypervisors, which reach SSH (22), monitoring (`monitorPort`) and OneGate (5030).
-   * Default: everybody reaches these ports.
+   * CIDR ranges of the hypervisors, which may connect to SSH (22), monitoring (`monitorPort`) and OneGate (5030).
+   * Default: any source.
    */
   hypervisorRanges?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Address ranges in CIDR form of the clients, which reach XML-RPC (2633), gRPC (2634), Sunstone (2616) and OneFlow
-   * (2474). Default: everybody reaches these ports.
+   * CIDR ranges of the clients, which may connect to XML-RPC (2633), gRPC (2634), Sunstone (2616) and OneFlow (2474).
+   * Default: any source.
    */
   clientRanges?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Make a NetworkPolicy from these limits. It works only if the cluster enforces network policies; then no other port
-   * of the pod can be reached, except by the front-end's own pods. The pod must see the sender's address, so with a
-   * load balancer, node ports or external addresses `expose.externalTrafficPolicy` must be "Local". Default: true.
+   * Enforce these restrictions with a NetworkPolicy, which also closes all other ports except to the front-end's pods.
+   * The cluster must enforce network policies. The pod must see the source address, so a load balancer, node ports or
+   * external IPs require `expose.externalTrafficPolicy: "Local"`. Default: true.
    */
   networkPolicy?: boolean;
   /**
-   * Further destinations of the pods: marketplaces, mirrors, consoles of virtual machines. DNS, SSH and consoles of
-   * `hypervisorRanges`, the database, the servers of `login.ldap`, the repositories of backups and the front-end's own
-   * pods are open in any case; an empty list closes everything else. For a server that is given by its name, its port
-   * is open at every address. Default: the pods may connect to anything.
+   * Additional egress destinations, such as marketplaces, mirrors and VM consoles. An empty list blocks all egress
+   * except what is always allowed: DNS, SSH and consoles in `hypervisorRanges`, the database, the `login.ldap` servers,
+   * the backup repositories and the front-end's pods. For a server that is specified by DNS name, its port is allowed
+   * at any address. Default: unrestricted egress.
    */
   destinations?: pulumi.Input<Destination[]>;
   /**
-   * The proxies that lead to Sunstone: the controller of `ingress` or `gateway`, or one of yours. Default: every pod in the
-   * network of the cluster. A controller in the network of its node needs the address range of the nodes here.
+   * Reverse proxies that may connect to Sunstone: the `ingress` or `gateway` controller, or a custom proxy. For a
+   * controller that uses `hostNetwork`, list the nodes' CIDR range. Default: all pods on the cluster network.
    */
   proxies?: pulumi.Input<AccessPeer[]>;
-  /** Pods and machines that collect `metrics`. Default: every pod in the network of the cluster. */
+  /** Pods and CIDR ranges that may scrape `metrics`. Default: all pods on the cluster network. */
   collectors?: pulumi.Input<AccessPeer[]>;
 }
 
 export type AccessSettings = WithDefaults<Access, "networkPolicy">;
 
-/** Name and address of a hypervisor. */
 interface HypervisorAddress {
   readonly name: pulumi.Input<string>;
   readonly address?: pulumi.Input<string>;
 }
 
-/** Checks `access` and fills in what was left out. Without `access`, nothing is limited. */
+/** Validates `access` and applies defaults. Returns undefined if access is unrestricted. */
 export function resolveAccess(
   problems: Problems,
   access: Access | undefined,
@@ -67,10 +66,10 @@ export function resolveAccess(
 ): AccessSettings | undefined {
   if (access === undefined) return undefined;
   const { networkPolicy = true, hypervisorRanges, clientRanges } = access;
-  const isNarrow = hypervisorRanges !== undefined || clientRanges !== undefined;
-  if (networkPolicy) checkSenders(problems, expose, isNarrow);
-  else checkUnused(problems, access);
-  checkListed(problems, getIfKnown(hypervisorRanges), hypervisors);
+  const isRestricted = hypervisorRanges !== undefined || clientRanges !== undefined;
+  if (networkPolicy) checkSourceIpPreserved(problems, expose, isRestricted);
+  else checkPolicyOnlyInputs(problems, access);
+  checkHypervisorsAllowed(problems, getIfKnown(hypervisorRanges), hypervisors);
   const settings = { ...access, networkPolicy };
   for (const key of ["hypervisorRanges", "clientRanges"] as const) {
     if (access[key]) settings[key] = requireEntries(`access.${key}`, access[key]);
@@ -88,8 +87,8 @@ export function resolveAccess(
 }
 
 /**
- * The same with the balancer's ranges, which follow from those of both kinds unless they are given. A proxy of the user's own
- * comes through the balancer too.
+ * Derives `loadBalancerSourceRanges` from the hypervisor and client ranges, unless the user set it. The ranges of a
+ * custom reverse proxy are included, because its traffic also passes the load balancer.
  */
 export function withSourceRanges(
   expose: ExposeSettings,
@@ -97,58 +96,56 @@ export function withSourceRanges(
   isProxied = false,
 ): ExposeSettings {
   const isOpen = hypervisorRanges === undefined || clientRanges === undefined;
-  const isGiven = expose.loadBalancerSourceRanges !== undefined;
-  if (isOpen || isGiven || expose.type !== ServiceType.LoadBalancer) return expose;
-  const own = isProxied ? [] : mapInput(proxies, (all) => all.flatMap(({ range }) => range ?? []));
-  const ranges = concatInputs<pulumi.Input<string>>(hypervisorRanges, clientRanges, own);
+  const isExplicit = expose.loadBalancerSourceRanges !== undefined;
+  if (isOpen || isExplicit || expose.type !== ServiceType.LoadBalancer) return expose;
+  const proxyRanges = isProxied
+    ? []
+    : mapInput(proxies, (all) => all.flatMap(({ range }) => range ?? []));
+  const ranges = concatInputs<pulumi.Input<string>>(hypervisorRanges, clientRanges, proxyRanges);
   return { ...expose, loadBalancerSourceRanges: mapInput(ranges, (all) => [...new Set(all)]) };
 }
 
-function checkUnused(problems: Problems, access: Access): void {
+function checkPolicyOnlyInputs(problems: Problems, access: Access): void {
   for (const key of ["destinations", "proxies", "collectors"] as const) {
     if (access[key] === undefined) continue;
-    problems.addWithoutValue(
-      `access.${key}`,
-      "has no effect with `access.networkPolicy: false`, since only a NetworkPolicy does what it says; leave one of the two out.",
-    );
+    const violation = "has no effect with `access.networkPolicy: false`. Omit one of the two.";
+    problems.addWithoutValue(`access.${key}`, violation, "Conflict");
   }
 }
 
-function checkSenders(problems: Problems, expose: ExposeSettings, isNarrow: boolean): void {
+function checkSourceIpPreserved(
+  problems: Problems,
+  expose: ExposeSettings,
+  isRestricted: boolean,
+): void {
   if (expose.hostNetwork) {
-    problems.add(
-      "access.networkPolicy",
-      true,
-      "has no effect with `expose.hostNetwork`: a NetworkPolicy is for pods in the cluster's network; set it to false, and let the node's firewall do the same.",
-    );
+    const violation =
+      "has no effect with `expose.hostNetwork`, because a NetworkPolicy applies only to the cluster network. Set it to false, and use the node's firewall instead.";
+    problems.add("access.networkPolicy", true, violation, "Conflict");
     return;
   }
-  const isReachedByNodes = hasOwnAddress(expose) || expose.type === ServiceType.NodePort;
-  if (isNarrow && isReachedByNodes && expose.externalTrafficPolicy !== TrafficPolicy.Local) {
-    problems.add(
-      "expose.externalTrafficPolicy",
-      expose.externalTrafficPolicy ?? TrafficPolicy.Cluster,
-      'shows the pod the addresses of nodes instead of the senders\', so `access` would shut out those whom it names; set it to "Local", or set `access.networkPolicy: false`.',
-    );
+  const isRoutedViaNodes = hasOwnAddress(expose) || expose.type === ServiceType.NodePort;
+  if (isRestricted && isRoutedViaNodes && expose.externalTrafficPolicy !== TrafficPolicy.Local) {
+    const policy = expose.externalTrafficPolicy ?? TrafficPolicy.Cluster;
+    const violation =
+      'replaces source addresses with node addresses, so `access` would block the ranges that it allows. Set it to "Local", or set `access.networkPolicy: false`.';
+    problems.add("expose.externalTrafficPolicy", policy, violation, "Conflict");
   }
 }
 
-// Names are resolved elsewhere and later: only what is an address can be told now.
-function checkListed(
+// Only IP addresses can be checked here. DNS names are resolved later, in the cluster.
+function checkHypervisorsAllowed(
   problems: Problems,
   ranges: readonly pulumi.Input<string>[] | undefined,
   hypervisors: readonly HypervisorAddress[],
 ): void {
   if (!ranges?.every((range) => typeof range === "string")) return;
-  const isListed = rangeList(ranges.filter(isRange));
-  const shutOut = hypervisors
+  const isAllowed = rangeList(ranges.filter(isRange));
+  const blocked = hypervisors
     .map(({ name, address = name }) => address)
     .filter((address) => typeof address === "string")
-    .filter((address) => isIP(address) !== 0 && !isListed(address));
-  if (shutOut.length === 0) return;
-  problems.add(
-    "access.hypervisorRanges",
-    ranges,
-    `shuts out hypervisors that are listed (${shutOut.join(", ")}); add their range, or take them from \`hypervisors\`.`,
-  );
+    .filter((address) => isIP(address) !== 0 && !isAllowed(address));
+  if (blocked.length === 0) return;
+  const violation = `blocks declared hypervisors (${blocked.join(", ")}). Add their range, or remove them from \`hypervisors\`.`;
+  problems.add("access.hypervisorRanges", ranges, violation, "Conflict");
 }

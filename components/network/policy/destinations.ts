@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** Destination that the front-end's pods may connect to. */
+/** An egress destination that the front-end's pods may connect to. */
 export interface Destination {
-  /** Address range in CIDR form, such as "203.0.113.0/24"; "0.0.0.0/0" is everywhere. */
+  /** CIDR range, such as "203.0.113.0/24". "0.0.0.0/0" allows all IPv4 addresses. */
   range: pulumi.Input<string>;
-  /** TCP ports that the pods may connect to there. Default: every port, by TCP and UDP. */
+  /** Allowed TCP ports in the range. Default: all TCP and UDP ports. */
   ports?: number[];
 }
 
-/** A server that the front-end's settings name. */
+/** An external server that an input refers to, and that the pods therefore need egress to. */
 export interface Server {
   /** DNS name or IP address. */
   readonly host: string;
@@ -17,28 +17,28 @@ export interface Server {
   readonly protocol?: "TCP" | "UDP";
 }
 
-/** The server that a URL leads to. */
+/** Returns the host and port of an HTTP or HTTPS URL. */
 export function serverOf(url: string): Server {
   const { hostname, port, protocol } = new URL(url);
-  const usual = protocol === "https:" ? 443 : 80;
-  return { host: hostname.replace(/^\[|\]$/g, ""), port: port === "" ? usual : Number(port) };
+  const defaultPort = protocol === "https:" ? 443 : 80;
+  return { host: hostname.replace(/^\[|\]$/g, ""), port: port === "" ? defaultPort : Number(port) };
 }
 
-/** The same for a URL that may come late. */
+/** Returns the host and port of a URL that may be an Output. */
 export function serverAt(url: pulumi.Input<string>): pulumi.Output<Server> {
   return pulumi.output(url).apply(serverOf);
 }
 
 type Values = Readonly<Record<string, pulumi.Input<string> | undefined>>;
 
-/** A store of backups outside the cluster, as the front-end's pods need it. docker/caretaker/restic/store.rb opens it. */
+/** A backup repository outside the cluster. docker/caretaker/restic/store.rb opens it in the pods. */
 export interface Store {
-  /** Where it is, as restic writes it. Nothing in it is secret. */
+  /** Repository location in restic's format. Contains no secrets. */
   readonly location: pulumi.Output<string>;
   /** Servers that the pods connect to. */
   readonly servers: readonly pulumi.Input<Server>[];
-  /** Variables of the pods. None is secret. */
+  /** Environment variables of the pods. Contains no secrets. */
   readonly variables?: Values;
-  /** Files of a Secret. */
+  /** Secret values, by file name. */
   readonly secrets: Values;
 }

@@ -17,27 +17,30 @@ type PolicyPort = k8s.types.input.networking.v1.NetworkPolicyPort;
 type PolicySpec = k8s.types.input.networking.v1.NetworkPolicySpec;
 
 /**
- * Spec of the NetworkPolicy. The front-end's pods can be reached from the given ranges, from each other and from their
- * Jobs. Outgoing connections are open unless destinations are declared; the servers in other settings are then added.
+ * Builds the front-end's NetworkPolicy. Ingress is allowed from the configured ranges and from the front-end's pods and
+ * Jobs. Egress is restricted only if `access.destinations` is set, in which case `servers` are allowed too.
  */
 export function policySpec(
   settings: NetworkSettings,
   servers: pulumi.Input<readonly pulumi.Input<Server>[]> = [],
 ): PolicySpec {
-  // Jobs have another component, and come in by SSH.
+  // Omits the component label to include the Jobs, which connect over SSH.
   const { "app.kubernetes.io/component": _component, ...matchLabels } = selectorLabels(settings);
-  const own: Peer[] = [{ podSelector: { matchLabels } }];
-  const spec = podPolicy(settings, [...ingressRules(settings), { from: own }]);
+  const frontEndPods: Peer[] = [{ podSelector: { matchLabels } }];
+  const spec = buildIngressPolicy(settings, [
+    ...buildIngressRules(settings),
+    { from: frontEndPods },
+  ]);
   if (settings.access?.destinations === undefined) return spec;
-  const egress = egressRules(settings, servers);
+  const egress = buildEgressRules(settings, servers);
   return {
     ...spec,
     policyTypes: ["Ingress", "Egress"],
-    egress: egress.apply((rules) => [{ to: own }, ...rules]),
+    egress: egress.apply((rules) => [{ to: frontEndPods }, ...rules]),
   };
 }
 
-/** Opens further ports of the pods to these peers, or to the cluster, where a policy would close them. */
+/** Allows `peers` (by default, all pods) to connect to additional ports. No-op without a NetworkPolicy. */
 export function allowPeers(
   scope: Scope,
   access: AccessSettings | undefined,
@@ -45,14 +48,11 @@ export function allowPeers(
   peers: pulumi.Input<readonly AccessPeer[]> | undefined,
   ports: readonly string[],
 ): void {
-  const rule = {
-    from: policyPeers(peers),
-    ports: ports.map((port) => ({ port, protocol: "TCP" })),
-  };
-  createPolicy(scope, access, resource, podPolicy(scope, [rule]));
+  const rule = { from: policyPeers(peers), ports: ports.map(toTcpPort) };
+  createPolicy(scope, access, resource, buildIngressPolicy(scope, [rule]));
 }
 
-/** Creates a policy, if they are asked for. */
+/** Creates a NetworkPolicy if `access.networkPolicy` is enabled. */
 export function createPolicy(
   scope: Scope,
   access: AccessSettings | undefined,
@@ -64,31 +64,29 @@ export function createPolicy(
   new k8s.networking.v1.NetworkPolicy(resource, { metadata, spec }, scope.opts);
 }
 
-function podPolicy({ name }: Pick<Scope, "name">, ingress: IngressRule[]): PolicySpec {
-  return {
-    podSelector: { matchLabels: selectorLabels({ name }) },
-    policyTypes: ["Ingress"],
-    ingress,
-  };
+function buildIngressPolicy({ name }: Pick<Scope, "name">, ingress: IngressRule[]): PolicySpec {
+  const podSelector = { matchLabels: selectorLabels({ name }) };
+  return { podSelector, policyTypes: ["Ingress"], ingress };
 }
 
-function ingressRules(settings: NetworkSettings): IngressRule[] {
+function buildIngressRules(settings: NetworkSettings): IngressRule[] {
   const { hypervisorRanges, clientRanges, proxies = [] }: Access = settings.access ?? {};
-  const portsThat = (fit: (port: ExternalPort) => boolean): PolicyPort[] =>
+  const filterPorts = (predicate: (port: ExternalPort) => boolean): PolicyPort[] =>
     externalPorts(settings)
-      .filter(fit)
+      .filter(predicate)
       .map(({ target, protocol }) => ({ port: target, protocol }));
-  // Hypervisors forward what virtual machines say to the ports that are proxied.
-  const forHypervisors = portsThat(
-    ({ audience, number }) => audience === "hypervisors" || settings.tproxy.own.includes(number),
+  // Hypervisors forward VM traffic to the proxied ports.
+  const forHypervisors = filterPorts(
+    ({ audience, number }) =>
+      audience === "hypervisors" || settings.tproxy.frontEndPorts.includes(number),
   );
-  // A FireEdge that believes its proxy is for that only.
-  const isClosed = trustedLogin(settings) !== undefined;
-  const forClients = portsThat(
-    ({ audience, daemon }) => audience === "clients" && !(isClosed && daemon === "fireedge"),
+  // A FireEdge that trusts its reverse proxy must be reachable only by that proxy.
+  const isProxyOnly = trustedLogin(settings) !== undefined;
+  const forClients = filterPorts(
+    ({ audience, daemon }) => audience === "clients" && !(isProxyOnly && daemon === "fireedge"),
   );
-  const sunstone = portsThat(({ daemon }) => daemon === "fireedge");
-  // With an Ingress or a Gateway, Sunstone has a Service and a policy of its own.
+  const sunstone = filterPorts(({ daemon }) => daemon === "fireedge");
+  // With an Ingress or a Gateway, Sunstone has a dedicated Service and NetworkPolicy.
   const hasProxies = getIfKnown(proxies)?.length !== 0 && !hasOwnProxy(settings);
   return [
     { from: machinesIn(hypervisorRanges), ports: forHypervisors },
@@ -97,51 +95,54 @@ function ingressRules(settings: NetworkSettings): IngressRule[] {
   ];
 }
 
-/** Rules for the connections that a front-end always needs, and for the declared destinations. */
-function egressRules(
+/** Builds the egress rules for the connections that a front-end always needs, and for `access.destinations`. */
+function buildEgressRules(
   { access, replicas, clusterDomain }: NetworkSettings,
   servers: pulumi.Input<readonly pulumi.Input<Server>[]>,
 ): pulumi.Output<EgressRule[]> {
   const { destinations = [], hypervisorRanges }: Access = access ?? {};
-  return pulumi.output({ servers, destinations }).apply((known) => [
-    { ports: dnsPorts.flatMap((port) => [{ port, protocol: "UDP" }, tcp(port)]) },
+  return pulumi.output({ servers, destinations }).apply((resolved) => [
+    { ports: dnsPorts.flatMap((port) => [{ port, protocol: "UDP" }, toTcpPort(port)]) },
     { to: machinesIn(hypervisorRanges), ports: hypervisorPorts },
     ...(replicas > 1 ? [{ ports: apiServerPorts }] : []),
-    ...known.servers.flatMap((server) => toServer(server, clusterDomain)),
-    ...known.destinations.map(({ range, ports }) => ({
+    ...resolved.servers.flatMap((server) => buildServerRules(server, clusterDomain)),
+    ...resolved.destinations.map(({ range, ports }) => ({
       to: machinesIn([range]),
-      ports: ports?.map(tcp),
+      ports: ports?.map(toTcpPort),
     })),
   ]);
 }
 
-function tcp(port: number): PolicyPort {
+function toTcpPort(port: number | string): PolicyPort {
   return { port, protocol: "TCP" };
 }
 
-// A policy judges by the port of the pod behind a Service. The DNS pods of OpenShift listen on 5353.
+// A NetworkPolicy matches the pod port behind a Service. OpenShift's DNS pods listen on 5353.
 const dnsPorts = [53, 5353];
 
-// Drivers go by SSH, and guacd to the consoles: from 5900 on, each virtual machine has the port of its number.
-const hypervisorPorts = [tcp(22), { ...tcp(5900), endPort: 65_535 }];
+// Drivers connect over SSH, and guacd connects to the VM consoles, at port 5900 plus the VM ID.
+const hypervisorPorts = [toTcpPort(22), { ...toTcpPort(5900), endPort: 65_535 }];
 
-// Pods ask the API server who leads. A policy judges by the port behind the Service "kubernetes": minikube and vcluster have
-// 8443, MicroK8s has 16443.
-const apiServerPorts = [443, 6443, 8443, 16_443].map(tcp);
+// Replicas look up the leader in the API server. A NetworkPolicy matches the port behind the "kubernetes" Service,
+// which is 8443 on minikube and vcluster, and 16443 on MicroK8s.
+const apiServerPorts = [443, 6443, 8443, 16_443].map(toTcpPort);
 
-// A policy knows only addresses, so a server with a name may be anywhere, at its port. Behind a Service of the cluster the
-// pods may listen on another one.
-function toServer({ host, port, protocol = "TCP" }: Server, clusterDomain: string): EgressRule[] {
+// A NetworkPolicy can't match DNS names, so a named server's port is allowed at any address. For an in-cluster Service,
+// the whole namespace is allowed, because the target port may differ.
+function buildServerRules(
+  { host, port, protocol = "TCP" }: Server,
+  clusterDomain: string,
+): EgressRule[] {
   const bits = { 0: undefined, 4: 32, 6: 128 }[isIP(host)];
   const range = bits === undefined ? undefined : [`${host}/${bits}`];
-  const namespace = serviceNamespace(host, clusterDomain);
+  const namespace = findServiceNamespace(host, clusterDomain);
   return [
     { to: machinesIn(range), ports: [{ port, protocol }] },
     ...(namespace === undefined ? [] : [{ to: [podsOf(namespace)] }]),
   ];
 }
 
-function serviceNamespace(host: string, clusterDomain: string): string | undefined {
+function findServiceNamespace(host: string, clusterDomain: string): string | undefined {
   const [, namespace, svc, ...domain] = host.split(".");
   const isService = svc === "svc" && ["", clusterDomain].includes(domain.join("."));
   return isService ? namespace : undefined;

@@ -11,14 +11,11 @@ import {
 
 type Peer = k8s.types.input.networking.v1.NetworkPolicyPeer;
 
-/** Pods or machines that may reach a port: give `namespace` or `range`. */
+/** A source that may connect to a port. Set exactly one of `namespace` and `range`. */
 export interface AccessPeer {
-  /** Namespace whose pods may reach the port. */
+  /** Namespace whose pods may connect. */
   namespace?: pulumi.Input<string>;
-  /**
-   * Address range in CIDR form, such as "192.0.2.0/24". Pods in the network of their node (`hostNetwork`) have the
-   * addresses of the nodes.
-   */
+  /** CIDR range, such as "192.0.2.0/24". Pods that use `hostNetwork` have the addresses of their nodes. */
   range?: pulumi.Input<string>;
 }
 
@@ -32,8 +29,8 @@ export function requireEntries<T>(property: string, list: pulumi.Input<T[]>): pu
   if (!isDeferred(list)) return list;
   return checkWhenKnown<T[], T[]>(new Problems(), list, (problems, entries) => {
     const violation =
-      "resolved to an empty list, which allows every source; add an entry, or omit it.";
-    if (entries.length === 0) problems.addWithoutValue(property, violation);
+      "resolved to an empty list, which allows every source. Add an entry, or omit it.";
+    if (entries.length === 0) problems.addWithoutValue(property, violation, "Required");
     return entries;
   });
 }
@@ -44,36 +41,37 @@ export function checkPeers(
   property: string,
   peers: pulumi.Input<AccessPeer[]>,
 ): pulumi.Input<AccessPeer[]> {
-  return checkWhenKnown(problems, requireEntries(property, peers), (found, known) => {
-    for (const [index, { namespace, range }] of known.entries()) {
+  return checkWhenKnown(problems, requireEntries(property, peers), (entryProblems, resolved) => {
+    for (const [index, { namespace, range }] of resolved.entries()) {
       if ((namespace === undefined) !== (range === undefined)) continue;
-      const violation = "needs either `namespace` or `range`; give one of the two.";
-      found.addWithoutValue(`${property}[${index}]`, violation);
+      const violation = "must have exactly one of `namespace` and `range`.";
+      const code = range === undefined ? "Required" : "Conflict";
+      entryProblems.addWithoutValue(`${property}[${index}]`, violation, code);
     }
-    return known;
+    return resolved;
   });
 }
 
-/** Peers in Kubernetes' words; without peers, every pod in the network of the cluster. */
+/** Converts peers to NetworkPolicy peers. Undefined selects all pods on the cluster network. */
 export function policyPeers(
   peers: pulumi.Input<readonly AccessPeer[]> | undefined,
 ): pulumi.Input<Peer[]> {
   if (peers === undefined) return [{ namespaceSelector: {} }];
-  return mapInput(peers, (known) =>
-    known.map(({ namespace, range }) =>
+  return mapInput(peers, (resolved) =>
+    resolved.map(({ namespace, range }) =>
       range === undefined ? podsOf(namespace ?? "") : { ipBlock: { cidr: range } },
     ),
   );
 }
 
-/** The machines in these ranges; undefined for all machines. */
+/** Converts CIDR ranges to NetworkPolicy peers. Returns undefined, which matches any address, without ranges. */
 export function machinesIn(
   ranges: pulumi.Input<readonly pulumi.Input<string>[]> | undefined,
 ): pulumi.Input<Peer[]> | undefined {
-  return ranges && mapInput(ranges, (known) => known.map((cidr) => ({ ipBlock: { cidr } })));
+  return ranges && mapInput(ranges, (resolved) => resolved.map((cidr) => ({ ipBlock: { cidr } })));
 }
 
-/** The pods of a namespace, by the label that the API server gives to each. */
+/** Returns a peer that selects all pods of a namespace, by the name label that the API server sets. */
 export function podsOf(namespace: pulumi.Input<string>): Peer {
   return { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } } };
 }

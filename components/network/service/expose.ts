@@ -13,7 +13,7 @@ import {
 import { requireEntries } from "../policy/peers";
 import { checkNodePorts, nodePortViolation } from "./nodePorts";
 
-/** Kind of the external Service, in Kubernetes' words. */
+/** Kubernetes type of the external Service. */
 export const ServiceType = {
   ClusterIP: "ClusterIP",
   NodePort: "NodePort",
@@ -21,56 +21,58 @@ export const ServiceType = {
 } as const;
 export type ServiceType = (typeof ServiceType)[keyof typeof ServiceType];
 
-/** Policies for traffic from outside: to pods on all nodes, or only to those on the node that it reached. */
+/** External traffic policy: route to pods on any node, or only to pods on the node that received the traffic. */
 export const TrafficPolicy = { Cluster: "Cluster", Local: "Local" } as const;
 export type TrafficPolicy = (typeof TrafficPolicy)[keyof typeof TrafficPolicy];
 
-/** Number of Services for the ports. */
+/** How the ports are distributed across Services. */
 export const ServiceLayout = {
   /** One Service with TCP and UDP. */
   Single: "single",
-  /** A Service for TCP and one for UDP, for balancers that refuse both in one. */
+  /** One Service for TCP and one for UDP, for load balancers that don't support mixed protocols. */
   Split: "split",
 } as const;
 export type ServiceLayout = (typeof ServiceLayout)[keyof typeof ServiceLayout];
 
 /** Access to the front-end from outside the cluster. */
 export interface Expose {
-  /** "ClusterIP" (not from outside), "NodePort" or "LoadBalancer". Default: "ClusterIP". */
+  /** Service type: "ClusterIP" (in-cluster only), "NodePort" or "LoadBalancer". Default: "ClusterIP". */
   type?: ServiceType;
   /**
-   * "single", or "split" for a load balancer that refuses UDP and TCP in one Service: then "<name>-udp" has the UDP
-   * port. Both must get the same address, so give `annotations` with which your balancer shares one. Not with
-   * "ClusterIP" only. Default: "single".
+   * "single", or "split" for a load balancer that doesn't support TCP and UDP in one Service. "split" moves the UDP
+   * port to the Service "<name>-udp". Both Services must get the same address, so set your load balancer's IP sharing
+   * `annotations`. "split" requires external access. Default: "single".
    */
   layout?: ServiceLayout;
-  /** Annotations of the external Services, such as a load balancer's own. Default: none. */
+  /** Annotations of the external Services, such as load balancer settings. Default: none. */
   annotations?: Record<string, pulumi.Input<string>>;
-  /** `loadBalancerClass` of the Service. Default: the cluster's own balancer. */
+  /** `loadBalancerClass` of the Service. Requires type "LoadBalancer". Default: the cluster's default load balancer. */
   loadBalancerClass?: pulumi.Input<string>;
-  /** Address ranges in CIDR form that the load balancer lets in. Default: all. */
+  /**
+   * CIDR ranges that the load balancer accepts traffic from. Requires type "LoadBalancer". Default: the ranges in
+   * `access` if both `hypervisorRanges` and `clientRanges` are set, otherwise any source.
+   */
   loadBalancerSourceRanges?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Node port by port name ("oned", "grpc", "fireedge", "oneflow", "onegate", "ssh"), or 0 to have Kubernetes choose
-   * one. The monitoring port is `monitorPort`. Default: chosen by Kubernetes.
+   * Node ports by port name ("oned", "grpc", "fireedge", "oneflow", "onegate", "ssh"). 0 lets Kubernetes assign the
+   * port. For the monitoring port, use `monitorPort`. Default: assigned by Kubernetes.
    */
   nodePorts?: Record<string, number>;
-  /** The cluster's node port range, first to last. Default: "30000-32767". */
+  /** The cluster's node port range, as "first-last". Used to validate node ports. Default: "30000-32767". */
   nodePortRange?: string;
   /**
-   * IP addresses that are routed to the cluster's nodes without the cluster managing them: no loopback, link-local or
-   * multicast addresses. Without a load balancer, the first one is the default wherever the balancer's address would
-   * be. Kubernetes 1.36 deprecates the field of the Service; a load balancer such as MetalLB does the same. Default:
-   * none.
+   * IP addresses that are routed to the nodes but not managed by the cluster. Loopback, link-local and multicast
+   * addresses are rejected. Without a load balancer, the first address takes the place of the load balancer's in all
+   * defaults. Kubernetes 1.36 deprecates this field. A load balancer such as MetalLB replaces it. Default: none.
    */
   externalIPs?: pulumi.Input<string>[];
   /**
-   * Run the pod in the network of its node, for clouds without a load balancer: hypervisors connect to the node itself. Port
-   * 22 must be free there, and open to everybody by the node's sysctl net.ipv4.ip_unprivileged_port_start. Pod Security
-   * admits it only as "privileged", which a namespace that is created here then enforces. Default: false.
+   * Run the pod in its node's network, for clusters without a load balancer. Hypervisors then connect to the node. Port
+   * 22 must be free on the node, and unprivileged (sysctl net.ipv4.ip_unprivileged_port_start). Requires the Pod
+   * Security level "privileged", which is set on a namespace that the component creates. Default: false.
    */
   hostNetwork?: boolean;
-  /** "Cluster", or "Local" to keep the sender's address. Default: Kubernetes' own, "Cluster". */
+  /** "Cluster", or "Local" to preserve the source address. Default: unset, which Kubernetes treats as "Cluster". */
   externalTrafficPolicy?: TrafficPolicy;
 }
 
@@ -79,17 +81,17 @@ export type ExposeSettings = WithDefaults<
   "type" | "annotations" | "nodePorts" | "nodePortRange" | "layout" | "hostNetwork" | "externalIPs"
 >;
 
-/** True if the Service has an address of its own outside the cluster. */
+/** Returns true if the Service has a dedicated external address: a load balancer or an external IP. */
 export function hasOwnAddress({ type, externalIPs }: ExposeSettings): boolean {
   return type === ServiceType.LoadBalancer || externalIPs.length > 0;
 }
 
-/** True if the front-end can be reached from outside the cluster, as far as the arguments say. */
+/** Returns true if the inputs make the front-end reachable from outside the cluster. */
 export function isExternal(expose: ExposeSettings): boolean {
   return hasOwnAddress(expose) || expose.type === ServiceType.NodePort || expose.hostNetwork;
 }
 
-/** Checks how the front-end is exposed and fills in what was left out. */
+/** Validates `expose` and applies defaults. */
 export function resolveExpose(problems: Problems, expose: Expose = {}): ExposeSettings {
   const settings = {
     type: ServiceType.ClusterIP,
@@ -107,21 +109,21 @@ export function resolveExpose(problems: Problems, expose: Expose = {}): ExposeSe
       ),
     }),
   };
-  checkBelongs(problems, settings);
+  checkTypeSpecificInputs(problems, settings);
   checkNodePorts(problems, settings);
-  // 0 leaves the choice to Kubernetes.
-  const chosen = Object.entries(settings.nodePorts).filter(([, port]) => port !== 0);
+  // 0 lets Kubernetes assign the port.
+  const fixedPorts = Object.entries(settings.nodePorts).filter(([, port]) => port !== 0);
   return {
     ...checkFields<ExposeSettings>(problems, "expose", settings, {
       externalIPs: externalIP,
       loadBalancerClass: classRule,
       loadBalancerSourceRanges: cidrRange,
     }),
-    nodePorts: Object.fromEntries(chosen),
+    nodePorts: Object.fromEntries(fixedPorts),
   };
 }
 
-/** Checks that the Service's type can carry the monitoring port unchanged, and fills in the default. */
+/** Validates `monitorPort`, which the Service must expose under the same number, and applies the default. */
 export function resolveMonitorPort(
   problems: Problems,
   port: number | undefined,
@@ -133,41 +135,35 @@ export function resolveMonitorPort(
     monitorPort,
     (value) =>
       portRule(value) ??
-      ownPortRule(value) ??
+      freePortRule(value) ??
       (expose.type === ServiceType.NodePort ? nodePortViolation(value, expose) : undefined),
   );
   return monitorPort;
 }
 
-// The pod's sysctl lets oneadmin open ports from 22 on, where sshd listens.
-const ownPortRule: Rule<number> = (value) => {
-  if (value < 22) return "is a port that oneadmin may not open; choose one from 1024 on.";
+// The pod's sysctl lets oneadmin bind ports from 22 (sshd) upward.
+const freePortRule: Rule<number> = (value) => {
+  if (value < 22) return "is a privileged port that oneadmin can't bind. Use 1024 or higher.";
   const owner = portTable.find(({ number, monitoring }) => number === value && monitoring !== true);
-  return owner && `is the port of "${owner.name}"; choose another one.`;
+  return owner && `is already used by "${owner.name}". Choose another port.`;
 };
 
-function checkBelongs(problems: Problems, expose: ExposeSettings): void {
-  const isBalanced = expose.type === ServiceType.LoadBalancer;
-  const isOutside = expose.type !== ServiceType.ClusterIP || expose.externalIPs.length > 0;
-  // The nodes have one address for both Services, and so have external addresses.
+function checkTypeSpecificInputs(problems: Problems, expose: ExposeSettings): void {
+  const isLoadBalancer = expose.type === ServiceType.LoadBalancer;
+  const hasExternalTraffic = expose.type !== ServiceType.ClusterIP || expose.externalIPs.length > 0;
+  // Both Services share an address only with a load balancer, node addresses or external IPs.
   if (expose.layout === ServiceLayout.Split && !isExternal(expose)) {
-    problems.add(
-      "expose.layout",
-      expose.layout,
-      `gives UDP and TCP an address each with expose.type "${expose.type}", while hypervisors connect to one; leave it out, or use "LoadBalancer".`,
-    );
+    const violation = `gives TCP and UDP separate addresses with expose.type "${expose.type}", but hypervisors use only one. Omit it, or use "LoadBalancer".`;
+    problems.add("expose.layout", expose.layout, violation, "Conflict");
   }
-  for (const [field, fits, types] of [
-    ["loadBalancerClass", isBalanced, '"LoadBalancer"'],
-    ["loadBalancerSourceRanges", isBalanced, '"LoadBalancer"'],
-    ["externalTrafficPolicy", isOutside, '"LoadBalancer" or "NodePort"'],
+  for (const [field, isSupported, types] of [
+    ["loadBalancerClass", isLoadBalancer, '"LoadBalancer"'],
+    ["loadBalancerSourceRanges", isLoadBalancer, '"LoadBalancer"'],
+    ["externalTrafficPolicy", hasExternalTraffic, '"LoadBalancer" or "NodePort"'],
   ] as const) {
-    if (!fits && expose[field] !== undefined) {
-      problems.add(
-        `expose.${field}`,
-        expose[field],
-        `has no effect with expose.type "${expose.type}"; leave it out, or use ${types}.`,
-      );
+    if (!isSupported && expose[field] !== undefined) {
+      const violation = `has no effect with expose.type "${expose.type}". Omit it, or use ${types}.`;
+      problems.add(`expose.${field}`, expose[field], violation, "Conflict");
     }
   }
 }

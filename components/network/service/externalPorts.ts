@@ -5,32 +5,32 @@ import { hasOwnProxy } from "../trustedProxy";
 /** A port of the external Service. */
 export interface ExternalPort extends Port {
   /**
-   * Number of the container port behind it. Not a name: sshd is a sidecar, whose port names are resolved neither by
-   * Services before Kubernetes 1.33 nor by the NetworkPolicy controller of k3s.
+   * Container port number. Port names don't work for sshd, which is a sidecar: neither Services before Kubernetes 1.33
+   * nor the k3s NetworkPolicy controller resolve the port names of sidecars.
    */
   readonly target: number;
-  /** True if its clients speak TLS. */
+  /** True if clients connect with TLS. */
   readonly isSecure: boolean;
 }
 
 /**
- * The ports of the external Service. With TLS each keeps its number and leads to TLS, except OneGate's where hypervisors
- * have the transparent proxy: that forwards what virtual machines say, which is plain HTTP, and TLS has the port beside it.
+ * Lists the ports of the external Service. With TLS, each port keeps its number and targets the TLS proxy. With the
+ * transparent proxy, OneGate's port stays plain HTTP for the VMs, and TLS gets an additional port.
  */
 export function externalPorts(settings: NetworkSettings): ExternalPort[] {
   const listening = listeningPorts(settings);
   const plain = listening.filter(({ secures }) => secures === undefined);
   return plain.flatMap((port) => {
-    const own = { ...port, target: port.number, isSecure: false };
+    const direct = { ...port, target: port.number, isSecure: false };
     const secured = listening.find(({ secures }) => secures === port.name);
-    if (secured === undefined) return [own];
+    if (secured === undefined) return [direct];
     if (!isProxied(port, settings)) return [{ ...port, target: secured.number, isSecure: true }];
-    const beside = { ...secured, target: secured.number, isSecure: true, endpoint: port.endpoint };
-    return [{ ...own, endpoint: undefined }, beside];
+    const tlsPort = { ...secured, target: secured.number, isSecure: true, endpoint: port.endpoint };
+    return [{ ...direct, endpoint: undefined }, tlsPort];
   });
 }
 
-/** The daemons that listen on the pod's loopback only, because their clients connect to TLS instead. */
+/** Lists the daemons that bind only to loopback, because their clients connect through the TLS proxy. */
 export function loopbackDaemons(settings: NetworkSettings): string[] {
   const listening = listeningPorts(settings);
   const secured = new Set(listening.map(({ secures }) => secures));

@@ -2,63 +2,63 @@ import { isIPv4 } from "node:net";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { lookupOptions, type Scope } from "../../kubernetes";
+import { CodedError } from "../../util";
 import { unknownText } from "../../validation";
 
-/** Status of a Service. All fields are missing until the cluster has filled it. */
+/** Status of a Service. All fields are absent until the cluster sets them. */
 interface Status {
   readonly loadBalancer?: {
     readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[];
   };
 }
 
-/** The first IPv4 address that a balancer has, else its first other address or name. */
+/** Returns the load balancer's first IPv4 address or, failing that, its first other address or hostname. */
 export function chosenAddress({ loadBalancer }: Status = {}): string | undefined {
-  const all = (loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
-  return all.find(isIPv4) ?? all[0];
+  const addresses = (loadBalancer?.ingress ?? []).flatMap(
+    ({ ip, hostname }) => ip ?? hostname ?? [],
+  );
+  return addresses.find(isIPv4) ?? addresses[0];
 }
 
-/** The address that a load balancer gave to the Services, which must be one: hypervisors are told a single one. */
+/** Returns the load balancer address of the Services. They must share it, because hypervisors get only one. */
 export function balancerAddress(
   services: readonly k8s.core.v1.Service[],
   scope: Pick<Scope, "name" | "opts">,
 ): pulumi.Output<string> {
   const addresses = services.map((service, index) => {
-    // The balancer may change the address. Pulumi reads a resource anew that the program looks up.
+    // The address may change between updates. Pulumi reads a resource from `.get` again on every run.
     const readName = `${scope.name}${index === 0 ? "" : "-udp"}-address`;
-    const found: pulumi.Output<Status | undefined> = k8s.core.v1.Service.get(
-      readName,
-      service.id,
-      lookupOptions(scope),
-    ).status;
-    return (
-      pulumi
-        .all([found, service.status, service.metadata.name])
-        // Some balancers take the address back while no pod is ready, and then this `up` is to make one ready.
-        .apply(([current, made, name]) => ({
-          name,
-          address: chosenAddress(current) ?? chosenAddress(made),
-        }))
-    );
+    const lookup = k8s.core.v1.Service.get(readName, service.id, lookupOptions(scope));
+    const liveStatus: pulumi.Output<Status | undefined> = lookup.status;
+    // Some load balancers withdraw the address while no pod is ready, so fall back to the address in the state.
+    return pulumi
+      .all([liveStatus, service.status, service.metadata.name])
+      .apply(([live, recorded, name]) => ({
+        name,
+        address: chosenAddress(live) ?? chosenAddress(recorded),
+      }));
   });
-  return pulumi.all(addresses).apply(oneAddress);
+  return pulumi.all(addresses).apply(requireSharedAddress);
 }
 
-function oneAddress(
+function requireSharedAddress(
   addresses: { name: string; address: string | undefined }[],
 ): pulumi.Output<string> {
   const [first, ...others] = addresses;
   const missing = addresses.find(({ address }) => address === undefined);
-  // A Service that is about to become a LoadBalancer has no address yet, and the preview shows its status as it is.
+  // A Service that is changing to type LoadBalancer has no address yet, and a preview shows its current status.
   if (missing !== undefined && pulumi.runtime.isDryRun()) return unknownText();
   if (first?.address === undefined || missing !== undefined) {
-    throw new Error(
-      `expose.type: "LoadBalancer" needs a load balancer, and the Service ${missing?.name ?? ""} got no address from one; install one (MetalLB, kube-vip, a cloud's), or set hostname and monitorAddress and use "NodePort".`,
+    throw new CodedError(
+      "LoadBalancerAddressMissing",
+      `expose.type: "LoadBalancer" requires a load balancer, but none assigned an address to Service ${missing?.name ?? ""}. Install one (MetalLB, kube-vip or your cloud provider's), or use "NodePort" and set \`hostname\` and \`monitorAddress\`.`,
     );
   }
   const other = others.find(({ address }) => address !== first.address);
   if (other !== undefined) {
-    throw new Error(
-      `expose.layout: "split" needs one address for both Services, and ${first.name} has ${first.address}, ${other.name} ${other.address ?? "none"}; ask your load balancer for a shared one in expose.annotations.`,
+    throw new CodedError(
+      "LoadBalancerAddressMismatch",
+      `expose.layout: "split" requires one address for both Services, but ${first.name} has ${first.address} and ${other.name} has ${other.address ?? "none"}. Request a shared address from your load balancer with \`expose.annotations\`.`,
     );
   }
   return pulumi.output(first.address);

@@ -2,76 +2,75 @@ import { portTable } from "../../daemons";
 import { nearestName } from "../../util";
 import type { Problems, Violation } from "../../validation";
 
-/** Node ports as a user gives them, and the cluster's range. */
-interface NodePorts {
+interface NodePortSettings {
   readonly type: string;
   readonly nodePorts: Readonly<Record<string, number>>;
   readonly nodePortRange: string;
 }
 
-/** Checks names, numbers and the range that they must lie in. */
-export function checkNodePorts(problems: Problems, given: NodePorts): void {
-  const { type, nodePorts, nodePortRange } = given;
+/** Validates the names and numbers in `expose.nodePorts`, and `expose.nodePortRange`. */
+export function checkNodePorts(problems: Problems, settings: NodePortSettings): void {
+  const { type, nodePorts, nodePortRange } = settings;
   if (type === "ClusterIP" && Object.keys(nodePorts).length > 0) {
-    problems.add(
-      "expose.nodePorts",
-      nodePorts,
-      'have no effect with expose.type "ClusterIP"; leave them out, or use "NodePort" or "LoadBalancer".',
-    );
+    const violation =
+      'has no effect with expose.type "ClusterIP". Omit it, or use "NodePort" or "LoadBalancer".';
+    problems.add("expose.nodePorts", nodePorts, violation, "Conflict");
   }
   problems.check("expose.nodePortRange", nodePortRange, (range) => {
-    const { first, last } = limits(range);
+    const { first, last } = parseRange(range);
     return /^[0-9]+-[0-9]+$/.test(range) && first >= 1 && first <= last && last <= 65535
       ? undefined
-      : 'is not a range; write first and last port such as "30000-32767".';
+      : 'must be a port range, such as "30000-32767".';
   });
   const taken = new Set<number>();
   for (const [name, port] of Object.entries(nodePorts)) {
-    problems.check(
-      `expose.nodePorts.${name}`,
-      port,
-      (value) =>
-        nameViolation(name, value) ??
-        (value === 0
-          ? undefined
-          : (rangeViolation(value, nodePortRange) ??
-            (taken.has(value) ? "is given twice; choose another node port." : undefined))),
-    );
+    const path = `expose.nodePorts.${name}`;
+    const nameViolation = checkPortName(name, port);
+    const rangeViolation = port === 0 ? undefined : checkPortRange(port, nodePortRange);
+    if (nameViolation) problems.add(path, port, nameViolation, "UnknownProperty");
+    else if (rangeViolation) problems.add(path, port, rangeViolation, "OutOfRange");
+    else if (port !== 0 && taken.has(port)) {
+      problems.add(path, port, "is used twice. Choose another node port.", "Duplicate");
+    }
     taken.add(port);
   }
 }
 
-/** Reason why monitord's port can't be a node port too, as hypervisors need it; undefined if it can. */
-export function nodePortViolation(port: number, given: NodePorts): Violation | undefined {
-  const { nodePorts, nodePortRange } = given;
-  if (rangeViolation(port, nodePortRange) !== undefined) {
-    return `can't be a node port (${nodePortRange}), and hypervisors connect to the port that monitord has; write \`monitorPort: ${Number(nodePortRange.split("-")[0]) + 1124}\`, or use expose.type "LoadBalancer".`;
+/** Checks that `monitorPort` is also a valid node port, because hypervisors connect to monitord's port number. */
+export function nodePortViolation(port: number, settings: NodePortSettings): Violation | undefined {
+  const { nodePorts, nodePortRange } = settings;
+  if (checkPortRange(port, nodePortRange) !== undefined) {
+    return `must be in the node port range (${nodePortRange}), because hypervisors connect to monitord's port number. Set \`monitorPort: ${parseRange(nodePortRange).first + 1124}\`, or use expose.type "LoadBalancer".`;
   }
   const owner = Object.entries(nodePorts).find(([, taken]) => taken === port);
-  return owner && `is given to "${owner[0]}" by expose.nodePorts; choose another one.`;
+  return (
+    owner && `is already assigned to "${owner[0]}" in \`expose.nodePorts\`. Choose another port.`
+  );
 }
 
-function nameViolation(name: string, port: number): Violation | undefined {
+function checkPortName(name: string, port: number): Violation | undefined {
   const names = portTable
     .filter(({ monitoring, secures }) => monitoring !== true && secures === undefined)
     .map((port) => port.name);
   if (names.includes(name)) return undefined;
-  const meant = /^(https?|web|ui|sunstone)$/i.test(name) ? "fireedge" : nearestName(name, names);
-  return meant === undefined
-    ? `is for a port that isn't there; the names are ${names.join(", ")}, and monitoring has monitorPort.`
-    : `is for a port that isn't there; write \`${meant}: ${port}\`.`;
+  const suggestion = /^(https?|web|ui|sunstone)$/i.test(name)
+    ? "fireedge"
+    : nearestName(name, names);
+  return suggestion === undefined
+    ? `is set for an unknown port. Valid names are ${names.join(", ")}. For monitoring, use \`monitorPort\`.`
+    : `is set for an unknown port. Use \`${suggestion}: ${port}\`.`;
 }
 
-function rangeViolation(port: number, range: string): Violation | undefined {
-  const { first, last } = limits(range);
-  // As people number them: 30443 for 443.
-  const near = first + (port % 1000);
+function checkPortRange(port: number, range: string): Violation | undefined {
+  const { first, last } = parseRange(range);
+  // Follows the common convention of 30443 for 443.
+  const example = first + (port % 1000);
   return Number.isInteger(port) && port >= first && port <= last
     ? undefined
-    : `is outside the node port range ${range}; ${near >= first && near <= last ? `write ${near}, or ` : ""}choose a whole number in it.`;
+    : `must be an integer in the node port range ${range}${example >= first && example <= last ? `, such as ${example}` : ""}.`;
 }
 
-function limits(range: string): { first: number; last: number } {
+function parseRange(range: string): { first: number; last: number } {
   const [first = 0, last = 0] = range.split("-").map(Number);
   return { first, last };
 }

@@ -18,8 +18,8 @@ import { ServiceType } from "./expose";
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 
 /**
- * Some load balancers give a Service no address while it has no pod, and the front-end's pod needs the address to
- * start. So another pod stands in until then. It has none of the Service's ports, so nobody is connected to it.
+ * Creates a placeholder endpoint. Some load balancers assign no address to a Service without pods, but the front-end
+ * pod needs that address to start. The placeholder listens on none of the Service's ports, so it serves no clients.
  */
 export function createFirstEndpoint(
   scope: Scope,
@@ -39,12 +39,12 @@ function createPlaceholder(
   acceptsBarePods: boolean,
 ): pulumi.Resource {
   const name = `${scope.name}-first-endpoint`;
-  // The pod isn't needed any more once the Service has an address, so another image doesn't start it again.
+  // The placeholder is done once the Service has an address, so a new image must not recreate it.
   const opts = { ...scope.opts, ignoreChanges: ["spec"] };
   const wait = { ...scope.annotations, "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
   if (!acceptsBarePods) {
     const metadata = { ...autonamedMetadata(scope), annotations: wait };
-    const spec = firstEndpointJob(scope, runtime, settings);
+    const spec = buildJobSpec(scope, runtime, settings);
     return new k8s.batch.v1.Job(name, { metadata, spec }, opts);
   }
   const metadata = objectMetadata(name, scope);
@@ -52,59 +52,58 @@ function createPlaceholder(
     { apiGroups: [""], resources: ["services"], resourceNames: [scope.name], verbs: ["get"] },
     { apiGroups: [""], resources: ["pods"], resourceNames: [name], verbs: ["patch"] },
   ]);
-  // Without the component's label, which the pod gives itself: Pulumi would be in conflict with it about one of its own.
+  // The pod sets the component label on itself. If Pulumi owned that label too, the two would conflict.
   const { "app.kubernetes.io/component": _component, ...labels } = commonLabels(scope);
-  const spec = firstEndpointSpec(name, labels, account, runtime, settings);
-  return new k8s.core.v1.Pod(
-    name,
-    { metadata: { ...metadata, labels, annotations: wait }, spec },
-    opts,
-  );
+  const spec = buildBarePodSpec(name, labels, account, runtime, settings);
+  const args = { metadata: { ...metadata, labels, annotations: wait }, spec };
+  return new k8s.core.v1.Pod(name, args, opts);
 }
 
-/** The labels by which the Service finds one pod, and one of several: when their number changes, this pod stays as it is. */
-function selectorsOf(settings: NetworkSettings): Record<string, string> {
-  const [one, several] = [1, 3].map((replicas) => clientSelector({ ...settings, replicas }));
-  return { ...one, ...several };
+/** Returns the Service's selector labels for any replica count, so that scaling doesn't change the placeholder. */
+function getAllSelectorLabels(settings: NetworkSettings): Record<string, string> {
+  const [single, replicated] = [1, 3].map((replicas) => clientSelector({ ...settings, replicas }));
+  return { ...single, ...replicated };
 }
 
 /**
- * The same by a Job, where the cluster takes no pod without a controller. Its pod has a name that no Role can give a right
- * to, so it has the labels from its start, and ends when the front-end's pod is there.
+ * Builds the placeholder as a Job, for clusters that reject bare pods. A Role can't refer to the generated pod name, so
+ * the pod has the selector labels from the start, and exits once the front-end pod exists.
  */
-function firstEndpointJob(
+function buildJobSpec(
   scope: Scope,
   runtime: Runtime,
   settings: NetworkSettings,
 ): k8s.types.input.batch.v1.JobSpec {
-  const labels = { ...outsideMeshes, ...commonLabels(scope), ...selectorsOf(settings) };
-  const container = {
-    ...containerSpec("first-endpoint", runtime),
-    command: ["/bin/bash", "-euc", 'until getent hosts "$FRONT_END" >/dev/null; do sleep 1; done'],
-    args: [],
-    env: [{ name: "FRONT_END", value: podDnsName(settings) }],
-    resources,
-  };
+  const labels = { ...outsideMeshes, ...commonLabels(scope), ...getAllSelectorLabels(settings) };
+  const loop = 'until getent hosts "$FRONT_END" >/dev/null; do sleep 1; done';
+  const env = [{ name: "FRONT_END", value: podDnsName(settings) }];
   const spec = {
     ...basePodSpec(runtime),
     automountServiceAccountToken: false,
     restartPolicy: "OnFailure",
-    containers: limited(runtime, [container]),
+    containers: buildContainers(runtime, loop, env),
   };
   return { template: { metadata: { labels, ...annotationsOf(scope) }, spec } };
 }
 
-const resources = { requests: { cpu: "10m", memory: "16Mi" } };
+function buildContainers(runtime: Runtime, script: string, env: k8s.types.input.core.v1.EnvVar[]) {
+  const command = ["/bin/bash", "-euc", script];
+  const resources = { requests: { cpu: "10m", memory: "16Mi" } };
+  const container = containerSpec("first-endpoint", runtime);
+  return limited(runtime, [{ ...container, command, args: [], env, resources }]);
+}
 
-// The pod gives itself the labels by which the Service finds the front-end's, if the Service has no address.
-function firstEndpointSpec(
+// If the Service has no address, the pod adds the Service's selector labels to itself.
+function buildBarePodSpec(
   name: string,
   labels: object,
   serviceAccountName: pulumi.Input<string>,
   runtime: Runtime,
   settings: NetworkSettings,
 ): PodSpec {
-  const missing = Object.entries(selectorsOf(settings)).filter(([key]) => !(key in labels));
+  const missing = Object.entries(getAllSelectorLabels(settings)).filter(
+    ([key]) => !(key in labels),
+  );
   const env = [
     { name: "POD", value: name },
     { name: "SERVICE", value: settings.name },
@@ -116,21 +115,13 @@ function firstEndpointSpec(
     ...basePodSpec(runtime),
     serviceAccountName,
     restartPolicy: "OnFailure",
-    containers: limited(runtime, [
-      {
-        ...containerSpec("first-endpoint", runtime),
-        command: ["/bin/bash", "-euc", script],
-        args: [],
-        env,
-        resources,
-      },
-    ]),
+    containers: buildContainers(runtime, labelScript, env),
   };
 }
 
-// No role of the image, so that an older image has it too. An access policy may keep a pod with these labels from the API
-// server, so the last change of them is only tried: a pod that has ended is no endpoint.
-const script = `
+// An inline script rather than an entrypoint command, so that it works with older images. A NetworkPolicy may block the
+// labeled pod from the API server, so removing the labels is best effort: a finished pod isn't an endpoint anyway.
+const labelScript = `
 trap 'exit 0' TERM
 account=/var/run/secrets/kubernetes.io/serviceaccount
 ask() {

@@ -20,22 +20,22 @@ import { lostUdp, nodeSshWarnings, takesPortsAnew } from "./warnings";
 type ServiceSpec = k8s.types.input.core.v1.ServiceSpec;
 type ServicePort = k8s.types.input.core.v1.ServicePort;
 
-/** Spec of the external Service, with all ports or those of one protocol. */
+/** Builds the spec of the external Service, with all ports or only those of one protocol. */
 export function externalServiceSpec(settings: NetworkSettings, protocol?: Protocol): ServiceSpec {
   const { expose } = settings;
   const { loadBalancerClass, loadBalancerSourceRanges, externalTrafficPolicy } = expose;
-  const isClosed = trustedLogin(settings) !== undefined && hasOwnProxy(settings);
+  const isProxyOnly = trustedLogin(settings) !== undefined && hasOwnProxy(settings);
   const ports = externalPorts(settings)
     .filter((port) => protocol === undefined || port.protocol === protocol)
-    .filter(({ daemon }) => daemon !== "fireedge" || !isClosed);
+    .filter(({ daemon }) => daemon !== "fireedge" || !isProxyOnly);
   return {
     type: expose.type,
-    // Otherwise one daemon that isn't ready would close the ports of all: each port depends only on its own.
+    // Otherwise one unready daemon would take down the ports of all the others.
     publishNotReadyAddresses: true,
     selector: clientSelector(settings),
     ports: ports.map((port) => ({
-      ...servicePort(port, port.target),
-      nodePort: nodePort(port, expose),
+      ...toServicePort(port, port.target),
+      nodePort: getNodePort(port, expose),
     })),
     externalIPs: nonEmpty(expose.externalIPs),
     loadBalancerClass,
@@ -44,7 +44,7 @@ export function externalServiceSpec(settings: NetworkSettings, protocol?: Protoc
   };
 }
 
-/** Creates the Service that gives the pod its DNS name, ready or not: hosts and replicas must find it while it starts. */
+/** Creates the Service that provides the pods' DNS names. Hosts and replicas must resolve unready pods too. */
 export function createHeadlessService(
   scope: Scope,
   settings: NetworkSettings,
@@ -54,19 +54,19 @@ export function createHeadlessService(
     clusterIP: "None",
     publishNotReadyAddresses: true,
     selector: selectorLabels(settings),
-    ports: listeningPorts(settings).map((port) => servicePort(port, port.number)),
+    ports: listeningPorts(settings).map((port) => toServicePort(port, port.number)),
   };
   return new k8s.core.v1.Service(name, { metadata: objectMetadata(name, scope), spec }, scope.opts);
 }
 
-/** Creates the external Services; their status holds the balancer's address. */
+/** Creates the external Services. Their status holds the load balancer's address. */
 export function createServices(scope: Scope, settings: NetworkSettings): k8s.core.v1.Service[] {
   const { name, opts } = scope;
   const { expose } = settings;
   const annotations = {
     ...objectAnnotations(scope),
     ...expose.annotations,
-    // The pod's configuration needs the balancer's address, so the Service can't wait for the pod's endpoints.
+    // The pod's configuration needs the load balancer's address, so the Service can't wait for endpoints.
     ...(expose.type === ServiceType.LoadBalancer && {
       "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress[0]}",
     }),
@@ -74,24 +74,24 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   const protocols =
     expose.layout === ServiceLayout.Single ? [undefined] : (["TCP", "UDP"] as const);
   const services = protocols.map((protocol) => {
-    const isSecond = protocol === "UDP";
-    const service = isSecond ? `${name}-udp` : name;
+    const isUdp = protocol === "UDP";
+    const service = isUdp ? `${name}-udp` : name;
     const metadata = { ...objectMetadata(service, scope), annotations };
     const spec = externalServiceSpec(settings, protocol);
-    const hooks = isSecond ? opts.hooks : { ...opts.hooks, ...nodeSshHook(settings) };
+    const hooks = isUdp ? opts.hooks : { ...opts.hooks, ...createNodeSshHook(settings) };
     return new k8s.core.v1.Service(service, { metadata, spec }, { ...opts, hooks });
   });
   for (const { spec } of services) {
-    pulumi.all([spec, annotations]).apply(([{ ports }, known]) => {
-      const warning = lostUdp(expose, known, ports);
+    pulumi.all([spec, annotations]).apply(([{ ports }, resolved]) => {
+      const warning = lostUdp(expose, resolved, ports);
       if (warning !== undefined) void pulumi.log.warn(warning);
     });
   }
   return services;
 }
 
-// This warning comes only once, since most load balancers have addresses of their own.
-function nodeSshHook({ name, expose }: NetworkSettings): pulumi.ResourceHookBinding {
+// Warns only when the Service is created or gets new addresses, because most load balancers don't use node addresses.
+function createNodeSshHook({ name, expose }: NetworkSettings): pulumi.ResourceHookBinding {
   const warnings = nodeSshWarnings(expose);
   if (warnings.length === 0) return {};
   return beforeChange(`${name}-warns-of-ssh`, (inputs) => {
@@ -99,11 +99,11 @@ function nodeSshHook({ name, expose }: NetworkSettings): pulumi.ResourceHookBind
   });
 }
 
-function servicePort({ name, number, protocol }: Port, targetPort: number): ServicePort {
+function toServicePort({ name, number, protocol }: Port, targetPort: number): ServicePort {
   return { name, port: number, targetPort, protocol };
 }
 
-function nodePort(port: Port, { type, nodePorts }: ExposeSettings): number | undefined {
+function getNodePort(port: Port, { type, nodePorts }: ExposeSettings): number | undefined {
   const isMonitoring = port.monitoring === true && type === ServiceType.NodePort;
   return isMonitoring ? port.number : nodePorts[port.name];
 }

@@ -2,31 +2,26 @@ import { portNumber } from "../../daemons";
 import { type Inputs, isSameAt, valueAt } from "../../validation";
 import { type ExposeSettings, ServiceType } from "./expose";
 
-const nodeSshEnds =
-  "so the node's own SSH server can't be reached any more; have that listen on another port before";
+const lockoutHint =
+  "which makes the node's SSH server unreachable. Move that server to another port first";
 
-/** Warnings that port 22 of the Service may cut off SSH to the nodes themselves. */
-export function nodeSshWarnings({
-  annotations,
-  externalIPs,
-  loadBalancerClass,
-  nodePorts,
-  type,
-}: ExposeSettings): string[] {
-  const isNamed = loadBalancerClass !== undefined || Object.keys(annotations).length > 0;
+/** Lists warnings for settings with which the Service's port 22 may cut off SSH access to the nodes. */
+export function nodeSshWarnings(expose: ExposeSettings): string[] {
+  const { annotations, externalIPs, loadBalancerClass, nodePorts, type } = expose;
+  const hasCustomBalancer = loadBalancerClass !== undefined || Object.keys(annotations).length > 0;
   const ssh = portNumber("ssh");
   return [
     type === ServiceType.LoadBalancer &&
-      !isNamed &&
-      `expose.type: "LoadBalancer" takes port ${ssh}. A load balancer that uses the addresses of the nodes, as that of k3s does, takes it from them, ${nodeSshEnds}, or install another load balancer, such as MetalLB.`,
+      !hasCustomBalancer &&
+      `expose.type: "LoadBalancer" uses port ${ssh}. A load balancer that uses node addresses, like the one in k3s, takes over that port, ${lockoutHint}, or install another load balancer, such as MetalLB.`,
     externalIPs.length > 0 &&
-      `expose.externalIPs takes port ${ssh} of these addresses. If one of them is a node's, it takes it from that node, ${nodeSshEnds}, or give an address that no node has.`,
+      `expose.externalIPs uses port ${ssh} of these addresses. If an address belongs to a node, the Service takes over that port, ${lockoutHint}, or use an address that no node has.`,
     nodePorts["ssh"] === ssh &&
-      `expose.nodePorts.ssh: ${ssh} takes that port from every node, ${nodeSshEnds}.`,
+      `expose.nodePorts.ssh: ${ssh} takes over that port on every node, ${lockoutHint}.`,
   ].filter((warning) => warning !== false);
 }
 
-/** True if a Service is created, or is about to take ports of other addresses than before. */
+/** Returns true if a Service is being created, or if its type or external IPs change. */
 export function takesPortsAnew({ oldInputs, newInputs }: Inputs): boolean {
   if (valueAt(oldInputs, ["spec"]) === undefined) return true;
   return ["type", "externalIPs"].some(
@@ -34,54 +29,54 @@ export function takesPortsAnew({ oldInputs, newInputs }: Inputs): boolean {
   );
 }
 
-const awsBalancer = "service.beta.kubernetes.io/aws-load-balancer";
+const awsPrefix = "service.beta.kubernetes.io/aws-load-balancer";
 
-/** A port of a Service as the API server has it. */
-interface GivenPort {
+/** A Service port as the API server returns it. */
+interface LivePort {
   readonly port: number;
   readonly protocol?: string;
   readonly nodePort?: number;
 }
 
 /**
- * Reason why monitoring by UDP doesn't arrive through a load balancer of AWS. Its controller sends UDP and TCP of one
- * port to one node port. The API server gives both the same node port only if the Service is created with them.
+ * Returns a warning if an AWS load balancer would drop UDP monitoring traffic. Its controller sends TCP and UDP of a
+ * port to one node port, but the API server assigns the same node port to both only when it creates the Service.
  */
 export function lostUdp(
   { loadBalancerClass }: Pick<ExposeSettings, "loadBalancerClass">,
   annotations: Readonly<Record<string, string>>,
-  ports: readonly GivenPort[],
+  ports: readonly LivePort[],
 ): string | undefined {
   const isAws =
     loadBalancerClass === "service.k8s.aws/nlb" ||
-    ["external", "nlb-ip"].includes(annotations[`${awsBalancer}-type`] ?? "");
-  const isByAddress =
-    annotations[`${awsBalancer}-nlb-target-type`] === "ip" ||
-    annotations[`${awsBalancer}-type`] === "nlb-ip";
-  if (!isAws || isByAddress) return undefined;
+    ["external", "nlb-ip"].includes(annotations[`${awsPrefix}-type`] ?? "");
+  const hasIpTargets =
+    annotations[`${awsPrefix}-nlb-target-type`] === "ip" ||
+    annotations[`${awsPrefix}-type`] === "nlb-ip";
+  if (!isAws || hasIpTargets) return undefined;
   const udp = ports.find(({ protocol }) => protocol === "UDP");
   const tcp = ports.find(({ port, protocol }) => port === udp?.port && protocol !== "UDP");
   const nodePorts = [tcp?.nodePort, udp?.nodePort];
   if (nodePorts.includes(undefined) || nodePorts[0] === nodePorts[1]) return undefined;
   return (
-    `expose.annotations: monitoring by UDP doesn't arrive, because AWS sends UDP and TCP of port ${String(udp?.port)} to one ` +
-    `node port, and the Service has two (${nodePorts.join(" and ")}); add "${awsBalancer}-nlb-target-type": "ip".`
+    `expose.annotations: UDP monitoring traffic is lost, because AWS sends UDP and TCP of port ${String(udp?.port)} to one ` +
+    `node port, but the Service has two (${nodePorts.join(" and ")}). Add "${awsPrefix}-nlb-target-type": "ip".`
   );
 }
 
 const gkeAddresses = "networking.gke.io/load-balancer-ip-addresses";
 const gkeBackendService = "cloud.google.com/l4-rbs";
-const gkeKinds = ["networking.gke.io/load-balancer-type", "cloud.google.com/load-balancer-type"];
+const gkeTypeKeys = ["networking.gke.io/load-balancer-type", "cloud.google.com/load-balancer-type"];
 
-/** Warning if GKE ignores the address that is reserved for the Service. */
+/** Warns if GKE would ignore the static IP address that is reserved for the Service. */
 export function unreadAddress({
   annotations,
   loadBalancerClass,
 }: Pick<ExposeSettings, "annotations" | "loadBalancerClass">): string[] {
-  const isRead = loadBalancerClass !== undefined || annotations[gkeBackendService] !== undefined;
-  const isInternal = gkeKinds.some((kind) => annotations[kind] !== undefined);
-  if (annotations[gkeAddresses] === undefined || isRead || isInternal) return [];
+  const isHonored = loadBalancerClass !== undefined || annotations[gkeBackendService] !== undefined;
+  const isInternal = gkeTypeKeys.some((key) => annotations[key] !== undefined);
+  if (annotations[gkeAddresses] === undefined || isHonored || isInternal) return [];
   return [
-    `expose.annotations: GKE before 1.37 reads "${gkeAddresses}" only with "${gkeBackendService}": "enabled" beside it, and when the Service is made; add that before the first \`up\`, or replace the Service.`,
+    `expose.annotations: GKE before 1.37 ignores "${gkeAddresses}" unless the Service is created with "${gkeBackendService}": "enabled". Add that annotation before the first \`up\`, or replace the Service.`,
   ];
 }

@@ -5,16 +5,16 @@ import { foreignNamespace } from "../../../../components/kubernetes/namespace";
 const urn =
   "urn:pulumi:dev::cloud::opennebula-kubernetes:index:OpenNebula$kubernetes:apps/v1:StatefulSet::one";
 
-describe("an object that an interrupted update left behind", () => {
+describe("the hint for an object that already exists", () => {
   for (const error of [
     'resource one/one was not successfully created by the Kubernetes API server: statefulsets.apps "one" already exists',
     'services "one" already exists',
   ]) {
-    it(`leads to aliases or adoption: ${error}`, () => {
-      const sentence = adviceOn([error], urn) ?? "";
-      expect(sentence).to.match(/^StatefulSet one exists in the cluster but not in the state/);
-      expect(sentence).to.contain("`aliases`").and.contain("`npx opennebula-kubernetes up`");
-      expect(sentence).not.to.contain("UPSERT");
+    it(`suggests aliases or adoption: ${error}`, () => {
+      const hint = adviceOn([error], urn) ?? "";
+      expect(hint).to.match(/^StatefulSet one exists in the cluster but not in the state/);
+      expect(hint).to.contain("`aliases`").and.contain("`npx opennebula-kubernetes up`");
+      expect(hint).not.to.contain("UPSERT");
     });
   }
 
@@ -23,20 +23,19 @@ describe("an object that an interrupted update left behind", () => {
     'Service "one" is invalid: spec.ports: Duplicate value',
     "the namespace doesn't exist",
   ]) {
-    it(`isn't suspected in another failure: ${error}`, () => {
+    it(`is omitted for another error: ${error}`, () => {
       expect(adviceOn([error], urn)).to.equal(undefined);
     });
   }
 
-  it("is never to be adopted if it is a namespace, which others may live in", () => {
+  it("never suggests adopting a namespace, which other workloads may use", () => {
     const namespace = urn.replace("apps/v1:StatefulSet::one", "core/v1:Namespace::one-namespace");
-    const sentence =
-      adviceOn(['namespaces "team" already exists'], namespace, foreignNamespace) ?? "";
-    expect(sentence).to.contain("set `createNamespace: false` to use it as it is");
-    expect(sentence).not.to.contain("--target");
+    const hint = adviceOn(['namespaces "team" already exists'], namespace, foreignNamespace) ?? "";
+    expect(hint).to.contain("set `createNamespace: false`");
+    expect(hint).not.to.contain("--target");
   });
 
-  it("is found among several failures", () => {
+  it("is returned if any of several errors matches", () => {
     expect(adviceOn(["timed out", 'jobs.batch "one" already exists'], urn)).to.be.a("string");
   });
 });

@@ -20,7 +20,7 @@ describe("the transfer of a new object's fields", () => {
     return patches;
   }
 
-  it("gives them to the manager that the provider uses at its first update", async () => {
+  it("assigns them to the manager that the provider uses for its first update", async () => {
     const [updated] = objectsAt(
       providerRecords["updated by 4.32"].live,
       "metadata",
@@ -36,7 +36,7 @@ describe("the transfer of a new object's fields", () => {
     ]);
   });
 
-  it("leaves objects alone that were applied, that were replaced, or whose provider doesn't apply", async () => {
+  it("skips objects that were applied or replaced, and providers without server-side apply", async () => {
     const old = providerRecords["created by 4.25"];
     const other = { ...live, metadata: { ...objectAt(live, "metadata"), uid: "other" } };
     expect(await transfer(old.live, old.state.outputs)).to.deep.equal([]);

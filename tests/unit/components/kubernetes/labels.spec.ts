@@ -1,38 +1,35 @@
-import { expect } from "chai";
-import { problemsOf } from "../../../support/refusals";
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation, expectProblems, validate } from "../../../support/validation";
 
-const own = ["name", "instance", "component", "version", "part-of", "managed-by"];
-const text = (bytes: number) => "x".repeat(bytes - 1);
+const recommended = ["name", "instance", "component", "version", "part-of", "managed-by"];
+const reserved = [
+  ...recommended.map((key) => `app.kubernetes.io/${key}`),
+  "statefulset.kubernetes.io/pod-name",
+];
 
-itJudges("labels and annotations of the user", (args) => args, {
-  allowed: [{ labels: { ok: "7.4.0" } }, { annotations: { a: text(256 * 1024) } }],
-  refused: [
-    // By these, Services find the pod.
-    ...[
-      ...own.map((word) => `app.kubernetes.io/${word}`),
-      "statefulset.kubernetes.io/pod-name",
-    ].map(
-      (key) => [{ labels: { [key]: "mine" } }, `labels: "${key}" is set by this package`] as const,
-    ),
-    [{ labels: { "a b": "x" } }, 'labels: "a b"'],
-    [{ labels: { team: "cloud team" } }, '"cloud team"'],
-    [{ annotations: { "a b": "any text at all, ä too" } }, 'annotations: "a b"'],
-    [{ expose: { annotations: { "a/b/c": "x" } } }, 'expose.annotations: "a/b/c"'],
-    [{ annotations: { a: text(256 * 1024 + 1) } }, "annotations: has 262145 bytes"],
+/** Returns a value that has `bytes` bytes together with a one-letter key. */
+const fill = (bytes: number) => "x".repeat(bytes - 1);
+
+describeValidation("labels and annotations", (args) => args, {
+  valid: [{ labels: { ok: "7.4.0" } }, { annotations: { a: fill(256 * 1024) } }],
+  invalid: [
+    ...reserved.map((key) => [{ labels: { [key]: "mine" } }, "Invalid", "labels"] as const),
+    [{ labels: { "a b": "x" } }, "Invalid", "labels"],
+    [{ labels: { team: "cloud team" } }, "Invalid", "labels.team"],
+    [{ annotations: { "a b": "any text at all, ä too" } }, "Invalid", "annotations"],
+    [{ expose: { annotations: { "a/b/c": "x" } } }, "Invalid", "expose.annotations"],
+    [{ annotations: { a: fill(256 * 1024 + 1) } }, "OutOfRange", "annotations"],
   ],
 });
 
-describe("annotations of a single object", () => {
-  const own = { annotations: { b: text(150 * 1024) } };
-  for (const [object, args] of Object.entries({
-    expose: { expose: own },
-    ingress: { ingress: own, publicUrl: "https://cloud.example.net" },
+describe("the annotation size limit", () => {
+  const large = { annotations: { b: fill(150 * 1024) } };
+  for (const [input, args] of Object.entries({
+    expose: { expose: large },
+    ingress: { ingress: large, publicUrl: "https://cloud.example.net" },
   })) {
-    it(`count together with those of every object: ${object}`, () => {
-      const told = problemsOf({ annotations: { a: text(150 * 1024) }, ...args });
-      expect(told).to.have.length(1);
-      expect(told[0]).to.match(new RegExp(`^${object}\\.annotations: has \\d+ bytes`));
+    it(`counts ${input}.annotations together with the common annotations`, () => {
+      const problems = validate({ annotations: { a: fill(150 * 1024) }, ...args });
+      expectProblems(problems, ["OutOfRange", `${input}.annotations`]);
     });
   }
 });

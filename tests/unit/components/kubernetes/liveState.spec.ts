@@ -75,7 +75,7 @@ describe("the live state that the component reads", () => {
     expect(await hasTemplates(true, offline)).to.equal(false);
   });
 
-  it("names the default ServiceAccount only if the previous one is gone or it is named already", async () => {
+  it("sets the default ServiceAccount only if the previous one is deleted or the default is already set", async () => {
     const getName = async (serviceAccountName: string) => {
       stub.objects[0] = frontEndOf({ serviceAccountName });
       return noAccount(frontEnd).serviceAccountName;

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { commonLabels } from "../../../../components/kubernetes/metadata";
 import { settingsOf } from "../../../support/podParts";
 
-describe("metadata", () => {
-  it("has Kubernetes' recommended labels, of which none gives way to the user's", () => {
+describe("the common labels", () => {
+  it("include Kubernetes' recommended labels, which user labels can't override", () => {
     const labels = { team: "cloud", "app.kubernetes.io/instance": "other" };
     expect(commonLabels({ ...settingsOf(), labels })).to.deep.equal({
       "app.kubernetes.io/name": "opennebula",

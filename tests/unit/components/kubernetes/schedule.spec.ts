@@ -5,7 +5,7 @@ import { valueOf } from "../../../support/settle";
 
 const [minute, hour, day] = [60, 3600, 86_400];
 
-/** What Kubernetes takes, and the longest time between two that are due. */
+/** Schedules that Kubernetes accepts, with the longest interval between two runs. */
 const schedules: Readonly<Record<string, number | undefined>> = {
   "*/4 * * * *": 4 * minute,
   "3/4 * * * *": 4 * minute,
@@ -38,34 +38,34 @@ itDecides("a schedule", scheduleRule, {
   ],
 });
 
-describe("the longest time between two backups", () => {
+describe("the longest interval between two runs", () => {
   for (const [schedule, seconds] of Object.entries(schedules)) {
-    it(`by ${schedule} is ${seconds ?? "none"}`, () => {
+    it(`of ${schedule} is ${seconds ?? "undefined"}`, () => {
       expect(secondsBetween(schedule)).to.equal(seconds);
     });
   }
 });
 
 describe("the default schedule", () => {
-  const names = Array.from({ length: 50 }, (_, number) => `clouds/one${number}`);
+  const names = Array.from({ length: 50 }, (_, index) => `clouds/one${index}`);
 
   for (const [schedule, minutes, seconds] of [
     ["H/4 * * * *", /^[0-3]-59\/4 \* \* \* \*$/, 4 * minute],
     ["H 3 * * *", /^[1-5]?[0-9] 3 \* \* \*$/, day],
   ] as const) {
-    it(`${schedule} has a minute by the front-end's name`, async () => {
-      const found = await Promise.all(names.map((name) => valueOf(spread(schedule, name))));
-      for (const one of found) expect(one).to.match(minutes);
-      for (const one of [schedule, ...new Set(found)].slice(0, 4)) {
-        expect(secondsBetween(one)).to.equal(seconds);
+    it(`${schedule} gets its minute from a hash of the front-end's name`, async () => {
+      const results = await Promise.all(names.map((name) => valueOf(spread(schedule, name))));
+      for (const result of results) expect(result).to.match(minutes);
+      for (const result of [schedule, ...new Set(results)].slice(0, 4)) {
+        expect(secondsBetween(result)).to.equal(seconds);
       }
-      expect(new Set(found).size).to.be.greaterThan(3);
-      expect(await valueOf(spread(schedule, names[0] ?? ""))).to.equal(found[0]);
+      expect(new Set(results).size).to.be.greaterThan(3);
+      expect(await valueOf(spread(schedule, names[0] ?? ""))).to.equal(results[0]);
     });
   }
 
-  it("gives way to the user's own", () => {
+  it("doesn't affect user-supplied schedules, which can't use H", () => {
     expect(spread("*/4 * * * *", "clouds/one")).to.equal("*/4 * * * *");
-    expect(scheduleRule("H/4 * * * *")).to.contain("is not a schedule");
+    expect(scheduleRule("H/4 * * * *")).to.contain("is not a valid CronJob schedule");
   });
 });

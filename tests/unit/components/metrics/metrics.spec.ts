@@ -1,23 +1,27 @@
 import { expect } from "chai";
 import { dashboard } from "../../../../components/metrics/dashboard";
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
-itJudges("arguments of measurements", (metrics) => ({ metrics }), {
-  refused: [
-    [{ intervalSeconds: 1 }, "metrics.intervalSeconds: 1 is not an interval"],
-    [{ intervalSeconds: 300 }, "metrics.intervalSeconds: 300 is not an interval"],
-    [{ operatorLabels: { release: "prometheus" } }, "set it to true, or leave the labels out."],
-    [{ operator: true, operatorLabels: { "a b": "c" } }, "metrics.operatorLabels"],
-    [{ dashboardLabels: { grafana_dashboard: "a b" } }, "metrics.dashboardLabels"],
-    [{ resources: { requests: { cpu: "much" } } }, "metrics.resources"],
-    [{ alerts: { hostSilentSeconds: 59 } }, "metrics.alerts.hostSilentSeconds: 59 is not a number"],
-    [{ alerts: { datastoreFreePercent: 0 } }, "metrics.alerts.datastoreFreePercent: 0 is not"],
-    [{ alerts: { certificateDays: 1.5 } }, "metrics.alerts.certificateDays: 1.5 is not"],
-    [{ alerts: { leaderChangesPerHour: 101 } }, "metrics.alerts.leaderChangesPerHour: 101 is not"],
+describeValidation("metrics", (metrics) => ({ metrics }), {
+  invalid: [
+    [{ intervalSeconds: 1 }, "Invalid", "metrics.intervalSeconds"],
+    [{ intervalSeconds: 300 }, "Invalid", "metrics.intervalSeconds"],
+    [{ operatorLabels: { release: "prometheus" } }, "Conflict", "metrics.operatorLabels"],
+    [{ operator: true, operatorLabels: { "a b": "c" } }, "Invalid", "metrics.operatorLabels"],
+    [
+      { dashboardLabels: { grafana_dashboard: "a b" } },
+      "Invalid",
+      "metrics.dashboardLabels.grafana_dashboard",
+    ],
+    [{ resources: { requests: { cpu: "much" } } }, "Invalid", "metrics.resources.requests.cpu"],
+    [{ alerts: { hostSilentSeconds: 59 } }, "Invalid", "metrics.alerts.hostSilentSeconds"],
+    [{ alerts: { datastoreFreePercent: 0 } }, "Invalid", "metrics.alerts.datastoreFreePercent"],
+    [{ alerts: { certificateDays: 1.5 } }, "Invalid", "metrics.alerts.certificateDays"],
+    [{ alerts: { leaderChangesPerHour: 101 } }, "Invalid", "metrics.alerts.leaderChangesPerHour"],
   ],
 });
 
-it("two front-ends have two dashboards in Grafana, which takes 40 characters", () => {
+it("the dashboard UID is unique per front-end and within Grafana's 40-character limit", () => {
   const names = [
     "cloud/one",
     "opennebula-production/front-end-1",

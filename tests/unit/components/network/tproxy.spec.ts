@@ -8,104 +8,120 @@ import {
   type TransparentProxy,
 } from "../../../../components/network/tproxy";
 import { Problems } from "../../../../components/validation/problems";
-import { collected } from "../../../support/refusals";
+import { collectProblems, type ExpectedProblem, expectProblems } from "../../../support/validation";
 
-const entry = (servicePort: number, more: Partial<ProxiedService> = {}): ProxiedService => ({
+const entry = (servicePort: number, overrides: Partial<ProxiedService> = {}): ProxiedService => ({
   servicePort,
   remoteAddr: "198.51.100.7",
   remotePort: 80,
-  ...more,
+  ...overrides,
 });
-const resolved = (tproxy?: TransparentProxy) => resolveTransparentProxy(new Problems(), tproxy);
+const resolve = (tproxy?: TransparentProxy) => resolveTransparentProxy(new Problems(), tproxy);
 
-describe("transparent proxy", () => {
-  it("is off by default", () => {
-    expect(resolved()).to.deep.equal({
-      ...{ enabled: false, onegate: true },
-      ...{ entries: [], own: [] },
+describe("the transparent proxy", () => {
+  it("is disabled by default", () => {
+    expect(resolve()).to.deep.equal({
+      enabled: false,
+      onegate: true,
+      entries: [],
+      frontEndPorts: [],
     });
-    expect(proxyEntries(resolved(), "192.0.2.1")).to.deep.equal([]);
+    expect(proxyEntries(resolve(), "192.0.2.1")).to.deep.equal([]);
   });
 
-  it("proxies OneGate first, since the hosts take the first entry of a port", () => {
+  it("lists OneGate first, because hosts use the first entry for a port", () => {
     const networks = ["private", "0"];
     const entries = [entry(8080, { networks }), entry(8081)];
-    expect(proxyEntries(resolved({ enabled: true, entries }), "192.0.2.1")).to.deep.equal([
+    expect(proxyEntries(resolve({ enabled: true, entries }), "192.0.2.1")).to.deep.equal([
       { service_port: 5030, remote_addr: "192.0.2.1", remote_port: 5030 },
       { service_port: 8080, remote_addr: "198.51.100.7", remote_port: 80, networks },
       { service_port: 8081, remote_addr: "198.51.100.7", remote_port: 80 },
     ]);
   });
 
-  it("proxies the API for OneKS, unless an entry leads elsewhere", () => {
+  it("forwards the API for OneKS, unless an entry overrides that port", () => {
     const services = { oneks: { enabled: true } };
-    const entriesOf = (...entries: ProxiedService[]) =>
+    const listEntries = (...entries: ProxiedService[]) =>
       proxyEntries(
         resolveTransparentProxy(new Problems(), { enabled: true, entries }, services),
         "192.0.2.1",
       ).map(({ service_port, remote_addr }) => [service_port, remote_addr]);
-    expect(entriesOf()).to.deep.equal([
+    expect(listEntries()).to.deep.equal([
       [5030, "192.0.2.1"],
       [2633, "192.0.2.1"],
     ]);
-    expect(entriesOf(entry(2633))).to.deep.equal([
+    expect(listEntries(entry(2633))).to.deep.equal([
       [5030, "192.0.2.1"],
       [2633, "198.51.100.7"],
     ]);
   });
 
-  it("leaves OneGate's port to the entries where this OneGate isn't to be proxied", () => {
+  it("leaves OneGate's port to the entries with `onegate: false`", () => {
     const entries = [entry(8080), entry(5030)];
-    const settings = resolved({ enabled: true, onegate: false, entries });
+    const settings = resolve({ enabled: true, onegate: false, entries });
     const ports = proxyEntries(settings, "").map(({ service_port }) => service_port);
     expect(ports).to.deep.equal([8080, 5030]);
     expect(proxiedPorts(settings)).to.deep.equal(ports);
   });
 
-  const on = { enabled: true, entries: [entry(8080)] };
-  const past = { ...on, onegate: false };
-  for (const [endpoint, tproxy, words] of [
-    ["http://169.254.16.9:5030", {}, /which is off; set `tproxy.enabled/],
-    ["http://169.254.16.9:5030", on, undefined],
-    ["http://169.254.16.9:8080/path", on, undefined],
-    ["http://169.254.16.9", on, /^is at port 80 .* takes 5030, 8080; give/],
-    ["https://169.254.16.9", on, /^is at port 443 of the/],
-    ["http://192.0.2.1:5030", on, /^bypasses .*set `tproxy.onegate: false`/],
-    ["http://192.0.2.1:5030", past, undefined],
+  const enabled = { enabled: true, entries: [entry(8080)] };
+  const withoutOnegate = { ...enabled, onegate: false };
+  for (const [endpoint, tproxy, pattern] of [
+    ["http://169.254.16.9:5030", {}, /which is disabled\. Set `tproxy.enabled/],
+    ["http://169.254.16.9:5030", enabled, undefined],
+    ["http://169.254.16.9:8080/path", enabled, undefined],
+    ["http://169.254.16.9", enabled, /port 80 .* only 5030, 8080\./],
+    ["https://169.254.16.9", enabled, /port 443 of the/],
+    ["http://192.0.2.1:5030", enabled, /^bypasses .*set `tproxy.onegate: false`/],
+    ["http://192.0.2.1:5030", withoutOnegate, undefined],
     ["http://192.0.2.1:5030", {}, undefined],
-    ["192.0.2.1:5030", on, /^is not an http or https URL/],
+    ["192.0.2.1:5030", enabled, /https? URL/i],
   ] as const) {
-    it(`${words === undefined ? "agrees with" : "contradicts"} ${endpoint} in ${JSON.stringify(tproxy)}`, () => {
-      const told = onegateEndpointRule(resolved(tproxy))(endpoint);
-      if (words === undefined) expect(told).to.equal(undefined);
-      else expect(told).to.match(words);
+    it(`${pattern === undefined ? "accepts" : "rejects"} onegateEndpoint ${endpoint} with ${JSON.stringify(tproxy)}`, () => {
+      const violation = onegateEndpointRule(resolve(tproxy))(endpoint);
+      if (pattern === undefined) expect(violation).to.equal(undefined);
+      else expect(violation).to.match(pattern);
     });
   }
 
   const bad = { servicePort: 0, remoteAddr: "fd00::1", remotePort: 70000, networks: ["a/b"] };
-  const refused: readonly (readonly [what: string, TransparentProxy, ...told: string[]])[] = [
-    ["OneGate's port a second time", { entries: [entry(5030)] }, "[0].servicePort: 5030 is taken"],
+  const invalid: readonly (readonly [title: string, TransparentProxy, ...ExpectedProblem[]])[] = [
     [
-      "a service port that is given twice",
+      "an entry for OneGate's port",
+      { entries: [entry(5030)] },
+      ["Duplicate", "tproxy.entries[0].servicePort"],
+    ],
+    [
+      "a duplicate service port",
       { entries: [entry(80), entry(81), entry(80), entry(80)] },
-      "[2].servicePort: 80 is taken by an earlier entry",
-      "[3].servicePort: ",
+      ["Duplicate", "tproxy.entries[2].servicePort"],
+      ["Duplicate", "tproxy.entries[3].servicePort"],
     ],
     [
-      "ports, addresses and networks that are none",
+      "invalid ports, addresses and networks",
       { entries: [bad] },
-      ...["[0].servicePort: ", "[0].remoteAddr: ", "[0].remotePort: ", "[0].networks[0]: "],
+      ...["servicePort", "remotePort", "networks[0]", "remoteAddr"].map(
+        (field) => ["Invalid", `tproxy.entries[0].${field}`] as const,
+      ),
     ],
-    ["an address that is a URL", { onegateRemoteAddr: "http://one" }, ".onegateRemoteAddr: "],
-    ["entries while it is off", { enabled: false, entries: [entry(80)] }, "1 entries have no ef"],
+    [
+      "a URL as an address",
+      { onegateRemoteAddr: "http://one" },
+      ["Invalid", "tproxy.onegateRemoteAddr"],
+    ],
+    [
+      "entries while it is disabled",
+      { enabled: false, entries: [entry(80)] },
+      ["Conflict", "tproxy.entries"],
+    ],
   ];
-  for (const [what, tproxy, ...told] of refused) {
-    it(`refuses ${what}`, () => {
-      const problems = collected((all) =>
-        resolveTransparentProxy(all, { enabled: true, ...tproxy }),
+  for (const [title, tproxy, ...expected] of invalid) {
+    it(`rejects ${title}`, () => {
+      const args = { enabled: true, ...tproxy };
+      expectProblems(
+        collectProblems((problems) => resolveTransparentProxy(problems, args)),
+        ...expected,
       );
-      expect(problems).to.have.length(told.length);
-      for (const words of told) expect(problems.join("\n")).to.contain(words);
     });
   }
 });

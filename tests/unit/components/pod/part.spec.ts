@@ -1,22 +1,22 @@
 import { expect } from "chai";
 import { joinedContainerParts } from "../../../../components/pod/part";
 
-describe("what several features give to one container", () => {
+describe("merging container parts", () => {
   const probe = { exec: { command: ["true"] } };
 
-  it("is all there, in their order", () => {
+  it("keeps all additions, in order", () => {
     const env = [{ name: "A" }, { name: "B" }];
     const parts = [
       { env: [{ name: "A" }] },
       undefined,
       { env: [{ name: "B" }], livenessProbe: probe },
     ];
-    const joined = joinedContainerParts(parts);
-    expect(joined).to.deep.equal({ env, volumeMounts: [], livenessProbe: probe });
+    const merged = joinedContainerParts(parts);
+    expect(merged).to.deep.equal({ env, volumeMounts: [], livenessProbe: probe });
   });
 
-  it("can't be the same probe twice", () => {
+  it("throws if two parts set the same probe", () => {
     const parts = [{ readinessProbe: probe }, { readinessProbe: probe }];
-    expect(() => joinedContainerParts(parts)).to.throw("Two features give the pod readinessProbe");
+    expect(() => joinedContainerParts(parts)).to.throw("readinessProbe");
   });
 });

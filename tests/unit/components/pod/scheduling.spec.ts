@@ -1,9 +1,9 @@
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
 const exists = { key: "cloud", operator: "Exists" };
 
-itJudges("toleration", (toleration) => ({ scheduling: { tolerations: [toleration] } }), {
-  allowed: [
+describeValidation("tolerations", (toleration) => ({ scheduling: { tolerations: [toleration] } }), {
+  valid: [
     exists,
     { operator: "Exists" },
     { key: "", operator: "Exists", value: "" },
@@ -15,31 +15,40 @@ itJudges("toleration", (toleration) => ({ scheduling: { tolerations: [toleration
     { ...exists, effect: "NoExecute", tolerationSeconds: -1 },
     { ...exists, effect: "" },
   ],
-  refused: [
-    [{ key: "cloud", operator: "exists" }, 'operator: "exists" is not an operator'],
-    [{ key: "cloud", operator: "In", value: "a" }, 'operator: "In" is not an operator'],
-    [{ ...exists, value: "a" }, 'scheduling.tolerations[0].value: "a" works only with "Equal"'],
-    [{ value: "a" }, "key: is missing"],
-    [{ operator: "Equal", value: "a" }, "key: is missing"],
-    [{}, "key: is missing"],
-    [{ key: "a b", operator: "Exists" }, 'key: "a b" is not a key'],
-    [{ key: "cloud", value: "a b" }, 'value: "a b" is not a value'],
-    [{ ...exists, effect: "NoRun" }, 'effect: "NoRun" is not an effect'],
-    [{ ...exists, effect: "noschedule" }, 'effect: "noschedule" is not'],
-    [{ ...exists, tolerationSeconds: 60 }, "tolerationSeconds: 60 works only with"],
-    [{ ...exists, effect: "NoExecute", tolerationSeconds: 1.5 }, "1.5 is not a number of seconds"],
+  invalid: [
+    [{ key: "cloud", operator: "exists" }, "Invalid", "scheduling.tolerations[0].operator"],
+    [{ key: "cloud", operator: "In", value: "a" }, "Invalid", "scheduling.tolerations[0].operator"],
+    [{ ...exists, value: "a" }, "Conflict", "scheduling.tolerations[0].value"],
+    [{ value: "a" }, "Required", "scheduling.tolerations[0].key"],
+    [{ operator: "Equal", value: "a" }, "Required", "scheduling.tolerations[0].key"],
+    [{}, "Required", "scheduling.tolerations[0].key"],
+    [{ key: "a b", operator: "Exists" }, "Invalid", "scheduling.tolerations[0].key"],
+    [{ key: "cloud", value: "a b" }, "Invalid", "scheduling.tolerations[0].value"],
+    [{ ...exists, effect: "NoRun" }, "Invalid", "scheduling.tolerations[0].effect"],
+    [{ ...exists, effect: "noschedule" }, "Invalid", "scheduling.tolerations[0].effect"],
+    [
+      { ...exists, tolerationSeconds: 60 },
+      "Invalid",
+      "scheduling.tolerations[0].tolerationSeconds",
+    ],
+    [
+      { ...exists, effect: "NoExecute", tolerationSeconds: 1.5 },
+      "Invalid",
+      "scheduling.tolerations[0].tolerationSeconds",
+    ],
     [
       { ...exists, effect: "NoSchedule", tolerationSeconds: 60 },
-      "tolerationSeconds: 60 works only with",
+      "Invalid",
+      "scheduling.tolerations[0].tolerationSeconds",
     ],
   ],
 });
 
-itJudges("scheduling", (scheduling) => ({ scheduling }), {
-  allowed: [{ nodeSelector: { "topology.kubernetes.io/zone": "a", role: "" } }],
-  refused: [
-    [{ nodeSelector: { "a b": "x" } }, 'scheduling.nodeSelector: "a b"'],
-    [{ nodeSelector: { zone: "a/b" } }, 'scheduling.nodeSelector.zone: "a/b"'],
-    [{ priorityClassName: "High" }, 'scheduling.priorityClassName: "High"'],
+describeValidation("scheduling", (scheduling) => ({ scheduling }), {
+  valid: [{ nodeSelector: { "topology.kubernetes.io/zone": "a", role: "" } }],
+  invalid: [
+    [{ nodeSelector: { "a b": "x" } }, "Invalid", "scheduling.nodeSelector"],
+    [{ nodeSelector: { zone: "a/b" } }, "Invalid", "scheduling.nodeSelector.zone"],
+    [{ priorityClassName: "High" }, "Invalid", "scheduling.priorityClassName"],
   ],
 });

@@ -6,15 +6,15 @@ import { clusterForEach } from "../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../support/declaredStack";
 import { frontEndIn, runGuard } from "../../../support/liveFrontEnd";
 
-const claimOf = (storage = "20Gi", spec = {}) => ({
+const buildClaim = (storage = "20Gi", spec = {}) => ({
   ...objectOf("PersistentVolumeClaim", "data-one-0"),
   spec: { storageClassName: "fast", resources: { requests: { storage } }, ...spec },
 });
-const classOf = (name: string, fields = {}) => ({
+const buildStorageClass = (name: string, fields = {}) => ({
   ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name } },
   ...fields,
 });
-const volumeOf = (spec: object, annotations = {}) => ({
+const buildVolume = (spec: object, annotations = {}) => ({
   ...{ apiVersion: "v1", kind: "PersistentVolume" },
   metadata: { name: "pv-1", annotations },
   spec: { ...spec },
@@ -27,21 +27,21 @@ describe("checks of a PVC against the cluster", () => {
 
   it("reject an expansion that the StorageClass doesn't allow, and warn in the preview", async () => {
     const expand = (size: string, preview = false) =>
-      runGuard(() => checkExpansion(frontEnd, claimOf(size)), { preview });
-    stub.objects.push(claimOf(), classOf("fast"));
+      runGuard(() => checkExpansion(frontEnd, buildClaim(size)), { preview });
+    stub.objects.push(buildClaim(), buildStorageClass("fast"));
     const { error } = await expand("40Gi");
     expect(error).to.contain("can't be expanded from 20Gi to 40Gi");
     expect(await expand("40Gi", true)).to.deep.equal({ error: "", warnings: [error] });
     expect(await expand("20480Mi")).to.deep.equal(passed);
-    stub.objects[1] = classOf("fast", { allowVolumeExpansion: true });
+    stub.objects[1] = buildStorageClass("fast", { allowVolumeExpansion: true });
     expect(await expand("40Gi")).to.deep.equal(passed);
   });
 
   const create = (preview = false) =>
-    runGuard(() => checkNewClaim(frontEnd, claimOf(), 0), { preview });
+    runGuard(() => checkNewClaim(frontEnd, buildClaim(), 0), { preview });
 
   it("reject a missing StorageClass only in an update that would stop a running front-end", async () => {
-    stub.objects.push(classOf("standard"));
+    stub.objects.push(buildStorageClass("standard"));
     const { error, warnings } = await create();
     expect(error).to.equal("");
     expect(warnings.join()).to.contain("no StorageClass fast (available: standard)");
@@ -51,7 +51,11 @@ describe("checks of a PVC against the cluster", () => {
   });
 
   it("accept an existing class, static volume or PVC", async () => {
-    for (const object of [classOf("fast"), volumeOf({ storageClassName: "fast" }), claimOf()]) {
+    for (const object of [
+      buildStorageClass("fast"),
+      buildVolume({ storageClassName: "fast" }),
+      buildClaim(),
+    ]) {
       stub.objects.splice(0, 2, frontEndOf(), object);
       expect(await create()).to.deep.equal(passed);
     }
@@ -60,8 +64,8 @@ describe("checks of a PVC against the cluster", () => {
   it("warn if a retained volume has the data of a previous PVC", async () => {
     const claimRef = { name: "data-one-0", namespace: "one", uid: "old" };
     stub.objects.push(
-      classOf("fast"),
-      volumeOf({ claimRef, persistentVolumeReclaimPolicy: "Retain" }),
+      buildStorageClass("fast"),
+      buildVolume({ claimRef, persistentVolumeReclaimPolicy: "Retain" }),
     );
     expect((await create()).warnings.join()).to.contain("kubectl patch pv pv-1");
   });
@@ -70,7 +74,7 @@ describe("checks of a PVC against the cluster", () => {
 describe("the reclaim policy of a volume", () => {
   const stub = clusterForEach();
   const annotation = "opennebula-kubernetes/previous-reclaim-policy";
-  const bound = claimOf("20Gi", { volumeName: "pv-1" });
+  const bound = buildClaim("20Gi", { volumeName: "pv-1" });
   const apply = async (retain: boolean, preview = false) => {
     const name = pulumi.output("data-one-0");
     const scope = {
@@ -88,28 +92,28 @@ describe("the reclaim policy of a volume", () => {
   });
 
   it("becomes Retain in an update, but not in a preview", async () => {
-    stub.objects.push(bound, volumeOf({ persistentVolumeReclaimPolicy: "Delete" }));
+    stub.objects.push(bound, buildVolume({ persistentVolumeReclaimPolicy: "Delete" }));
     expect(await apply(true, true)).to.deep.equal({ error: "", warnings: [], patches: [] });
     expect((await apply(true)).patches).to.deep.equal([patchTo("Retain", "Delete")]);
   });
 
   it("is reverted with `retain: false` only if the component had changed it", async () => {
     const spec = { persistentVolumeReclaimPolicy: "Retain" };
-    stub.objects.push(bound, volumeOf(spec));
+    stub.objects.push(bound, buildVolume(spec));
     expect((await apply(false)).patches).to.deep.equal([]);
-    stub.objects[1] = volumeOf(spec, { [annotation]: "Delete" });
+    stub.objects[1] = buildVolume(spec, { [annotation]: "Delete" });
     expect((await apply(false)).patches).to.deep.equal([patchTo("Delete", null)]);
   });
 
   it("causes a warning in the preview if the user may not set it and the class doesn't", async () => {
     stub.denies = () => true;
     expect((await apply(true, true)).warnings.join()).to.contain("`reclaimPolicy: Retain`");
-    stub.objects.push(bound, classOf("fast", { reclaimPolicy: "Retain" }));
+    stub.objects.push(bound, buildStorageClass("fast", { reclaimPolicy: "Retain" }));
     expect((await apply(true, true)).warnings).to.deep.equal([]);
   });
 
   it("causes a warning if the patch fails or the PVC is still unbound", async () => {
-    stub.objects.push(claimOf());
+    stub.objects.push(buildClaim());
     expect((await apply(true)).warnings.join()).to.contain("has no volume yet");
     stub.objects[0] = bound;
     stub.refuses = (request) =>

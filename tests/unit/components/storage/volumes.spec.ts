@@ -1,22 +1,19 @@
-import { itJudges } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
-const hasNoEffect = (volume: string): string =>
-  `${volume}.storageClass: has no effect on the claim that ${volume}.existingClaim names; leave one`;
-
-itJudges("data volume", (storage) => ({ storage }), {
-  refused: [
-    [{ size: "big" }, 'storage.size: "big" is not'],
-    [{ storageClass: "a b" }, 'storage.storageClass: "a b" is not the name of a Kubernetes object'],
-    [{ existingClaim: "Kept" }, 'storage.existingClaim: "Kept" is not the name'],
-    [{ existingClaim: "kept", storageClass: "fast" }, hasNoEffect("storage")],
+describeValidation("storage", (storage) => ({ storage }), {
+  invalid: [
+    [{ size: "big" }, "Invalid", "storage.size"],
+    [{ storageClass: "a b" }, "Invalid", "storage.storageClass"],
+    [{ existingClaim: "Kept" }, "Invalid", "storage.existingClaim"],
+    [{ existingClaim: "kept", storageClass: "fast" }, "Conflict", "storage.storageClass"],
   ],
 });
 
-itJudges("volume of the datastores", (datastores) => ({ storage: { datastores } }), {
-  refused: [
-    [{ size: "much" }, 'storage.datastores.size: "much" is not'],
-    [{ storageClass: "a b" }, 'storage.datastores.storageClass: "a b" is not the name'],
-    [{ existingClaim: "Kept" }, 'storage.datastores.existingClaim: "Kept" is not the name'],
-    [{ existingClaim: "kept", storageClass: "nfs" }, hasNoEffect("storage.datastores")],
+describeValidation("storage.datastores", (datastores) => ({ storage: { datastores } }), {
+  invalid: [
+    [{ size: "much" }, "Invalid", "storage.datastores.size"],
+    [{ storageClass: "a b" }, "Invalid", "storage.datastores.storageClass"],
+    [{ existingClaim: "Kept" }, "Invalid", "storage.datastores.existingClaim"],
+    [{ existingClaim: "kept", storageClass: "nfs" }, "Conflict", "storage.datastores.storageClass"],
   ],
 });

@@ -1,9 +1,10 @@
 import { publicUrlRule } from "../../../../components/sunstone/publicUrl";
-import { itDecides, itJudges } from "../../../support/ruleTable";
+import { itDecides } from "../../../support/ruleTable";
+import { describeValidation } from "../../../support/validation";
 
 const publicUrl = "https://cloud.example.net";
 
-itDecides("the address of Sunstone", publicUrlRule({}), {
+itDecides("publicUrl", publicUrlRule({}), {
   allowed: [publicUrl, "https://cloud.example.net/", "http://cloud:8080"],
   refused: [
     ...["", "cloud.example.net", "ftp://cloud", "https://192.0.2.1", "https://[fd00::1]"],
@@ -11,34 +12,28 @@ itDecides("the address of Sunstone", publicUrlRule({}), {
   ],
 });
 
-itDecides("the address of Sunstone with TLS", publicUrlRule({ tls: {} }), {
+itDecides("publicUrl with TLS", publicUrlRule({ tls: {} }), {
   allowed: [publicUrl],
   refused: ["http://cloud.example.net"],
 });
 
-itJudges("what leads to Sunstone", (args) => args, {
-  refused: [
-    [{ ingress: {} }, "ingress: needs a public name; write `publicUrl"],
-    [{ gateway: { name: "public" } }, "gateway: needs a public name; write `publicUrl"],
-    [
-      { publicUrl: "http://a", ingress: { tlsSecret: "a" } },
-      'publicUrl: "http://a" begins with http',
-    ],
+describeValidation("publicUrl", (args) => args, {
+  invalid: [
+    [{ ingress: {} }, "Required", "ingress"],
+    [{ gateway: { name: "public" } }, "Required", "gateway"],
+    [{ publicUrl: "http://a", ingress: { tlsSecret: "a" } }, "Invalid", "publicUrl"],
   ],
 });
 
-itJudges("what leads to Sunstone at its name", (args) => ({ publicUrl, ...args }), {
-  refused: [
-    [{ ingress: {}, gateway: { name: "a" } }, "gateway: can't be used with `ingress`; "],
-    [{ ingress: { className: "A" } }, 'ingress.className: "A" is not the name of'],
-    [{ ingress: { tlsSecret: "A" } }, 'ingress.tlsSecret: "A" is not the name of'],
-    [{ ingress: { annotations: { "a b": "" } } }, 'ingress.annotations: "a b" is not'],
-    [{ ingress: { issuer: { name: "a", kind: "b" } } }, 'ingress.issuer.kind: "b" is'],
-    [
-      { ingress: { tlsSecret: "a", issuer: { name: "a" } } },
-      "issuer: can't be used with `ingress.tlsSecre",
-    ],
-    [{ gateway: { name: "A" } }, 'gateway.name: "A" is not the name of'],
-    [{ services: { fireedge: { enabled: false } } }, "services.fireedge.enabled: false"],
+describeValidation("ingress and gateway", (args) => ({ publicUrl, ...args }), {
+  invalid: [
+    [{ ingress: {}, gateway: { name: "a" } }, "Conflict", "gateway"],
+    [{ ingress: { className: "A" } }, "Invalid", "ingress.className"],
+    [{ ingress: { tlsSecret: "A" } }, "Invalid", "ingress.tlsSecret"],
+    [{ ingress: { annotations: { "a b": "" } } }, "Invalid", "ingress.annotations"],
+    [{ ingress: { issuer: { name: "a", kind: "b" } } }, "Invalid", "ingress.issuer.kind"],
+    [{ ingress: { tlsSecret: "a", issuer: { name: "a" } } }, "Conflict", "ingress.issuer"],
+    [{ gateway: { name: "A" } }, "Invalid", "gateway.name"],
+    [{ services: { fireedge: { enabled: false } } }, "Conflict", "services.fireedge.enabled"],
   ],
 });

@@ -8,8 +8,8 @@ import {
 const host = "cloud.example.net";
 const issuer = { name: "letsencrypt", kind: "ClusterIssuer", group: "cert-manager.io" };
 
-describe("the Ingress of Sunstone", () => {
-  it("leads /fireedge and the root to FireEdge, and nothing else", () => {
+describe("the Sunstone Ingress", () => {
+  it("routes only /fireedge and the root path to FireEdge", () => {
     const { rules } = ingressSpec("one", host, true, { annotations: {} });
     const backend = { service: { name: "one-fireedge", port: { name: "fireedge" } } };
     const paths = [
@@ -19,22 +19,22 @@ describe("the Ingress of Sunstone", () => {
     expect(rules).to.deep.equal([{ host, http: { paths } }]);
   });
 
-  it("has the certificate that is given, one that is made, or the controller's own", () => {
-    const tlsOf = (more: object, isEncrypted = true) =>
-      ingressSpec("one", host, isEncrypted, { annotations: {}, ...more }).tls;
-    expect(tlsOf({ tlsSecret: "a" })).to.deep.equal([{ hosts: [host], secretName: "a" }]);
-    expect(tlsOf({ issuer })).to.deep.equal([{ hosts: [host], secretName: "one-ingress-tls" }]);
-    expect(tlsOf({})).to.deep.equal([{ hosts: [host], secretName: undefined }]);
-    expect(tlsOf({}, false)).to.equal(undefined);
+  it("uses the user's Secret, the issuer's Secret, or the controller's default certificate", () => {
+    const getTls = (overrides: object, isEncrypted = true) =>
+      ingressSpec("one", host, isEncrypted, { annotations: {}, ...overrides }).tls;
+    expect(getTls({ tlsSecret: "a" })).to.deep.equal([{ hosts: [host], secretName: "a" }]);
+    expect(getTls({ issuer })).to.deep.equal([{ hosts: [host], secretName: "one-ingress-tls" }]);
+    expect(getTls({})).to.deep.equal([{ hosts: [host], secretName: undefined }]);
+    expect(getTls({}, false)).to.equal(undefined);
   });
 
-  it("lets consoles live and uploads through, unless the user says otherwise", () => {
+  it("has overridable annotations for long console sessions and large uploads", () => {
     const timeout = "nginx.ingress.kubernetes.io/proxy-read-timeout";
     const size = "nginx.ingress.kubernetes.io/proxy-body-size";
-    const given = ingressAnnotations("one", "cloud.example.net", {
+    const overridden = ingressAnnotations("one", "cloud.example.net", {
       annotations: { [size]: "20g" },
     });
-    expect(given).to.include({ [timeout]: "3600", [size]: "20g" });
+    expect(overridden).to.include({ [timeout]: "3600", [size]: "20g" });
     expect(ingressAnnotations("one", "cloud.example.net", { annotations: {} })).to.include({
       [size]: "0",
       "nginx.org/client-max-body-size": "0",
@@ -44,25 +44,25 @@ describe("the Ingress of Sunstone", () => {
     });
   });
 
-  it("asks cert-manager by the annotation for the kind of its issuer", () => {
-    const asked = (kind: string, group: string) =>
+  it("has the cert-manager annotation that matches the issuer's kind", () => {
+    const getAnnotations = (kind: string, group: string) =>
       ingressAnnotations("one", "cloud.example.net", {
         annotations: {},
         issuer: { name: "a", kind, group },
       });
-    const [own, cluster] = ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer"];
-    expect(asked("ClusterIssuer", "cert-manager.io")).to.include({ [cluster]: "a" });
-    expect(asked("Issuer", "cert-manager.io")).to.include({ [own]: "a" });
-    expect(asked("Other", "b.c")).to.include({
-      [own]: "a",
+    const [namespaced, cluster] = ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer"];
+    expect(getAnnotations("ClusterIssuer", "cert-manager.io")).to.include({ [cluster]: "a" });
+    expect(getAnnotations("Issuer", "cert-manager.io")).to.include({ [namespaced]: "a" });
+    expect(getAnnotations("Other", "b.c")).to.include({
+      [namespaced]: "a",
       "cert-manager.io/issuer-kind": "Other",
       "cert-manager.io/issuer-group": "b.c",
     });
   });
 });
 
-describe("the route of Sunstone through a Gateway", () => {
-  it("leads the same paths, without a time-out", () => {
+describe("the Sunstone HTTPRoute", () => {
+  it("routes /fireedge and the root path to FireEdge, without a timeout", () => {
     const gateway = { name: "public", namespace: "gateways", sectionName: "https" };
     const spec = routeSpec("one-fireedge", host, gateway);
     expect(spec).to.deep.equal({

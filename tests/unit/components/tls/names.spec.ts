@@ -6,7 +6,7 @@ import type { OpenNebulaArgs } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { valueOf } from "../../../support/settle";
 
-async function namesOf(args: Partial<OpenNebulaArgs>, hostname: string, clientAddress: string) {
+async function getNames(args: Partial<OpenNebulaArgs>, hostname: string, clientAddress: string) {
   const settings = settingsOf({ tls: { selfSigned: {} }, ...args });
   const { dnsNames, ipAddresses } = certificateNames(settings, {
     hostname: pulumi.output(hostname),
@@ -20,7 +20,7 @@ const inCluster = [
   "one-0.one-headless.one.svc.cluster.local",
 ];
 
-describe("where clients find a front-end with TLS", () => {
+describe("the host in the endpoints output with TLS", () => {
   const expose = { type: "LoadBalancer" } as const;
   const certificateSecret = { certificateSecret: "public" };
   const publicUrl = "https://cloud.example.net";
@@ -42,25 +42,25 @@ describe("where clients find a front-end with TLS", () => {
       [{ expose, tls: publicNames, publicUrl }, "cloud.example.net"],
       [{ expose, tls: publicNames, publicUrl, ingress: {} }, "192.0.2.1"],
     ];
-  for (const [args, found, warns = false] of cases) {
-    it(`is ${found} with ${Object.keys(args).join()} (${JSON.stringify(args.tls)})`, async () => {
+  for (const [args, expected, warns = false] of cases) {
+    it(`is ${expected} with ${Object.keys(args).join()} (${JSON.stringify(args.tls)})`, async () => {
       const settings = settingsOf(args);
-      expect(await valueOf(clientName(settings, pulumi.output("192.0.2.1")))).to.equal(found);
+      expect(await valueOf(clientName(settings, pulumi.output("192.0.2.1")))).to.equal(expected);
       expect(unnamedCertificate(settings)).to.have.length(warns ? 1 : 0);
     });
   }
 });
 
-describe("the names of a certificate", () => {
-  it("are those by which clients reach the front-end, and each stands once", async () => {
-    const { dns, ip } = await namesOf({}, "one.example.net", "192.0.2.1");
+describe("the certificate's names", () => {
+  it("include each name that clients connect to, without duplicates", async () => {
+    const { dns, ip } = await getNames({}, "one.example.net", "192.0.2.1");
     expect(dns).to.deep.equal(["one.example.net", ...inCluster, "localhost"]);
     expect(ip).to.deep.equal(["192.0.2.1", "127.0.0.1"]);
   });
 
-  it("are those of every pod with several replicas", async () => {
+  it("cover every pod with several replicas", async () => {
     const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
-    const { dns } = await namesOf(
+    const { dns } = await getNames(
       { replicas: 3, storage },
       "one.example.net",
       "one.one.svc.cluster.local",
@@ -68,26 +68,28 @@ describe("the names of a certificate", () => {
     expect(dns).to.include("*.one-headless.one.svc.cluster.local");
   });
 
-  it("are only the user's own public ones for a public authority", async () => {
-    const public_ = (args: Partial<OpenNebulaArgs>, names: string[] = []) =>
-      namesOf(
+  it("are limited to the user's public names with `publicNames`", async () => {
+    const getPublicNames = (args: Partial<OpenNebulaArgs>, names: string[] = []) =>
+      getNames(
         { tls: { issuer: { name: "letsencrypt" }, publicNames: true, names }, ...args },
         "lb.example.com",
         "lb.example.com",
       );
-    const { dns, ip } = await public_(
+    const { dns, ip } = await getPublicNames(
       { publicUrl: "https://cloud.example.net", hostname: "one.example.net" },
       ["api.example.net"],
     );
     expect(dns).to.deep.equal(["cloud.example.net", "one.example.net", "api.example.net"]);
     expect(ip).to.deep.equal([]);
     for (const hostname of ["auto", "192.0.2.1", "one", "one.one.svc.k8s.example", "one.local"]) {
-      expect((await public_({ hostname }, ["a.example.net"])).dns).to.deep.equal(["a.example.net"]);
+      expect((await getPublicNames({ hostname }, ["a.example.net"])).dns).to.deep.equal([
+        "a.example.net",
+      ]);
     }
   });
 
-  it("have further ones, external addresses and the transparent proxy's", async () => {
-    const { dns, ip } = await namesOf(
+  it("include `tls.names`, external IPs and the transparent proxy's address", async () => {
+    const { dns, ip } = await getNames(
       {
         tls: { selfSigned: {}, names: ["*.example.net", "192.0.2.31", "fd00::1"] },
         expose: { externalIPs: ["192.0.2.10"] },

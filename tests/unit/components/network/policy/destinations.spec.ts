@@ -8,23 +8,26 @@ import { valueOf } from "../../../../support/settle";
 
 const hypervisorRanges = ["198.51.100.0/24"];
 
-/** What the pods may connect to, in a line for each rule: "where: which ports". */
-async function waysOut(access: Access, args: Partial<OpenNebulaArgs> = {}): Promise<string[]> {
+/** Formats each egress rule as "destinations: ports". */
+async function formatEgressRules(
+  access: Access,
+  args: Partial<OpenNebulaArgs> = {},
+): Promise<string[]> {
   const settings = settingsOf({ ...args, access });
   const spec = await valueOf(policySpec(settings, externalServers(settings)));
   return (spec.egress ?? []).map(({ to, ports }) => {
-    const places = to?.map(({ ipBlock, namespaceSelector }) => {
+    const targets = to?.map(({ ipBlock, namespaceSelector }) => {
       const labels = Object.values(namespaceSelector?.matchLabels ?? {});
       return ipBlock?.cidr ?? labels[0] ?? "own pods";
     });
     const numbers = ports?.map(({ port, endPort, protocol }) =>
       [port, ...(endPort === undefined ? [] : ["to", endPort]), protocol].join(" "),
     );
-    return `${places?.join(", ") ?? "everywhere"}: ${numbers?.join(", ") ?? "all ports"}`;
+    return `${targets?.join(", ") ?? "everywhere"}: ${numbers?.join(", ") ?? "all ports"}`;
   });
 }
 
-const always = [
+const requiredRules = [
   "own pods: all ports",
   "everywhere: 53 UDP, 53 TCP, 5353 UDP, 5353 TCP",
   "198.51.100.0/24: 22 TCP, 5900 to 65535 TCP",
@@ -39,58 +42,75 @@ const sftp = {
 };
 const s3 = { bucket: "one-backups", accessKeyId: "id", secretAccessKey: "key" };
 const minio = { ...s3, endpoint: "http://[2001:db8::5]:9000" };
-const several = { replicas: 3, storage: { datastores: { accessMode: "ReadWriteMany" } } } as const;
-const databaseAt = (host: string, port?: number): Partial<OpenNebulaArgs> => ({
+const replicated = {
+  replicas: 3,
+  storage: { datastores: { accessMode: "ReadWriteMany" } },
+} as const;
+const withDatabase = (host: string, port?: number): Partial<OpenNebulaArgs> => ({
   database: { host, existingSecret: "db", ...(port === undefined ? {} : { port }) },
   clusterDomain: "k8s.example",
 });
-const controlled = (...controls: PowerControl[]): Partial<OpenNebulaArgs> => ({
+const withFencing = (...devices: PowerControl[]): Partial<OpenNebulaArgs> => ({
   recovery: {},
-  hypervisors: controls.map((powerControl, index) => ({ name: `kvm${index + 1}`, powerControl })),
+  hypervisors: devices.map((powerControl, index) => ({ name: `kvm${index + 1}`, powerControl })),
 });
 const plug = { ip: "192.0.2.30", plug: "1" };
-const inService = ["everywhere: 3306 TCP", "data: all ports"];
+const serviceRules = ["everywhere: 3306 TCP", "data: all ports"];
 
-describe("where the pods may go", () => {
-  it("is everywhere, unless it is said", async () => {
-    expect(await waysOut({ hypervisorRanges })).to.deep.equal([]);
+describe("the egress rules of the NetworkPolicy", () => {
+  it("are absent without `access.destinations`", async () => {
+    expect(await formatEgressRules({ hypervisorRanges })).to.deep.equal([]);
   });
 
-  it("is every hypervisor's SSH and consoles where no ranges are named", async () => {
-    expect(await waysOut({ destinations: [] })).to.include("everywhere: 22 TCP, 5900 to 65535 TCP");
+  it("allow SSH and consoles at any address without `hypervisorRanges`", async () => {
+    expect(await formatEgressRules({ destinations: [] })).to.include(
+      "everywhere: 22 TCP, 5900 to 65535 TCP",
+    );
   });
 
-  it("is what is declared, beside what a front-end can't do without", async () => {
+  it("allow the declared destinations in addition to the required ones", async () => {
     const destinations = [{ range: "0.0.0.0/0", ports: [443] }, { range: "2001:db8::/32" }];
-    expect(await waysOut({ hypervisorRanges, destinations })).to.deep.equal([
-      ...always,
+    expect(await formatEgressRules({ hypervisorRanges, destinations })).to.deep.equal([
+      ...requiredRules,
       "0.0.0.0/0: 443 TCP",
       "2001:db8::/32: all ports",
     ]);
   });
 
-  // The pods of a Service may have another port than the Service.
-  for (const [title, args, ...ways] of [
-    ["what a front-end can't do without", {}],
+  // The target port of a Service may differ from its port, so its whole namespace is allowed.
+  for (const [title, args, ...expected] of [
+    ["only the required destinations by default", {}],
     [
-      "the API server, which knows who leads",
-      several,
+      "the API server, for the leader lookup of replicas",
+      replicated,
       "everywhere: 443 TCP, 6443 TCP, 8443 TCP, 16443 TCP",
     ],
     [
-      "the proxy by which OpenNebula reaches marketplaces",
+      "the HTTP proxy for marketplaces",
       { internetProxy: { url: "http://192.0.2.8:3128" } },
       "192.0.2.8/32: 3128 TCP",
     ],
-    ["a database by its address", databaseAt("192.0.2.5"), "192.0.2.5/32: 3306 TCP"],
-    ["a database by its name", databaseAt("db.example.net", 3307), "everywhere: 3307 TCP"],
-    ["a database of a Service", databaseAt("db.data.svc"), ...inService],
-    ["the same in full", databaseAt("db.data.svc.k8s.example"), ...inService],
-    ["one that only looks so", databaseAt("db.data.svc.example.net"), "everywhere: 3306 TCP"],
-    ["Amazon's buckets", { backup: { repository: { s3 } } }, "everywhere: 443 TCP"],
-    ["a bucket", { backup: { repository: { s3: minio } } }, "2001:db8::5/128: 9000 TCP"],
+    ["a database by IP address", withDatabase("192.0.2.5"), "192.0.2.5/32: 3306 TCP"],
+    ["a database by DNS name", withDatabase("db.example.net", 3307), "everywhere: 3307 TCP"],
+    ["a database behind a Service", withDatabase("db.data.svc"), ...serviceRules],
     [
-      "a bucket that a ServiceAccount may use, and who says so",
+      "a database behind a fully qualified Service name",
+      withDatabase("db.data.svc.k8s.example"),
+      ...serviceRules,
+    ],
+    [
+      "only the port for a name that merely resembles a Service",
+      withDatabase("db.data.svc.example.net"),
+      "everywhere: 3306 TCP",
+    ],
+    ["Amazon S3", { backup: { repository: { s3 } } }, "everywhere: 443 TCP"],
+    [
+      "a custom S3 endpoint",
+      { backup: { repository: { s3: minio } } },
+      "2001:db8::5/128: 9000 TCP",
+    ],
+    [
+      "S3 and the credential servers for a ServiceAccount",
       { backup: { repository: { s3: { bucket: "one", existingServiceAccount: "a" } } } },
       "everywhere: 443 TCP",
       "everywhere: 443 TCP",
@@ -98,8 +118,8 @@ describe("where the pods may go", () => {
       "fd00:ec2::23/128: 80 TCP",
     ],
     [
-      "each power control, by its own protocol",
-      controlled(
+      "each fencing device, with its protocol",
+      withFencing(
         { redfish: "https://192.0.2.31" },
         { ipmi: "192.0.2.32" },
         { agent: "fence_apc_snmp", options: plug },
@@ -110,11 +130,11 @@ describe("where the pods may go", () => {
       "192.0.2.33/32: 1234 TCP",
       ...[22, 23, 80, 443].map((port) => `192.0.2.34/32: ${port} TCP`),
     ],
-    ["a folder by SFTP", { backup: { repository: { sftp } } }, "192.0.2.22/32: 22 TCP"],
+    ["an SFTP server", { backup: { repository: { sftp } } }, "192.0.2.22/32: 22 TCP"],
   ] as const) {
-    it(`is ${title}`, async () => {
-      const found = await waysOut({ hypervisorRanges, destinations: [] }, args);
-      expect(found).to.deep.equal([...always, ...ways]);
+    it(`allow ${title}`, async () => {
+      const rules = await formatEgressRules({ hypervisorRanges, destinations: [] }, args);
+      expect(rules).to.deep.equal([...requiredRules, ...expected]);
     });
   }
 });

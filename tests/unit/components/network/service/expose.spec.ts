@@ -5,13 +5,17 @@ import {
   resolveMonitorPort,
 } from "../../../../../components/network/service/expose";
 import { Problems } from "../../../../../components/validation/problems";
-import { collected } from "../../../../support/refusals";
+import {
+  collectProblems,
+  describeValidation,
+  expectProblems,
+} from "../../../../support/validation";
 
-const problemsOf = (expose: object): readonly string[] =>
-  collected((problems) => resolveExpose(problems, expose));
+const validateExpose = (expose: object) =>
+  collectProblems((problems) => resolveExpose(problems, expose));
 
-const monitorProblems = (port: number, expose: Expose = {}): readonly string[] =>
-  collected((problems) =>
+const validateMonitorPort = (port: number, expose: Expose = {}) =>
+  collectProblems((problems) =>
     resolveMonitorPort(problems, port, resolveExpose(new Problems(), expose)),
   );
 
@@ -19,8 +23,8 @@ const balanced = { type: "LoadBalancer" } as const;
 const nodePort = { type: "NodePort" } as const;
 const externalIPs = ["192.0.2.1", "fd00::1"];
 
-describe("how the front-end is exposed", () => {
-  it("may be", () => {
+describe("the expose input", () => {
+  it("accepts each Service type with the inputs that it supports", () => {
     for (const expose of [
       { ...balanced, loadBalancerClass: "example.net/balancer" },
       { ...balanced, loadBalancerSourceRanges: ["192.0.2.0/24"] },
@@ -29,87 +33,96 @@ describe("how the front-end is exposed", () => {
       { ...nodePort, nodePorts: { oned: 2633 }, nodePortRange: "1024-9999" },
       ...["1-1", "1-65535", "65535-65535"].map((nodePortRange) => ({ ...nodePort, nodePortRange })),
       ...[{}, balanced, nodePort].map((type) => ({ ...type, externalIPs })),
-      ...[balanced, nodePort, { externalIPs }, { hostNetwork: true }].map((way) => ({
-        ...way,
+      ...[balanced, nodePort, { externalIPs }, { hostNetwork: true }].map((access) => ({
+        ...access,
         layout: "split",
       })),
     ]) {
-      expect(problemsOf(expose), JSON.stringify(expose)).to.deep.equal([]);
+      expect(validateExpose(expose), JSON.stringify(expose)).to.deep.equal([]);
     }
   });
 
-  const useless = /no effect with expose\.type "ClusterIP"; leave (it|them) out, or use .*"LoadB/;
-  const notInRange = /is outside the node port range 30000-32767; .*choose a whole number in it/;
-  const noRange = /^expose\.nodePortRange: ".*" is not a range; write first and last/;
-  const noPort =
-    / is for a port that isn't there; the names are oned, grpc, .*ssh, .*and monitoring has/;
-  const noAddress = /^expose\.externalIPs\[0\]: .* is not an IP address; write one such as/;
-  for (const [text, ...exposed] of [
-    [
-      useless,
-      { loadBalancerClass: "a" },
-      { loadBalancerSourceRanges: ["192.0.2.0/24"] },
-      { externalTrafficPolicy: "Local" },
-      { nodePorts: { oned: 31000 } },
-    ],
-    [/"192\.0\.2\.1" is not a range/, { ...balanced, loadBalancerSourceRanges: ["192.0.2.1"] }],
-    [/^expose\.loadBalancerClass: "a b" is not a class/, { ...balanced, loadBalancerClass: "a b" }],
-    [/^expose\.layout: "split" gives UDP and TCP an address each .*; leave/, { layout: "split" }],
-    [
-      noAddress,
-      ...["one.example.net", "192.0.2.0/24", "192.0.2.1:22", ""].map((address) => ({
-        externalIPs: [address],
-      })),
-    ],
-    [
-      notInRange,
-      ...[80, 29999, 32768, 31000.5].map((oned) => ({ ...nodePort, nodePorts: { oned } })),
-    ],
-    [
-      noRange,
-      ...["", "30000", "30000-", "a-b", "2-1", "1-65536", "0-100"].map((nodePortRange) => ({
-        ...nodePort,
-        nodePortRange,
-      })),
-    ],
-    [noPort, ...["queue", "monitord-udp"].map((n) => ({ ...nodePort, nodePorts: { [n]: 31000 } }))],
-    [/ssh: 31000 is given twice/, { ...nodePort, nodePorts: { oned: 31000, ssh: 31000 } }],
-  ] as const) {
-    it(`can't be what ${text.source.slice(0, 50)}`, () => {
-      for (const expose of exposed) {
-        const [first, ...others] = problemsOf(expose);
-        expect(first, JSON.stringify(expose)).to.match(text);
-        expect(others).to.deep.equal([]);
-      }
-    });
-  }
+  it("rejects a malformed node port range", () => {
+    for (const nodePortRange of ["", "30000", "30000-", "a-b", "2-1", "1-65536", "0-100"]) {
+      expectProblems(validateExpose({ ...nodePort, nodePortRange }), [
+        "Invalid",
+        "expose.nodePortRange",
+      ]);
+    }
+  });
+
+  it("rejects an empty external IP", () => {
+    expectProblems(validateExpose({ externalIPs: [""] }), ["Invalid", "expose.externalIPs[0]"]);
+  });
 });
 
-describe("monitoring port", () => {
-  it("may be any that oneadmin opens, and a node port where that is what hypervisors reach", () => {
+describeValidation("expose", (expose) => ({ expose, hostname: "192.0.2.1", monitorPort: 31124 }), {
+  invalid: [
+    [{ loadBalancerClass: "a" }, "Conflict", "expose.loadBalancerClass"],
+    [{ loadBalancerSourceRanges: ["192.0.2.0/24"] }, "Conflict", "expose.loadBalancerSourceRanges"],
+    [{ externalTrafficPolicy: "Local" }, "Conflict", "expose.externalTrafficPolicy"],
+    [{ nodePorts: { oned: 31000 } }, "Conflict", "expose.nodePorts"],
+    [
+      { ...balanced, loadBalancerSourceRanges: ["192.0.2.1"] },
+      "Invalid",
+      "expose.loadBalancerSourceRanges[0]",
+    ],
+    [{ ...balanced, loadBalancerClass: "a b" }, "Invalid", "expose.loadBalancerClass"],
+    [{ layout: "split" }, "Conflict", "expose.layout"],
+    ...["one.example.net", "192.0.2.0/24", "192.0.2.1:22"].map(
+      (address) => [{ externalIPs: [address] }, "Invalid", "expose.externalIPs[0]"] as const,
+    ),
+    ...[80, 29999, 32768, 31000.5].map(
+      (oned) =>
+        [{ ...nodePort, nodePorts: { oned } }, "OutOfRange", "expose.nodePorts.oned"] as const,
+    ),
+    ...["queue", "monitord-udp"].map(
+      (name) =>
+        [
+          { ...nodePort, nodePorts: { [name]: 31000 } },
+          "UnknownProperty",
+          `expose.nodePorts.${name}`,
+        ] as const,
+    ),
+    [{ ...nodePort, nodePorts: { oned: 31000, ssh: 31000 } }, "Duplicate", "expose.nodePorts.ssh"],
+  ],
+});
+
+describe("the monitorPort input", () => {
+  it("accepts any port that oneadmin can bind, within the node port range for a NodePort Service", () => {
     for (const [port, expose] of [
       [1024, {}],
       [40124, balanced],
       [31124, nodePort],
       [4124, { ...nodePort, nodePortRange: "4000-5000" }],
     ] as const) {
-      expect(monitorProblems(port, expose)).to.deep.equal([]);
+      expectProblems(validateMonitorPort(port, expose));
     }
   });
 
-  for (const [text, ports, expose] of [
-    [/^monitorPort: .* is not a port number; give/, [0, 70000, 4124.5], {}],
-    [/^monitorPort: 21 .*oneadmin.*; choose/, [21], {}],
-    [/is the port of "[a-z]+"; choose another one/, [22, 2633, 2634, 2616, 2474, 5030], {}],
+  for (const [title, hint, ports, expose] of [
+    ["an invalid port number", /port/, [0, 70000, 4124.5], {}],
+    ["a privileged port", /oneadmin.*1024/, [21], {}],
+    ["the port of another daemon", /used by "[a-z]+"/, [22, 2633, 2634, 2616, 2474, 5030], {}],
     [
-      /can't be a node port \(30000-32767\).*; write `monitorPort: 31124`/,
+      "a port outside the node port range",
+      /\(30000-32767\).*`monitorPort: 31124`/,
       [4124, 29999, 32768],
       nodePort,
     ],
-    [/31000 is given to "oned" by/, [31000], { ...nodePort, nodePorts: { oned: 31000 } }],
+    [
+      "the node port of another daemon",
+      /31000 .* "oned"/,
+      [31000],
+      { ...nodePort, nodePorts: { oned: 31000 } },
+    ],
   ] as const) {
-    it(`can't be one that ${text.source.slice(0, 50)}`, () => {
-      for (const port of ports) expect(monitorProblems(port, expose)[0]).to.match(text);
+    it(`rejects ${title}`, () => {
+      for (const port of ports) {
+        const problems = validateMonitorPort(port, expose);
+        expectProblems(problems, ["Invalid", "monitorPort"]);
+        expect(problems[0]?.message).to.match(hint);
+      }
     });
   }
 });
