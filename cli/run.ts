@@ -1,20 +1,20 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Command } from "commander";
 import { packageName, packageRoot } from "../components/util";
-import { meantBy, formerNames, type Verb, verbs } from "./commands/registry";
-import { asksForHelp, commandName } from "./lib/args/parse";
+import { suggestCommand, verbs } from "./commands/registry";
+import { buildCommand, commandName, resolveSubcommand } from "./lib/args/commander";
 import { pulumi } from "./lib/pulumi/cli/runner";
 import { type Answer, failureAnswer, type Tools } from "./lib/pulumi/commandContext";
 import { endWithOutput, print, warn } from "./lib/terminal/output";
-import { Failure } from "./lib/util/errors";
-import { nearest } from "./lib/util/text";
+import { UsageError } from "./lib/util/errors";
 
-/** Runs a command line, prints the answer, and ends the process. */
+/** Runs a command line, prints the result, and exits. */
 export function run(args: readonly string[]): void {
-  const tools: Tools = {
+  const context: Tools = {
     place: { folder: process.cwd(), env: process.env },
     pulumi,
-    // Most of a start is loading the SDK, which few commands need.
+    // Loading the Pulumi SDK dominates startup time, and few commands need it.
     rehearse: async (options) =>
       (await import("./lib/pulumi/desiredState.js")).rehearsedStack(options),
     say: (text) => {
@@ -22,15 +22,15 @@ export function run(args: readonly string[]): void {
     },
   };
   endWithOutput();
-  // Clients keep sockets open, so the process is ended as soon as the text is written.
+  // Open client sockets would keep the process alive, so exit once the output is flushed.
   const finish = (write: typeof print, { text, code }: Answer): void => {
     write(text, (error) => {
       if (!error) process.exit(code);
     });
   };
-  answerTo(args, tools).then(
-    (answer) => {
-      finish(print, answer);
+  answerTo(args, context).then(
+    (result) => {
+      finish(print, result);
     },
     (error: unknown) => {
       finish(warn, failureAnswer(error));
@@ -38,72 +38,70 @@ export function run(args: readonly string[]): void {
   );
 }
 
-/** The answer to a command line that names a verb. */
-export async function answerTo(args: readonly string[], tools: Tools): Promise<Answer> {
-  const [first, ...rest] = verbFirst(args);
-  if (first === undefined) return { text: overview(), code: 0 };
+/** Loads the command that `argv` names, and runs it with the remaining arguments. */
+export async function answerTo(argv: readonly string[], context: Tools): Promise<Answer> {
+  const [first, ...args] = moveCommandToFront(argv);
+  if (first === undefined) return { text: formatProgramHelp(), code: 0 };
   if (/^(--?version|-v|version)$/i.test(first)) {
-    return { text: `${packageName} ${ownVersion()}\n`, code: 0 };
+    return { text: `${packageName} ${readPackageVersion()}\n`, code: 0 };
   }
-  if (isHelp(first)) return answerTo(rest.length === 0 ? [] : [...rest, "--help"], tools);
-  const command = await verbCalled(first, rest).load();
-  const [only = "", ...more] = rest;
-  // Pulumi's own command has a verb for it.
-  const explains = more.length === 0 && isHelp(only) && first !== "pulumi";
-  return command(explains ? ["--help"] : rest, tools);
-}
-
-function ownVersion(): string {
-  const description = readFileSync(join(packageRoot(), "package.json"), "utf8");
-  return (JSON.parse(description) as { version: string }).version;
-}
-
-function isHelp(word: string): boolean {
-  return asksForHelp([word]) || /^(help|-help|-?[/]?[?])$/.test(word);
-}
-
-/** A command line with the verb before the options, as in `kubectl --namespace one get pods`. */
-function verbFirst(args: readonly string[]): readonly string[] {
-  const at = args.findIndex(
-    (arg, index) =>
-      verbNamed(arg) !== undefined && !/^(--stack|-s|--cwd)$/.test(args[index - 1] ?? ""),
-  );
-  const [before, verb] = [args.slice(0, at), args.slice(at, at + 1)];
-  const isBehind = at > 0 && before[0]?.startsWith("-") === true && !isHelp(before[0]);
-  return isBehind ? [...verb, ...before, ...args.slice(at + 1)] : args;
-}
-
-function verbNamed(name: string): Verb | undefined {
-  const own = formerNames[name] ?? name;
-  return Object.hasOwn(verbs, own) ? verbs[own] : undefined;
-}
-
-function verbCalled(name: string, rest: readonly string[]): Verb {
-  const verb = verbNamed(name);
-  if (verb !== undefined) return verb;
-  if (name.startsWith("-")) {
-    throw new Failure(
-      `The command is missing; write one before ${name}: ${commandName} --help lists them.`,
+  if (isHelp(first)) return answerTo(args.length === 0 ? [] : [...args, "--help"], context);
+  if (first.startsWith("-")) {
+    throw new UsageError(
+      "MissingCommand",
+      `Missing command before '${first}'. Run \`${commandName} --help\` for usage.`,
     );
   }
-  const near =
-    meantBy(name, rest) ??
-    nearest(name, [...Object.keys(verbs), ...Object.keys(formerNames)]) ??
-    rest.find((word) => verbNamed(word) !== undefined);
-  throw new Failure(
-    near === undefined
-      ? `"${name}" isn't a command; ${commandName} --help lists all.`
-      : `"${name}" isn't a command; did you mean ${near}?`,
+  const suggestion = suggestCommand(first, args);
+  const name = resolveSubcommand(
+    buildProgram(),
+    first,
+    suggestion && `Did you mean ${suggestion}?`,
   );
+  const handler = await verbs[name]?.load();
+  if (handler === undefined) throw new Error(`The command ${name} is not registered.`);
+  // `pulumi help` is forwarded to Pulumi.
+  const wantsHelp = args.length === 1 && args.every(isHelp) && name !== "pulumi";
+  return handler(wantsHelp ? ["--help"] : args, context);
 }
 
-function overview(): string {
-  const width = Math.max(...Object.keys(verbs).map((name) => name.length)) + 2;
-  const lines = Object.entries(verbs).map(([name, { does }]) => `  ${name.padEnd(width)}${does}\n`);
-  return [
-    "Runs OpenNebula's front-end on Kubernetes.\n\n",
-    ...lines,
-    `\nExample: ${commandName} status --stack live\n`,
-    "--help after a command lists its options. Without --stack, commands use the selected stack.\n",
-  ].join("");
+/** Builds the root command. Each subcommand declares its own options once it is loaded. */
+function buildProgram(): Command {
+  const program = buildCommand("")
+    .usage("<command> [options]")
+    .description("Run the OpenNebula front-end on Kubernetes.")
+    .option("-v, --version", "print the version");
+  for (const [name, { description, aliases = [] }] of Object.entries(verbs)) {
+    program.command(name).description(description).aliases(aliases);
+  }
+  return program;
+}
+
+function formatProgramHelp(): string {
+  return `${buildProgram().helpInformation()}
+Example: ${commandName} status --stack live
+
+Add --help to a command to list its options. Without --stack, commands use the selected stack.
+`;
+}
+
+function readPackageVersion(): string {
+  const manifest = readFileSync(join(packageRoot(), "package.json"), "utf8");
+  return (JSON.parse(manifest) as { version: string }).version;
+}
+
+function isHelp(arg: string): boolean {
+  return /^(-{0,2}help|-h|-?[/]?[?])$/.test(arg);
+}
+
+/** Allows options before the command name, as kubectl does: `--stack live status` becomes `status --stack live`. */
+function moveCommandToFront(args: readonly string[]): readonly string[] {
+  const [first = ""] = args;
+  if (!first.startsWith("-") || isHelp(first)) return args;
+  const names = Object.entries(verbs).flatMap(([name, { aliases = [] }]) => [name, ...aliases]);
+  const position = args.findIndex(
+    (arg, index) => names.includes(arg) && !/^(--stack|-s|--cwd)$/.test(args[index - 1] ?? ""),
+  );
+  const name = args[position];
+  return name === undefined ? args : [name, ...args.filter((_, index) => index !== position)];
 }

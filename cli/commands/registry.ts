@@ -1,138 +1,116 @@
 import type { Command } from "../lib/pulumi/commandContext";
-import { objectCommand } from "./one/args";
 
-/** A verb of the command. Its code is loaded only when it is used. */
-export interface Verb {
-  /** Description in one line. */
-  readonly does: string;
+interface RegisteredCommand {
+  /** One line for the command list in `--help`. */
+  readonly description: string;
+  /** Legacy names, which still work but are hidden from the help. */
+  readonly aliases?: readonly string[];
+  /** Imports the implementation on demand, which keeps startup fast. */
   readonly load: () => Promise<Command>;
 }
 
-/** The verbs, in the order in which people need them. */
-export const verbs: Readonly<Record<string, Verb>> = {
+/** All commands, in the order in which a new user needs them. */
+export const verbs: Readonly<Record<string, RegisteredCommand>> = {
   demo: {
-    does: "shows OpenNebula with simulated hypervisors, in the cluster that is there",
+    description: "Deploy a demo with simulated hypervisors to the current cluster",
     load: async () => (await import("./demo/command.js")).demo,
   },
   quickstart: {
-    does: "makes a small cloud of this machine, with a virtual machine in it",
+    description: "Set up a single-host cloud on this host, and start a first VM",
     load: async () => (await import("./quickstart/command.js")).quickstart,
   },
   manifests: {
-    does: "shows what would be deployed, and writes it as YAML; needs neither a cluster nor Pulumi",
+    description: "Render the manifests as YAML, without a cluster or Pulumi",
+    aliases: ["rehearse", "start"],
     load: async () => (await import("./manifests/command.js")).manifests,
   },
   doctor: {
-    does: "says what is missing before the first `up`",
+    description: "Check the prerequisites for the first `up`",
     load: async () => (await import("./doctor/command.js")).doctor,
   },
   up: {
-    does: "deploys the front-end, or what has changed",
+    description: "Deploy or update the front-end",
     load: async () => (await import("./up/command.js")).up,
   },
   login: {
-    does: "shows Sunstone's address, the user and the password",
+    description: "Print the Sunstone URL, user name and password",
     load: async () => (await import("./login/command.js")).login,
   },
   status: {
-    does: "shows the front-end, its hypervisors and its backups",
+    description: "Show the status of the front-end, hypervisors and backups",
     load: async () => (await import("./status/command.js")).status,
   },
   check: {
-    does: "compares OpenNebula with its hypervisors, and repairs what differs",
+    description: "Check that OpenNebula is consistent with its hypervisors, and repair it",
     load: async () => (await import("./check/command.js")).check,
   },
   one: {
-    does: "runs one of OpenNebula's commands, such as one onehost list",
+    description: "Run an OpenNebula command, such as `one onehost list`",
     load: async () => (await import("./one/command.js")).one,
   },
   hypervisors: {
-    does: "drains, patches and resumes hypervisors",
+    description: "Drain, patch and resume hypervisors",
     load: async () => (await import("./hypervisors/command.js")).hypervisors,
   },
   undo: {
-    does: "shows what was deleted or changed in OpenNebula, and brings it back",
+    description: "List and restore deleted or changed OpenNebula objects",
     load: async () => (await import("./undo/command.js")).undo,
   },
   backup: {
-    does: "makes a backup now",
+    description: "Back up the front-end now",
     load: async () => (await import("./backup/command.js")).backup,
   },
   "vm-backup": {
-    does: "restores virtual machines, or exports them to plain libvirt",
+    description: "Restore VMs from backups, or export them to plain libvirt",
     load: async () => (await import("./vmBackup/command.js")).vmBackup,
   },
   preview: {
-    does: "shows what `up` would change",
+    description: "Show what `up` would change",
     load: async () => (await import("./up/command.js")).preview,
   },
   diff: {
-    does: "says in sentences what a change to the program does",
+    description: "Explain the effects of a change to the program",
     load: async () => (await import("./diff/command.js")).diff,
   },
   twin: {
-    does: "tries an upgrade on a copy of your cloud, whose hypervisors are simulated",
+    description: "Test an upgrade on a clone of the front-end with simulated hypervisors",
     load: async () => (await import("./twin/command.js")).twin,
   },
   refresh: {
-    does: "reads the cluster into Pulumi's state",
+    description: "Refresh the Pulumi state from the cluster",
     load: async () => (await import("./up/command.js")).refresh,
   },
   destroy: {
-    does: "deletes the front-end; volumes stay unless you said otherwise",
+    description: "Delete the front-end; volumes are retained by default",
     load: async () => (await import("./up/command.js")).destroy,
   },
   pulumi: {
-    does: "runs Pulumi's own commands with the right state and passphrase",
+    description: "Run a Pulumi command with this project's backend and passphrase",
     load: async () => (await import("./up/pulumiPassthrough.js")).pulumiItself,
   },
   bundle: {
-    does: "writes all that an installation without internet needs",
+    description: "Create a bundle for an air-gapped installation",
     load: async () => (await import("./bundle/command.js")).bundle,
   },
 };
 
-/** Former names of verbs. */
-export const formerNames: Readonly<Record<string, string>> = {
-  rehearse: "manifests",
-  start: "manifests",
-};
-
-/** Words that people try first, with what they look for: a verb, or a whole command. */
-const lookedFor: Readonly<Record<string, readonly string[]>> = {
-  demo: ["example", "simulate"],
-  manifests: ["manifest", "render", "template"],
-  check: ["audit", "compare", "fsck", "repair", "resync"],
-  doctor: ["diagnose", "lint", "validate", "verify"],
-  up: ["apply", "create", "deploy", "install", "setup", "update", "upgrade"],
-  preview: ["dry-run", "plan"],
-  login: ["console", "dashboard", "open", "password", "sunstone", "ui", "url", "web"],
-  status: ["describe", "get", "health", "info", "list", "ls", "ps", "show", "watch"],
-  one: ["cli", "exec", "oneadmin", "run", "shell", "ssh"],
-  hypervisors: ["forecast", "host", "hosts", "node", "nodes"],
-  "hypervisors drain": ["cordon", "drain"],
-  "hypervisors patch": ["patch"],
-  "hypervisors resume": ["resume", "uncordon"],
-  "vm-backup": ["vm", "vms"],
-  "vm-backup export": ["export"],
-  "vm-backup restore": ["restore"],
-  twin: ["rehearsal", "test", "try"],
-  undo: ["revert", "rollback", "undelete"],
+/** Commands of other tools, by their equivalent. Going by spelling, commander would suggest `destroy` for "deploy" and "restore". */
+const equivalents: Readonly<Record<string, readonly string[]>> = {
+  up: ["apply", "deploy", "install", "update", "upgrade"],
+  preview: ["plan"],
+  manifests: ["render", "template"],
   destroy: ["delete", "down", "remove", "uninstall"],
-  "pulumi config": ["config", "set"],
-  "pulumi stack": ["env", "output", "outputs", "stack", "stacks"],
-  "pulumi stack init": ["init", "new"],
-  "pulumi stack history": ["history"],
-  "kubectl -n one logs one-0 -c oned": ["log", "logs"],
+  "hypervisors drain": ["cordon", "drain"],
+  "vm-backup restore": ["restore"],
+  "pulumi config": ["config"],
+  "pulumi stack": ["stack"],
+  "kubectl -n one logs one-0 -c oned": ["logs"],
 };
 
-/** What somebody means who types a word that is no verb; undefined if nobody knows. */
-export function meantBy(word: string, rest: readonly string[] = []): string | undefined {
-  const known = Object.keys(lookedFor).find((one) => lookedFor[one]?.includes(word));
-  // Else somebody would delete the wrong front-end.
-  if (rest[0] === "demo" && (known === "destroy" || word === "stop")) return "demo --delete";
-  const [object] = known === "status" ? objectCommand([...rest.slice(0, 1), "list"]) : [];
-  if (object?.startsWith("one") === true) return `one ${object} list`;
-  if (/^one[a-z]+$/.test(word) && word !== "oneadmin") return `one ${word}`;
-  return known;
+/** Returns the command that the user probably means by an unknown name, unless the name looks like a typo. */
+export function suggestCommand(name: string, args: readonly string[]): string | undefined {
+  const equivalent = Object.keys(equivalents).find((key) => equivalents[key]?.includes(name));
+  // `destroy` would delete the selected stack's front-end instead of the demo.
+  if (args[0] === "demo" && (equivalent === "destroy" || name === "stop")) return "demo --delete";
+  return /^one[a-z]{2,}$/.test(name) ? `one ${name}` : equivalent;
 }

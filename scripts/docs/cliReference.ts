@@ -5,10 +5,10 @@ import { packageRoot } from "../../components/util";
 import { code, escapeTags, generatedPage, table } from "./markdown";
 
 /** An option that at least this many commands describe in the same words is listed once. */
-const sharedFrom = 4;
+const minSharedCommands = 4;
 
-/** An option whose description fits on its line. */
-const optionLine = /^ {2}(--[a-z-]+(?: [A-Z]+)?) {2,}(\S.*)\n(?! {6})/gm;
+/** Matches an option whose description fits on one line. */
+const optionLine = /^ {2}((?:-[a-z], )?--[a-z-]+(?: [A-Z]+)?) {2,}(\S.*)\n(?! {6})/gm;
 
 /** Returns the CLI reference as Markdown, from each command's `--help`. */
 export async function cliReference(): Promise<string> {
@@ -29,7 +29,7 @@ export async function cliReference(): Promise<string> {
 }
 
 async function readHelp(name: string): Promise<string> {
-  const tools: Tools = {
+  const context: Tools = {
     place: { folder: packageRoot(), env: {} },
     pulumi,
     rehearse: () => Promise.reject(new Error(`\`${name} --help\` must not run the program.`)),
@@ -37,7 +37,7 @@ async function readHelp(name: string): Promise<string> {
   };
   const command = await verbs[name]?.load();
   // `pulumi --help` is passed on to Pulumi. Without arguments, the command prints its own usage.
-  const result = await command?.(name === "pulumi" ? [] : ["--help"], tools);
+  const result = await command?.(name === "pulumi" ? [] : ["--help"], context);
   if (result?.code !== 0) throw new Error(`\`${name} --help\` failed: ${result?.text ?? ""}`);
   return result.text;
 }
@@ -58,7 +58,7 @@ function findSharedOptions(helps: ReadonlyMap<string, string>): Map<string, Shar
       options.set(key, { option, description, commands });
     }
   }
-  return new Map([...options].filter(([, { commands }]) => commands.length >= sharedFrom));
+  return new Map([...options].filter(([, { commands }]) => commands.length >= minSharedCommands));
 }
 
 function describeCommand(
@@ -66,14 +66,15 @@ function describeCommand(
   help: string,
   shared: ReadonlyMap<string, SharedOption>,
 ): string[] {
-  const [summary = "", ...details] = help
+  const [usageLine = "", summary = "", ...details] = help
     .replace(optionLine, (line, option: string, description: string) =>
       shared.has(`${option} ${description}`) ? "" : line,
     )
+    .replace(/^Options:\n(?=\n)/m, "")
     // An example without arguments adds nothing to the heading.
     .replace(new RegExp(`^Example: .* ${command}(?: --stack \\w+)?$`, "m"), "")
     .trimEnd()
     .split(/\n{2,}/);
-  const usage = details.length === 0 ? [] : ["```text", details.join("\n\n"), "```", ""];
+  const usage = ["```text", [usageLine, ...details].join("\n\n"), "```", ""];
   return [`## ${command}`, "", escapeTags(summary.replaceAll("\n", " ")), "", ...usage];
 }

@@ -6,50 +6,53 @@ import { runCommand } from "../support/command";
 import { projectFolder } from "../support/projectFiles";
 import { PulumiStub } from "../support/pulumiStub";
 
-describe("the command opennebula-kubernetes", () => {
+describe("the opennebula-kubernetes CLI", () => {
   async function run(line: string): ReturnType<typeof runCommand> {
     const cli = join(projectFolder, "bin", "cli", "main.js");
     const env = { PATH: "/nowhere", HOME: "/nowhere" };
-    const args = [cli, ...line.split(" ").filter((word) => word !== "")];
+    const args = [cli, ...line.split(" ").filter((arg) => arg !== "")];
     return runCommand(process.execPath, args, { cwd: projectFolder, env });
   }
 
   for (const [line, code, text] of [
     ["help up", 0, "npx opennebula-kubernetes up --stack live"],
-    ["statsu", 2, '"statsu" isn\'t a command; did you mean status?'],
-    ["status --stack=gone", 2, 'There is no stack "gone"'],
+    ["statsu", 2, "Did you mean status?"],
+    ["status --stack=gone", 2, '"gone"'],
   ] as const) {
-    it(`${line} ends with ${String(code)}`, async () => {
+    it(`exits with ${String(code)} for "${line}"`, async () => {
       const result = await run(line);
       expect(result.stdout + result.stderr).to.contain(text);
       expect(result.code).to.equal(code);
     });
   }
 
-  for (const verb of Object.keys(verbs)) {
-    it(`explains ${verb} by an example`, async () => {
-      const tools = {
+  for (const command of Object.keys(verbs)) {
+    it(`shows an example in the help of ${command}`, async () => {
+      const context = {
         place: { folder: projectFolder, env: {} },
         pulumi: new PulumiStub(),
-        rehearse: () => Promise.reject(new Error("an explanation needs no rehearsal")),
+        rehearse: () => Promise.reject(new Error("--help must not evaluate the program")),
         say: () => undefined,
       };
-      // `pulumi --help` is Pulumi's own.
-      const { text, code } = await answerTo(verb === "pulumi" ? [verb] : [verb, "-h"], tools);
-      expect(text).to.match(new RegExp(`^Example: npx opennebula-kubernetes ${verb}`, "m"));
+      // `pulumi --help` is forwarded to Pulumi.
+      const { text, code } = await answerTo(
+        command === "pulumi" ? [command] : [command, "-h"],
+        context,
+      );
+      expect(text).to.match(new RegExp(`^Example: npx opennebula-kubernetes ${command}`, "m"));
       expect(code).to.equal(0);
     });
   }
 
-  it("starts without Pulumi's SDKs, which take most of a second", async () => {
+  it("prints help without loading the Pulumi SDKs, which takes most of a second", async () => {
     const program =
-      'process.on("exit", () => console.log(Object.keys(require.cache).filter((one) => one.includes("@pulumi"))));' +
+      'process.on("exit", () => console.log(Object.keys(require.cache).filter((file) => file.includes("@pulumi"))));' +
       'process.argv.splice(1, 0, "command"); require("./bin/cli/main.js");';
-    for (const verb of ["up", "status"]) {
-      const args = ["-e", program, verb, "--help"];
+    for (const command of ["up", "status"]) {
+      const args = ["-e", program, command, "--help"];
       const { stdout } = await runCommand(process.execPath, args, { cwd: projectFolder });
       expect(stdout)
-        .to.contain(`opennebula-kubernetes ${verb}`)
+        .to.contain(`opennebula-kubernetes ${command}`)
         .and.to.match(/^\[\]$/m);
     }
   });

@@ -1,28 +1,26 @@
+import { usageOf } from "../../lib/args/help";
 import { asksForHelp } from "../../lib/args/parse";
 import { askingAhead } from "../../lib/pulumi/cli/prefetch";
 import type { Command } from "../../lib/pulumi/commandContext";
-import { readRequest, type Request, usageOf } from "./options";
+import { getOperationSpec, readRequest, type Request } from "./options";
 
-/** `up`. */
-export const up = verb("up");
-/** `preview`. */
-export const preview = verb("preview");
-/** `refresh`. */
-export const refresh = verb("refresh");
-/** `destroy`. */
-export const destroy = verb("destroy");
+export const up = createHandler("up");
+export const preview = createHandler("preview");
+export const refresh = createHandler("refresh");
+export const destroy = createHandler("destroy");
 
-function verb(command: Request["command"]): Command {
+function createHandler(command: Request["command"]): Command {
   return async (args, tools) => {
-    if (asksForHelp(args)) return { text: usageOf(command), code: 0 };
+    if (asksForHelp(args)) return { text: usageOf(getOperationSpec(command)), code: 0 };
     const request = readRequest(command, args, tools.place.env);
-    const pulumi = askingAhead(tools.pulumi, tools.place, firstQuestions(request));
-    return (await import("./runOperation.js")).operate(request, { ...tools, pulumi });
+    const pulumi = askingAhead(tools.pulumi, tools.place, listFirstQueries(request));
+    const { operate } = await import("./runOperation.js");
+    return operate(request, { ...tools, pulumi });
   };
 }
 
-/** What each of these commands asks Pulumi first, in the words of the code that needs it. */
-function firstQuestions({ stack, newPassphrase }: Request): readonly (readonly string[])[] {
+/** Returns the Pulumi commands to prefetch. The arguments must match those of the later calls exactly. */
+function listFirstQueries({ stack, newPassphrase }: Request): readonly (readonly string[])[] {
   if (newPassphrase) return [];
   if (stack === undefined) return [["stack", "--show-name"]];
   return [

@@ -1,4 +1,5 @@
-import { commandName } from "../../lib/args/parse";
+import { buildCommand, commandName } from "../../lib/args/commander";
+import { usageOf } from "../../lib/args/help";
 import { checkNewStack } from "../../lib/evaluate/config/stackConfig";
 import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
@@ -10,43 +11,46 @@ import {
   missingPassphrase,
 } from "../../lib/pulumi/state/localBackend";
 
-const usage = `Runs Pulumi's own command line on this project's state, with its passphrase.
+const spec = {
+  verb: "pulumi",
+  does: "Run a Pulumi command with this project's backend and passphrase.",
+  form: "<pulumi arguments>",
+  example: "stack output --show-secrets",
+  options: {},
+  notes: `All arguments are forwarded. To list Pulumi's commands, run \`${commandName} pulumi --help\`.`,
+};
 
-Example: ${commandName} pulumi stack output --show-secrets
-
-Everything after \`pulumi\` goes to Pulumi: ${commandName} pulumi --help lists its commands.
-`;
-
-/** `pulumi`. */
+/** Runs the `pulumi` command. */
 export async function pulumiItself(
   args: readonly string[],
-  { place, pulumi, say }: Tools,
+  { place: execOptions, pulumi, say: log }: Tools,
 ): Promise<Answer> {
-  if (args.length === 0) return { text: usage, code: 0 };
-  const stack = await stackIn(args, () => selectedStack(pulumi, place));
-  const backend = await findBackend(pulumi, stack, place);
-  // Settings are written before the first `up`, too.
-  const isBegun = setsValue(args) && backend?.configuration === undefined;
-  const home = isBegun ? (backend?.place ?? (await makeLocalState(place, false))) : undefined;
-  if (home !== undefined) {
-    checkNewStack(place.folder, stack);
-    const code = await pulumi.run(["stack", "select", "--create", stack], home);
+  if (args.length === 0) {
+    return { text: usageOf(spec, buildCommand("pulumi").helpOption(false)), code: 0 };
+  }
+  const stack =
+    findValue(parseCommandLine(args).flags, "--stack") ??
+    (await selectedStack(pulumi, execOptions));
+  const backend = await findBackend(pulumi, stack, execOptions);
+  // `config set` must also work before the first `up` has created the stack.
+  const needsStack = isConfigSet(args) && backend?.configuration === undefined;
+  const newStackOptions = needsStack
+    ? (backend?.place ?? (await makeLocalState(execOptions, false)))
+    : undefined;
+  if (newStackOptions !== undefined) {
+    checkNewStack(execOptions.folder, stack);
+    const code = await pulumi.run(["stack", "select", "--create", stack], newStackOptions);
     if (code !== 0) return { text: "", code };
   }
-  // Without a login, some commands work as well, such as `pulumi login` itself.
-  const found = home ?? backend?.place ?? place;
-  const passphrase = missingPassphrase(found);
-  if (passphrase !== undefined) say(passphrase);
-  const code = await pulumi.run(args, found);
-  if (code !== 0 && backend === undefined) say(loginAdvice);
+  // Some commands work without a backend, such as `pulumi login`.
+  const backendOptions = newStackOptions ?? backend?.place ?? execOptions;
+  const passphrase = missingPassphrase(backendOptions);
+  if (passphrase !== undefined) log(passphrase);
+  const code = await pulumi.run(args, backendOptions);
+  if (code !== 0 && backend === undefined) log(loginAdvice);
   return { text: "", code };
 }
 
-function setsValue([command, ...words]: readonly string[]): boolean {
-  return /^(config|cfg)$/.test(command ?? "") && words.some((word) => /^set(-all)?$/.test(word));
-}
-
-/** The stack that the words for Pulumi name, which decides on the state. */
-async function stackIn(args: readonly string[], selected: () => Promise<string>): Promise<string> {
-  return findValue(parseCommandLine(args).flags, "--stack") ?? selected();
+function isConfigSet([command, ...args]: readonly string[]): boolean {
+  return /^(config|cfg)$/.test(command ?? "") && args.some((arg) => /^set(-all)?$/.test(arg));
 }

@@ -1,51 +1,68 @@
-import type { parseArgs, ParseArgsConfig } from "node:util";
-
-/** An option: how it is read, and what the explanation says of it. */
-export type Option = NonNullable<ParseArgsConfig["options"]>[string] & {
-  /** A word that stands for its value, such as NAME. */
+/** Declares a command-line option. */
+export interface Option {
+  readonly type: "boolean" | "string";
+  /** Single-letter alias, without the hyphen. */
+  readonly short?: string;
+  /** Collects repeated values in an array. Otherwise, conflicting values are rejected. */
+  readonly multiple?: boolean;
+  readonly default?: boolean | string;
+  /** Placeholder for the value in the help, such as NAME. */
   readonly value?: string;
-  /** What it does. The explanation leaves out an option that doesn't say that. */
+  /** Lowercase phrase without a final period. An option without a description is hidden from the help. */
   readonly does?: string;
-};
+}
 
-/** Options by their names, in the order of the explanation. */
+/** Options by long name, in the order in which the help lists them. */
 export type OptionTable = Readonly<Record<string, Option>>;
 
-/** What a command line says of some options. */
-export type Values<All extends OptionTable> = ReturnType<
-  typeof parseArgs<{ options: All }>
->["values"];
+type OptionValue<Spec> = Spec extends { type: "boolean" }
+  ? boolean
+  : Spec extends { multiple: true }
+    ? string[]
+    : string;
 
-/** A verb, as its command line is read and explained. */
-export interface Declaration<All extends OptionTable = OptionTable> {
+/** Parsed option values by long name. Options with a default are always present. */
+export type Values<Specs extends OptionTable> = {
+  [Name in keyof Specs]?: OptionValue<Specs[Name]>;
+} & {
+  [Name in keyof Specs as Specs[Name] extends { default: unknown } ? Name : never]: OptionValue<
+    Specs[Name]
+  >;
+};
+
+/** Declares a command. `buildCommand` turns the declaration into a commander `Command`. */
+export interface Declaration<Specs extends OptionTable = OptionTable> {
   readonly verb: string;
-  /** Sentences that explain it. */
+  /** Sentences for the help, starting with an imperative verb. */
   readonly does: string;
-  /** Words after the verb, as somebody would type them. */
+  /** Sample arguments, shown after the command name. */
   readonly example: string;
-  /** What may stand there beside options, in general. */
+  /** Syntax of the positional arguments in the usage line. */
   readonly form?: string;
-  /** The same in several lines, with what it does. A verb without it takes no words. */
+  /** Help text for the positional arguments. A command without this text rejects positional arguments. */
   readonly forms?: string | undefined;
-  readonly options: All;
-  /** What else a user has to know, such as the exit codes. */
+  readonly options: Specs;
+  /** Text at the end of the help, such as the exit codes. */
   readonly notes?: string;
 }
 
-/** An option without a value. */
-export function flag(does: string) {
-  return { type: "boolean", default: false, does } as const;
+/** Declares a boolean option. */
+export function flag(description: string) {
+  return { type: "boolean", default: false, does: description } as const;
 }
 
-/** An option with a value. */
-export function option(value: string, does: string) {
-  return { type: "string", value, does } as const;
+/** Declares an option that takes a value. */
+export function option(value: string, description: string) {
+  return { type: "string", value, does: description } as const;
 }
 
-/** Options of several verbs. */
-export const programOption = option("FILE", "the program (default: what Pulumi.yaml says)");
-export const folderOption = option("DIR", "folder of the project (default: this one)");
+export const stackOption = {
+  ...option("NAME", "stack name (default: the selected stack)"),
+  short: "s",
+} as const;
+export const programOption = option("FILE", "program to evaluate (default: from Pulumi.yaml)");
+export const folderOption = option("DIR", "project directory (default: the current directory)");
 export const imageOption = option(
   "REFERENCE",
-  "image of the front-end (default: the published one, or else one that it builds with Docker)",
+  "front-end image (default: the published image if available, otherwise built with Docker)",
 );

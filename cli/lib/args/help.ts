@@ -1,23 +1,17 @@
-import type { Declaration, OptionTable } from "./commandSpec";
-import { commandName } from "./parse";
+import { buildCommand, commandName, unwrap } from "./commander";
+import type { Declaration } from "./commandSpec";
 
-/** The answer to `--help`. */
-export function usageOf({ verb, does, form, example, forms, options, notes }: Declaration): string {
-  const callOf = (words: string): string => `${commandName} ${verb} ${words}`.trimEnd();
-  const calls = `${form === undefined ? "" : `Form:    ${callOf(form)}\n`}Example: ${callOf(example)}`;
-  const parts = [does, calls, forms, optionList(options), notes];
-  return parts.flatMap((part) => (part === undefined ? [] : [`${part.trimEnd()}\n`])).join("\n");
-}
-
-/** One line for each option that is explained; a longer text goes on below itself. */
-function optionList(options: OptionTable): string {
-  const rows = Object.entries(options).flatMap(([name, { value, does }]) =>
-    does === undefined ? [] : [[[`--${name}`, value].join(" ").trimEnd(), does] as const],
-  );
-  const width = Math.max(...rows.map(([option]) => option.length)) + 3;
-  return rows
-    .map(([option, does]) =>
-      `  ${option.padEnd(width)}${does}`.replace(/\n/g, `\n  ${" ".repeat(width)}`),
-    )
-    .join("\n");
+/** Returns a command's `--help` text. */
+export function usageOf(
+  spec: Declaration,
+  command = buildCommand(spec.verb, spec.options),
+): string {
+  const syntax = spec.form ?? (spec.forms === undefined ? "" : "[arguments]");
+  const sections = [
+    command.usage(`[options] ${syntax}`.trimEnd()).description(unwrap(spec.does)).helpInformation(),
+    spec.forms,
+    `Example: ${commandName} ${spec.verb} ${spec.example}`,
+    spec.notes,
+  ];
+  return sections.flatMap((text) => (text === undefined ? [] : `${text.trimEnd()}\n`)).join("\n");
 }

@@ -1,48 +1,50 @@
-import { Failure } from "../util/errors";
+import { UsageError } from "../util/errors";
 
-/** Options that a command takes, without "--". */
+/** The long names of a command's options, without "--". */
 export interface OptionNames {
   readonly flags: readonly string[];
-  /** Options with a value. */
-  readonly texts: readonly string[];
+  readonly strings: readonly string[];
 }
 
 /**
- * A command line with the options that npm took out of it. `npm run up --stack=live` gives the command no arguments, but
- * the variable npm_config_stack.
+ * Restores the options that npm consumed. `npm run up --stack=live` passes no arguments to the script, and sets the environment
+ * variable npm_config_stack instead.
  */
 export function withNpmOptions(
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-  { flags, texts }: OptionNames,
-  takesWords = false,
+  { flags, strings }: OptionNames,
+  hasPositionals = false,
 ): string[] {
-  const taken = [...flags, ...texts].flatMap((name) => {
+  const consumed = [...flags, ...strings].flatMap((name) => {
     const value = env[`npm_config_${name.replaceAll("-", "_")}`];
-    const isGiven = args.some((arg) => arg.split("=")[0] === `--${name}`);
-    return value === undefined || isGiven ? [] : [{ name, value }];
+    const isPresent = args.some((arg) => arg.split("=")[0] === `--${name}`);
+    return value === undefined || isPresent ? [] : [{ name, value }];
   });
-  // npm separates the value in `--stack live` from its option.
-  const parted = taken.filter(({ name, value }) => value === "true" && texts.includes(name));
-  // Among other words, nobody knows which one is the value.
-  if (parted.length > (takesWords ? 0 : 1)) {
-    const names = parted.map(({ name }) => `--${name}`).join(" and ");
-    throw new Failure(`npm swallowed the values of ${names}. Put " -- " before the options.`);
+  // For `--stack live`, npm sets the variable to "true" and passes "live" as a positional argument.
+  const detached = consumed.filter(({ name, value }) => value === "true" && strings.includes(name));
+  // With several positional arguments, the value can't be identified.
+  if (detached.length > (hasPositionals ? 0 : 1)) {
+    const names = detached.map(({ name }) => `--${name}`).join(" and ");
+    throw new UsageError(
+      "OptionConsumedByNpm",
+      `npm separated ${names} from the values. Put " -- " before the options.`,
+    );
   }
-  const stray = parted.length === 0 ? args.length : indexOfStray(args, texts);
-  const options = taken.flatMap(({ name, value }) => {
-    const isParted = parted.some((one) => one.name === name);
-    if (isParted) return [`--${name}`, ...args.slice(stray, stray + 1)];
-    if (texts.includes(name)) return value.split("\n\n").map((one) => `--${name}=${one}`);
+  const valueIndex = detached.length === 0 ? args.length : findPositional(args, strings);
+  const options = consumed.flatMap((option) => {
+    const { name, value } = option;
+    if (detached.includes(option)) return [`--${name}`, ...args.slice(valueIndex, valueIndex + 1)];
+    if (strings.includes(name)) return value.split("\n\n").map((item) => `--${name}=${item}`);
     return value === "true" ? [`--${name}`] : [`--${name}=false`];
   });
-  return [...args.filter((_, index) => index !== stray), ...options];
+  return [...args.filter((_, index) => index !== valueIndex), ...options];
 }
 
-/** Position of the first value that no option stands before; that of the end if there is none. */
-function indexOfStray(args: readonly string[], texts: readonly string[]): number {
+/** Returns the index of the first positional argument, or `args.length` if there is none. */
+function findPositional(args: readonly string[], strings: readonly string[]): number {
   const found = args.findIndex(
-    (arg, index) => !arg.startsWith("-") && !texts.includes((args[index - 1] ?? "").slice(2)),
+    (arg, index) => !arg.startsWith("-") && !strings.includes((args[index - 1] ?? "").slice(2)),
   );
   return found < 0 ? args.length : found;
 }

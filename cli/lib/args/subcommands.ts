@@ -1,93 +1,83 @@
+import type { Command } from "commander";
 import { shell } from "../../../components/util";
-import { Failure } from "../util/errors";
-import { nearest } from "../util/text";
-import { type Declaration, type OptionTable } from "./commandSpec";
+import { UsageError } from "../util/errors";
+import { buildCommand, resolveSubcommand, unwrap } from "./commander";
+import type { Declaration, OptionTable } from "./commandSpec";
 import { usageOf } from "./help";
 
-/** What a verb can be told to do by the word after it. */
+/** Declares a second-level command, such as `drain` in `hypervisors drain`. */
 export interface Action {
-  /** The words after it, as its explanation has them. */
+  /** Syntax of the arguments in the usage line. */
   readonly form: string;
-  /** Sentences that explain it. */
+  /** Sentences for the help, starting with an imperative verb. */
   readonly does: string;
   readonly example: string;
-  /** Options of the verb that no action has but this one. */
+  /** Options of the parent command that only this subcommand accepts. */
   readonly own?: readonly string[];
-  /** Other words for it. */
-  readonly also: readonly string[];
+  /** Synonyms for which the error message suggests this subcommand. */
+  readonly also?: readonly string[];
 }
 
-export type Actions<Name extends string> = Readonly<Record<Name, Action>>;
-
-/** A verb that has actions. */
+/** Declares a command that has subcommands. */
 export interface ActiveVerb<Name extends string = string> extends Declaration {
-  readonly actions: Actions<Name>;
-  /** What people look for here and find elsewhere. */
-  readonly elsewhere: Readonly<Record<string, string>>;
+  readonly actions: Readonly<Record<Name, Action>>;
+  /** Hints for subcommands that users expect but that don't exist, by name. */
+  readonly elsewhere?: Readonly<Record<string, string>>;
 }
 
-/** All actions of a verb, as its explanation lists them. */
-export function actionList(actions: Actions<string>): string {
-  const all = Object.entries(actions).map(
-    ([name, { form, does }]) => `  ${`${name} ${form}`.trimEnd()}\n${indented(does)}`,
-  );
-  return all.join("\n");
+/** Formats the subcommand names for the usage line. */
+export function actionList(subcommands: ActiveVerb["actions"]): string {
+  return `<${Object.keys(subcommands).join("|")}>`;
 }
 
-function indented(text: string): string {
-  return text.replace(/^/gm, "      ");
-}
-
-/** The answer to `--help`: about one action where the words name it, else about all. */
-export function actionUsage(declared: ActiveVerb, words: readonly string[]): string {
-  const { actions } = declared;
-  const name = words.find((word) => word in actions);
-  const action = name === undefined ? undefined : actions[name];
-  const others = Object.values(actions).flatMap((one) => (one === action ? [] : (one.own ?? [])));
-  const options: OptionTable = Object.fromEntries(
-    Object.entries(declared.options).filter(([option]) => !others.includes(option)),
-  );
-  if (name === undefined || action === undefined) return usageOf({ ...declared, options });
-  const { form, does, example } = action;
-  return usageOf({
-    ...declared,
-    does,
-    form: `${name} ${form}`,
-    example,
-    options,
-    forms: undefined,
-  });
-}
-
-/** The action that the first word names. An error says what to write instead. */
-export function chosenAction<Name extends string>(
-  { verb, actions, elsewhere }: ActiveVerb<Name>,
-  [word = "", ...others]: readonly string[],
-): Name {
-  const names = Object.keys(actions) as Name[];
-  const found = names.find((name) => name === word);
-  if (found !== undefined) return found;
-  const later = names.find((name) => others.includes(name));
-  if (later !== undefined) {
-    throw new Failure(
-      `"${word}" stands before ${later}; write ${shell`${verb} ${later} ${word}`} instead.`,
-    );
+function buildGroup({ verb, actions }: ActiveVerb, options?: OptionTable): Command {
+  const group = buildCommand(verb, options);
+  for (const [name, spec] of Object.entries(actions)) {
+    group.command(name).summary(unwrap(spec.does));
   }
-  const advice = elsewhere[word];
-  if (advice !== undefined) throw new Failure(`${verb} has no ${word}; ${advice}.`);
-  const near = nearest(word, names) ?? names.find((name) => actions[name].also.includes(word));
-  const way = near === undefined ? "write one of them." : `did you mean ${near}?`;
-  throw new Failure(`"${word}" isn't one of ${names.join(", ")}; ${way}`);
+  return group;
 }
 
-/** Refuses options that belong to another action. */
+/** Returns the `--help` text of the subcommand that `args` name, or otherwise of the parent command. */
+export function actionUsage(spec: ActiveVerb, args: readonly string[]): string {
+  const name = args.find((arg) => Object.hasOwn(spec.actions, arg)) ?? "";
+  const selected = spec.actions[name];
+  const hidden = Object.values(spec.actions).flatMap((subcommand) =>
+    subcommand === selected ? [] : (subcommand.own ?? []),
+  );
+  const options = Object.fromEntries(
+    Object.entries(spec.options).filter(([option]) => !hidden.includes(option)),
+  );
+  const parent = { ...spec, form: spec.forms ?? "", forms: undefined };
+  return selected === undefined
+    ? usageOf(parent, buildGroup(spec, options))
+    : usageOf({ ...parent, ...selected }, buildCommand(`${spec.verb} ${name}`, options));
+}
+
+/** Returns the subcommand that the first positional argument names. Throws a `UsageError` if there is no such subcommand. */
+export function chosenAction<Name extends string>(
+  spec: ActiveVerb<Name>,
+  [first = "", ...rest]: readonly string[],
+): Name {
+  const names = Object.keys(spec.actions) as Name[];
+  const misplaced = names.find((name) => rest.includes(name));
+  const synonym = names.find((name) => spec.actions[name].also?.includes(first));
+  const suggestion = misplaced === undefined ? synonym : shell`${spec.verb} ${misplaced} ${first}`;
+  const alternative = new Map(Object.entries(spec.elsewhere ?? {})).get(first);
+  const hint = suggestion === undefined ? alternative : `Did you mean ${suggestion}?`;
+  return resolveSubcommand(buildGroup(spec), first, hint) as Name;
+}
+
+/** Rejects options that belong to another subcommand. */
 export function checkOwn<Name extends string>(
   { actions }: ActiveVerb<Name>,
-  action: Name,
-  given: Readonly<Record<string, unknown>>,
+  selected: Name,
+  values: Readonly<Record<string, unknown>>,
 ): void {
   for (const [name, { own = [] }] of Object.entries<Action>(actions)) {
-    const wrong = own.find((option) => (given[option] ?? false) !== false);
-    if (name !== action && wrong !== undefined) throw new Failure(`--${wrong} is for ${name}.`);
+    const option = own.find((key) => (values[key] ?? false) !== false);
+    if (name !== selected && option !== undefined) {
+      throw new UsageError("UnknownOption", `--${option} applies only to \`${name}\`.`);
+    }
   }
 }

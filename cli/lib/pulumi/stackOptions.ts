@@ -1,90 +1,98 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Declaration, flag, option, type OptionTable, type Values } from "../args/commandSpec";
-import { type helpOption, readArguments, type Readable } from "../args/parse";
+import {
+  type Declaration,
+  flag,
+  option,
+  type OptionTable,
+  stackOption,
+  type Values,
+} from "../args/commandSpec";
+import { type ParsedArguments, readArguments, type Readable } from "../args/parse";
 import { stackMeantBy } from "../args/suggestions";
-import { Failure } from "../util/errors";
+import { UsageError } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
 import type { Place, Pulumi } from "./cli/runner";
 import { selectedStack } from "./selectedStack";
 
-/** What the commands know that read a stack. */
+/** The options that all commands that read a stack share. */
 export interface Options {
   readonly stack: string;
-  /** Folder of the project. */
+  /** The project directory. */
   readonly cwd: string;
-  /** The program; without one, what the project names. */
+  /** Path of the program. Undefined for the one in Pulumi.yaml. */
   readonly program: string | undefined;
-  /** Answer with one JSON document. */
+  /** Print the result as one JSON document. */
   readonly json: boolean;
-  /** Versions of the engine that the project takes, as written. */
+  /** The `requiredPulumiVersion` of Pulumi.yaml. */
   readonly requiredEngine: string | undefined;
-  /** Leave out what the program prints. */
+  /** Suppress the program's output. */
   readonly quiet?: boolean | undefined;
 }
 
-/** Where a command runs, and how it asks Pulumi. */
-interface Means {
+interface PulumiContext {
   readonly place: Place;
   readonly pulumi: Pulumi;
 }
 
-/** Options of all these commands, for their explanations. */
-export const stackOption = {
-  ...option("NAME", "the stack (default: the selected one)"),
-  short: "s",
-} as const;
+export { stackOption };
 export const jsonOption = flag("print JSON");
-/** For verbs that are about one front-end. */
-export const frontEndOption = option("NAME", "the front-end, if the stack has several");
+export const frontEndOption = option("NAME", "front-end name, if the stack has several");
 
-const common = {
+const commonOptions = {
   stack: stackOption,
   cwd: { type: "string" },
   program: { type: "string" },
 } as const;
 
-/** What a command knows whose own options are declared so. */
-export type Given<One extends Declaration> = Written<One["options"]> & Options;
+/** The resolved options of a command that reads a stack. */
+export type Given<Spec extends Declaration> = StackArguments<Spec["options"]> & Options;
 
-/** What stands in the command line of such a command. */
-type Written<Own extends OptionTable> = Values<Own> &
-  Values<typeof common & { help: typeof helpOption }> & { readonly words: readonly string[] };
+type StackArguments<Specs extends OptionTable> = ParsedArguments<Specs> &
+  Values<typeof commonOptions>;
 
-/** Reads the command line of a verb that reads a stack; undefined where it only asks for help. */
-export async function readOptions<const Own extends OptionTable>(
-  declaration: Readable<Own>,
+/** Parses the arguments of a command that reads a stack, and resolves the stack. Returns undefined for --help. */
+export async function readOptions<const Specs extends OptionTable>(
+  spec: Readable<Specs>,
   args: readonly string[],
-  tools: Means,
-): Promise<Given<Declaration<Own>> | undefined> {
-  const written = readLine(declaration, args, tools.place.env);
-  return written.help ? undefined : withStack(written, tools);
+  context: PulumiContext,
+): Promise<Given<Declaration<Specs>> | undefined> {
+  const parsed = readLine(spec, args, context.place.env);
+  return parsed.help ? undefined : withStack(parsed, context);
 }
 
-/** Reads such a command line, and asks nobody which stack is meant. */
-export function readLine<const Own extends OptionTable>(
-  declaration: Readable<Own>,
+/** Parses the arguments of a command that reads a stack, without running Pulumi to resolve the stack. */
+export function readLine<const Specs extends OptionTable>(
+  spec: Readable<Specs>,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-): Written<Own> {
-  const options = { ...declaration.options, ...common };
-  // TypeScript doesn't see that all of them are the own ones and the common ones.
-  return readArguments({ ...declaration, options }, args, env) as Written<Own>;
+): StackArguments<Specs> {
+  const options = { ...spec.options, ...commonOptions };
+  // TypeScript can't split the values of the merged table into their two parts.
+  return readArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
 }
 
-/** The same, with the stack and the files that are meant. */
-export async function withStack<const Own extends OptionTable>(
-  written: Written<Own>,
-  { place, pulumi }: Means,
-): Promise<Given<Declaration<Own>>> {
-  const pathOf = (given: string | undefined): string | undefined =>
-    given === undefined ? undefined : resolve(place.folder, given);
-  const cwd = pathOf(written.cwd) ?? place.folder;
-  if (!existsSync(cwd)) throw new Failure(`--cwd ${cwd}: there is no such folder; name one.`);
+/** Resolves the paths and the stack name in parsed arguments. */
+export async function withStack<const Specs extends OptionTable>(
+  parsed: StackArguments<Specs>,
+  { place: execOptions, pulumi }: PulumiContext,
+): Promise<Given<Declaration<Specs>>> {
+  const resolvePath = (path: string | undefined): string | undefined =>
+    path === undefined ? undefined : resolve(execOptions.folder, path);
+  const cwd = resolvePath(parsed.cwd) ?? execOptions.folder;
+  if (!existsSync(cwd)) {
+    throw new UsageError("DirectoryNotFound", `--cwd ${cwd}: no such directory.`);
+  }
   const { requiredEngine } = readProject(cwd);
   const stack =
-    stackMeantBy(written.stack) ?? (await selectedStack(pulumi, { ...place, folder: cwd }));
-  const json = "json" in written && written.json === true;
-  const meant: Options = { cwd, program: pathOf(written.program), stack, requiredEngine, json };
-  return Object.assign({}, written, meant);
+    stackMeantBy(parsed.stack) ?? (await selectedStack(pulumi, { ...execOptions, folder: cwd }));
+  const json = "json" in parsed && parsed.json === true;
+  const resolved: Options = {
+    cwd,
+    program: resolvePath(parsed.program),
+    stack,
+    requiredEngine,
+    json,
+  };
+  return Object.assign({}, parsed, resolved);
 }

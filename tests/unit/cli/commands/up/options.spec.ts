@@ -1,12 +1,13 @@
 import { expect } from "chai";
 import { readRequest } from "../../../../../cli/commands/up/options";
+import { expectError } from "../../../../support/errors";
 
-function words(line: string): string[] {
-  return line.split(" ").filter((word) => word !== "");
+function splitArgs(line: string): string[] {
+  return line.split(" ").filter((arg) => arg !== "");
 }
 
-describe("the command line of up, preview, refresh and destroy", () => {
-  for (const [given, stack, options] of [
+describe("parseUpOptions", () => {
+  for (const [args, stack, options] of [
     ["", undefined, ""],
     ["--yes --skip-preview", undefined, "--yes --skip-preview"],
     ["--stack live --diff", "live", "--diff"],
@@ -14,14 +15,14 @@ describe("the command line of up, preview, refresh and destroy", () => {
     ["-s live --target urn:a", "live", "--target urn:a"],
     ["--target urn:a --local-state --stack org/project/live", "org/project/live", "--target urn:a"],
   ] as const) {
-    it(`takes the stack from "${given}" and leaves the rest to Pulumi`, () => {
-      const request = readRequest("up", words(given));
-      expect(request).to.deep.include({ command: "up", stack, options: words(options) });
-      expect(request.localState).to.equal(given.includes("--local-state"));
+    it(`extracts the stack from "${args}" and forwards the other flags`, () => {
+      const parsed = readRequest("up", splitArgs(args));
+      expect(parsed).to.deep.include({ command: "up", stack, options: splitArgs(options) });
+      expect(parsed.localState).to.equal(args.includes("--local-state"));
     });
   }
 
-  for (const [given, options, isAgreed, skipsPreview] of [
+  for (const [args, options, isAgreed, skipsPreview] of [
     ["-mtypo", "--message=typo", false, false],
     ["-mfixes", "--message=fixes", false, false],
     ["-m -y", "--message=-y", false, false],
@@ -36,10 +37,10 @@ describe("the command line of up, preview, refresh and destroy", () => {
     ["-- --yes", "--yes", true, false],
     ["--of-a-later-release 3 -y", "--of-a-later-release 3 --yes", true, false],
   ] as const) {
-    it(`reads "${given}" as Pulumi does`, () => {
-      expect(readRequest("up", words(given))).to.deep.include({
+    it(`parses "${args}" as Pulumi does`, () => {
+      expect(readRequest("up", splitArgs(args))).to.deep.include({
         stack: undefined,
-        options: words(options),
+        options: splitArgs(options),
         isAgreed,
         skipsPreview,
       });
@@ -52,14 +53,14 @@ describe("the command line of up, preview, refresh and destroy", () => {
       isPreview: true,
       options: ["--preview-only", "--target=urn:a", "--target=urn:b,c"],
     });
-    expect(readRequest("destroy", words("--preview-only=false -turn:d"), env)).to.deep.include({
+    expect(readRequest("destroy", splitArgs("--preview-only=false -turn:d"), env)).to.deep.include({
       isPreview: false,
       options: ["--preview-only=false", "--target=urn:d"],
     });
   });
 
-  // Without " -- " npm takes options for its own: the command gets variables, and what npm takes for arguments.
-  for (const [typed, left, variables, stack, options] of [
+  // Without " -- ", npm consumes the options. The command gets environment variables and the remaining arguments.
+  for (const [typed, remaining, variables, stack, options] of [
     ["--local-state", "", { local_state: "true" }, undefined, ""],
     ["--stack=live --diff", "", { stack: "live", diff: "true" }, "live", "--diff"],
     ["--stack live --diff", "live", { stack: "true", diff: "true" }, "live", "--diff"],
@@ -69,37 +70,41 @@ describe("the command line of up, preview, refresh and destroy", () => {
     ["--stack=a -- --stack b", "--stack b", { stack: "a" }, "b", ""],
     ["(yes=true in .npmrc)", "", { yes: "true" }, undefined, ""],
   ] as const) {
-    it(`takes "${typed}" from npm`, () => {
+    it(`restores "${typed}" from npm's environment variables`, () => {
       const env = Object.fromEntries(
         Object.entries(variables).map(([name, value]) => [`npm_config_${name}`, value]),
       );
-      const request = readRequest("up", words(left), env);
-      expect(request).to.deep.include({ stack, options: words(options) });
-      expect(request.localState).to.equal(typed === "--local-state");
+      const parsed = readRequest("up", splitArgs(remaining), env);
+      expect(parsed).to.deep.include({ stack, options: splitArgs(options) });
+      expect(parsed.localState).to.equal(typed === "--local-state");
     });
   }
 
-  for (const [given, message] of [
-    ["--stack", "--stack has no value"],
-    ["--stack --yes", "--stack has no value"],
-    ["--show-sames live", "write --stack live if it is a stack"],
-    ["-yc kubernetes:context=other", "--config isn't passed on"],
-    ["-yC../other", "--cwd isn't passed on"],
-    ["--stack=", "--stack has no value"],
-    ["live", "write --stack live if it is a stack"],
-    ["--config kubernetes:context=other", "--config isn't passed on"],
-    ["--config-file other.yaml", "--config isn't passed on"],
-    ["-c a=b", "--config isn't passed on"],
-    ["--cwd ../other", "--cwd isn't passed on"],
-    ["--override-env a=b", "--override-env isn't passed on"],
+  for (const [args, code, fact] of [
+    ["--stack", "OptionMissingArgument", "--stack"],
+    ["--stack --yes", "OptionMissingArgument", "--stack"],
+    ["--stack=", "OptionMissingArgument", "--stack"],
+    ["live", "ExcessArguments", "--stack live"],
+    ["--show-sames live", "ExcessArguments", "--stack live"],
+    ["-yc kubernetes:context=other", "UnsupportedOption", "--config"],
+    ["-yC../other", "UnsupportedOption", "--cwd"],
+    ["--config kubernetes:context=other", "UnsupportedOption", "--config"],
+    ["--config-file other.yaml", "UnsupportedOption", "--config-file"],
+    ["-c a=b", "UnsupportedOption", "--config"],
+    ["--cwd ../other", "UnsupportedOption", "--cwd"],
+    ["--override-env a=b", "UnsupportedOption", "--override-env"],
   ] as const) {
-    it(`refuses "${given}"`, () => {
-      expect(() => readRequest("up", given.split(" "))).to.throw(message);
+    it(`rejects "${args}" with ${code}`, () => {
+      expect(expectError(() => readRequest("up", splitArgs(args)), code).message).to.contain(fact);
     });
   }
 
-  it("refuses two options that npm has parted from their values", () => {
+  it("rejects two options that npm has separated from their values", () => {
     const env = { npm_config_stack: "true", npm_config_target: "true" };
-    expect(() => readRequest("up", ["live", "urn:a"], env)).to.throw('Put " -- " before');
+    const error = expectError(
+      () => readRequest("up", ["live", "urn:a"], env),
+      "OptionConsumedByNpm",
+    );
+    expect(error.message).to.contain('Put " -- " before');
   });
 });
