@@ -9,99 +9,109 @@ import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
 import { openStack } from "../../lib/pulumi/openStack";
 import { frontEndOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import { enumerated } from "../../lib/util/text";
 import { parted } from "./args";
 import { endingCall } from "./stdin";
 import { Screen } from "./tty";
 
-const declaration = {
+const spec = {
   verb: "one",
-  does: "Runs one of OpenNebula's commands in the front-end, with this terminal's input and output.",
+  does: "Run an OpenNebula command in the front-end, attached to this terminal.",
+  form: "<command> [arguments]",
   example: "onehost list",
   options: {
     stack: stackOption,
     "front-end": frontEndOption,
-    // It has no effect, but older scripts may have it.
+    // Has no effect, but is accepted for older scripts.
     json: { type: "boolean" },
   },
-  notes: "Put these options before the command. The exit code is that of the command.",
+  notes: "Options must precede the command. The exit code is the command's.",
 } as const;
 
-const slow =
-  'OpenNebula hasn\'t answered for 10 s. If it hangs: docs/operations/troubleshooting.md, "OpenNebula hangs".';
+const slowWarning =
+  'OpenNebula hasn\'t responded for 10 s. See "OpenNebula hangs" in docs/operations/troubleshooting.md.';
 
-/** Runs the verb `one`. */
-export async function one(args: readonly string[], tools: Tools): Promise<Answer> {
+/** Runs the `one` command. */
+export async function one(args: readonly string[], context: Tools): Promise<Answer> {
   const { own, command } = parted(args);
-  const options = await readOptions(declaration, own, tools);
-  if (options === undefined || command.length === 0) return { text: usageOf(declaration), code: 0 };
-  const { stack, cluster } = await openStack(options, tools);
-  const statefulSet = chosen(stack, options["front-end"]);
+  const options = await readOptions(spec, own, context);
+  if (options === undefined || command.length === 0) return { text: usageOf(spec), code: 0 };
+  const { stack, cluster } = await openStack(options, context);
+  const statefulSet = selectFrontEnd(stack, options["front-end"]);
   const pod = await commandingPod(cluster.api, statefulSet);
-  await checkReplicas(cluster.api, { name: nameOf(statefulSet) ?? "", pod }, tools.say);
-  // A list comes soon. Other commands may take long, or wait for what is typed.
+  await checkReplicas(cluster.api, { name: nameOf(statefulSet) ?? "", pod }, context.say);
+  // Only `list` and `show` are expected to be fast. Other commands may run long or wait for input.
   const isList = /^one[a-z]+$/.test(command[0] ?? "") && /^(list|show)$/.test(command[1] ?? "");
-  const late = setTimeout(() => {
-    if (isList) tools.say(slow);
+  const timer = setTimeout(() => {
+    if (isList) context.say(slowWarning);
   }, 10_000);
-  const code = await runHere(cluster.api, pod, command, endsInput(cluster.version));
-  clearTimeout(late);
+  const code = await execAttached(cluster.api, pod, command, supportsStdinClose(cluster.version));
+  clearTimeout(timer);
   return { text: "", code };
 }
 
-function chosen(stack: RehearsedStack, name: string | undefined) {
-  const all = frontEndsOf(stack);
-  const named = name === undefined ? all : all.filter((object) => nameOf(object) === name);
+function selectFrontEnd(stack: RehearsedStack, name: string | undefined) {
+  const frontEnds = frontEndsOf(stack);
+  const named =
+    name === undefined ? frontEnds : frontEnds.filter((object) => nameOf(object) === name);
   const [found, ...others] = named;
-  const names = enumerated(all.map((object) => nameOf(object) ?? ""));
+  const names = enumerated(frontEnds.map((object) => nameOf(object) ?? ""));
   if (found === undefined) {
-    throw new Failure(`The stack has no front-end ${name ?? ""}; it has ${names || "none"}.`);
+    throw new UsageError(
+      "FrontEndNotFound",
+      `The stack has no front-end ${name ?? ""}. Its front-ends: ${names || "none"}.`,
+    );
   }
   if (others.length > 0) {
-    throw new Failure(`The stack has the front-ends ${names}; name one with --front-end.`);
+    throw new UsageError(
+      "AmbiguousFrontEnd",
+      `The stack has the front-ends ${names}. Select one with --front-end.`,
+    );
   }
   return found;
 }
 
-/** True if the API server can tell a command that its input has ended: from Kubernetes 1.30 on. */
-function endsInput(version: string): boolean {
+/** Returns true if the API server can close the stdin of an exec session, which requires Kubernetes 1.30. */
+function supportsStdinClose(version: string): boolean {
   const [, minor = "30"] = /^v1\.(\d+)/.exec(version) ?? [];
   return Number(minor) >= 30;
 }
 
-/** Runs a command with the streams of this process, and passes signals on. */
-async function runHere(
+/** Runs a command in the pod with this process's stdio, and forwards signals. */
+async function execAttached(
   api: Api,
   pod: Address,
   command: readonly string[],
-  passesEnd: boolean,
+  canCloseStdin: boolean,
 ): Promise<number> {
   const { stdin, stderr } = process;
   const isTerminal = stdin.isTTY && process.stdout.isTTY;
   const stdout = isTerminal ? new Screen(process.stdout) : process.stdout;
-  const mark = `OPENNEBULA_CALL=${randomUUID()}`;
+  const marker = `OPENNEBULA_CALL=${randomUUID()}`;
   const terminal = process.env["TERM"] ?? "xterm";
-  const typed = { words: command, stdin, stderr };
-  const { words, ...streams } = stdin.isTTY ? typed : endingCall(typed, mark, passesEnd);
-  const call = ["env", mark, ...(isTerminal ? [`TERM=${terminal}`] : []), ...words];
-  // In a terminal, Ctrl-C is a character for the command. Else only another command reaches it.
+  const direct = { words: command, stdin, stderr };
+  const { words: args, ...streams } = stdin.isTTY
+    ? direct
+    : endingCall(direct, marker, canCloseStdin);
+  const argv = ["env", marker, ...(isTerminal ? [`TERM=${terminal}`] : []), ...args];
+  // With a TTY, Ctrl-C reaches the command as a character. Otherwise signals need a second exec session.
   if (isTerminal) stdin.setRawMode(true);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
       const output = new Text();
-      const kill = ["bash", "-c", killScript, "kill", signal.slice(3), mark];
+      const kill = ["bash", "-c", killScript, "kill", signal.slice(3), marker];
       api.run(pod, "oned", kill, { stdout: output, stderr: output }).catch(() => undefined);
     });
   }
   try {
-    return await api.run(pod, "oned", call, { ...streams, stdout, isTerminal });
+    return await api.run(pod, "oned", argv, { ...streams, stdout, isTerminal });
   } finally {
     if (isTerminal) stdin.setRawMode(false);
   }
 }
 
-// Sends a signal to the processes with a variable. A command that is wrapped in another one has it as well.
+// Signals all processes whose environment has the marker, which includes the children of a wrapped command.
 const killScript = `for process in /proc/[0-9]*; do
   if [[ $process != "/proc/$$" ]] && grep -qzxF -- "$2" "$process/environ" 2>/dev/null; then
     kill -s "$1" "\${process#/proc/}"

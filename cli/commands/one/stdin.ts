@@ -1,6 +1,6 @@
 import { PassThrough, type Readable, Transform, type Writable } from "node:stream";
 
-/** A command for a container, and its streams. */
+/** A command to run in a container, with its streams. */
 export interface Call {
   readonly words: readonly string[];
   readonly stdin: Readable;
@@ -8,29 +8,34 @@ export interface Call {
 }
 
 /**
- * A call that ends with its command. An API server holds the exit code back while there is input that nobody has read. So the
- * container says by a mark among the errors that the command has ended, the input ends here, and the container reads the rest.
+ * Wraps a command so that the exec session ends when the command exits. The API server withholds the exit code while
+ * there is unread input. So the wrapper writes a marker to stderr on exit, we then close the input, and the wrapper
+ * drains the rest.
  */
-export function endingCall({ words, stdin, stderr }: Call, mark: string, passesEnd: boolean): Call {
+export function endingCall(
+  { words: args, stdin, stderr }: Call,
+  marker: string,
+  canCloseStdin: boolean,
+): Call {
   const input = stdin.pipe(new PassThrough());
-  const errors = withoutMark(mark, () => {
+  const errors = stripMarker(marker, () => {
     stdin.unpipe(input);
     input.end();
   });
   errors.pipe(stderr, { end: false });
-  const script = passesEnd ? plainScript : lineScript;
+  const script = canCloseStdin ? plainScript : lineScript;
   return {
-    words: ["bash", "-c", script, mark, ...words],
-    stdin: passesEnd ? input : inLines(input),
+    words: ["bash", "-c", script, marker, ...args],
+    stdin: canCloseStdin ? input : encodeAsLines(input),
     stderr: errors,
   };
 }
 
 /**
- * The input in lines, and after its end a line that says so, twice: for the command, and for what reads the rest. The stream itself
- * stays open: an API server before Kubernetes 1.30 can't pass on the end of an input, and ends the whole command instead.
+ * Encodes the input as base64 lines, followed by two "." lines as EOF: one for the command and one for draining. The
+ * stream stays open, because before Kubernetes 1.30, closing stdin terminates the whole exec session.
  */
-function inLines(input: Readable): Readable {
+function encodeAsLines(input: Readable): Readable {
   const lines = new Transform({
     transform: (chunk: Buffer, _, done) => {
       done(null, `${chunk.toString("base64")}\n`);
@@ -42,7 +47,7 @@ function inLines(input: Readable): Readable {
   return input.pipe(lines).pipe(new PassThrough(), { end: false });
 }
 
-// A signal is for the command, after which there is still input to read.
+// The trap keeps the wrapper alive after a signal, so that it can still drain the input.
 const plainScript = `trap : INT TERM HUP
 "$@"
 code=$?
@@ -60,22 +65,22 @@ printf '\\0%s' "$0" >&2
 sed '/^\\.$/q' >/dev/null
 exit "$code"`;
 
-/** Passes errors on without the mark, at which it calls `ended`. */
-function withoutMark(mark: string, ended: () => void): Transform {
-  const whole = Buffer.from(`\0${mark}`);
+/** Returns a stream that removes the marker and calls `onMarker` when it appears. */
+function stripMarker(marker: string, onMarker: () => void): Transform {
+  const markerBytes = Buffer.from(`\0${marker}`);
   let rest = Buffer.alloc(0);
   return new Transform({
     transform: (chunk: Buffer, _, done) => {
       rest = Buffer.concat([rest, chunk]);
-      const at = rest.indexOf(whole);
-      if (at >= 0) {
-        ended();
-        rest = Buffer.concat([rest.subarray(0, at), rest.subarray(at + whole.length)]);
+      const index = rest.indexOf(markerBytes);
+      if (index >= 0) {
+        onMarker();
+        rest = Buffer.concat([rest.subarray(0, index), rest.subarray(index + markerBytes.length)]);
       }
-      // The mark may come in two parts.
+      // The marker may be split across chunks.
       const last = rest.lastIndexOf(0);
-      const isPart = last >= 0 && rest.length - last < whole.length;
-      const end = isPart ? last : rest.length;
+      const isPartial = last >= 0 && rest.length - last < markerBytes.length;
+      const end = isPartial ? last : rest.length;
       done(null, rest.subarray(0, end));
       rest = rest.subarray(end);
     },

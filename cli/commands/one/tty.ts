@@ -1,10 +1,13 @@
 import { Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 
-/** What a terminal does that commands never ask for, but the name of a virtual machine may. */
-const unasked = /[\u0080-\u009F\u202A-\u202E\u2066-\u2069]/g;
+/**
+ * C1 control characters and bidirectional overrides. Commands never emit them, but an untrusted VM name can contain
+ * them.
+ */
+const unsafeCharacters = /[\u0080-\u009F\u202A-\u202E\u2066-\u2069]/g;
 
-/** The terminal for a command in the pod, such as an editor, which also hears of a new size. */
+/** Terminal output for an interactive command in the pod. Replaces unsafe characters and forwards resize events. */
 export class Screen extends Writable {
   private readonly decoder = new StringDecoder();
 
@@ -22,6 +25,6 @@ export class Screen extends Writable {
   }
 
   override _write(chunk: Buffer, _: BufferEncoding, done: (error?: Error | null) => void): void {
-    this.terminal.write(this.decoder.write(chunk).replace(unasked, "\uFFFD"), done);
+    this.terminal.write(this.decoder.write(chunk).replace(unsafeCharacters, "\uFFFD"), done);
   }
 }

@@ -4,18 +4,17 @@ import type { Backend } from "../../lib/pulumi/state/backend";
 import type { JsonObject } from "../../lib/util/json";
 import type { Request } from "./options";
 
-/** A stack that `up` or `preview` works on. */
+/** The stack that `up` or `preview` operates on, and what is known about it. */
 export interface Subject {
   readonly request: Request;
   readonly backend: Backend;
-  /** Resources in the stack's state. */
   readonly recorded: readonly JsonObject[];
-  /** An interrupted command has left something in the state. */
+  /** True if the state has pending operations from an interrupted command. */
   readonly isInterrupted: boolean;
-  /** Undefined if it doesn't answer, which Pulumi explains. */
+  /** Undefined if the cluster is unreachable. Pulumi then reports the reason. */
   readonly cluster: Cluster | undefined;
-  /** What the engine has said already. */
+  /** Engine diagnostics that were already printed, so that the update doesn't repeat the preview's. */
   readonly said: Set<string>;
-  /** What the program declares; undefined if it fails, which Pulumi explains, or takes longer. */
-  readonly declared: (seconds?: number) => Promise<RehearsedStack | undefined>;
+  /** Evaluates the program. Returns undefined on a timeout or a failure, which Pulumi reports later. */
+  readonly declared: (timeoutSeconds?: number) => Promise<RehearsedStack | undefined>;
 }

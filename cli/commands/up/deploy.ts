@@ -3,7 +3,7 @@ import { resourceLines } from "../../lib/plan/render/text";
 import type { Answer, Tools } from "../../lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import { forgetInterruptedJobs } from "../../lib/pulumi/state/checkpoint";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import type { Subject } from "./context";
 import { deployedSince } from "./guards/concurrentUpdate";
 import { lossIn } from "./guards/frontEndDeletion";
@@ -15,107 +15,126 @@ import { hasEventLog } from "./pulumiFlags";
 import { removeUnused } from "./unboundPvcs";
 import { update } from "./update";
 
-/** Says what `up` would do with a stack. */
-export async function foresee(subject: Subject, tools: Tools): Promise<Answer> {
-  if (subject.request.display === "pulumi") return asPulumi(subject, tools);
-  const { code, plan, declared } = await previewed(subject, tools);
-  // It also fails where somebody expected no changes, and there are some.
+/** Runs `preview`: prints what `up` would change. */
+export async function foresee(upContext: Subject, context: Tools): Promise<Answer> {
+  if (upContext.request.display === "native") return runNative(upContext, context);
+  const { code, plan, declared: desired } = await previewed(upContext, context);
+  // With --expect-no-changes, Pulumi also fails if there are changes. The plan is still printed then.
   if (code !== 0 && plan.steps.length === 0) return { text: "", code };
-  const refusal = await lossIn(subject, plan);
-  if (refusal !== undefined) tools.say(`\`up\` will refuse this: ${refusal}`);
+  const rejection = await lossIn(upContext, plan);
+  if (rejection !== undefined) context.say(`\`up\` will reject this change: ${rejection}`);
   else if (code === 0) {
-    await sayDangers(subject, declared ?? (await subject.declared(30)), tools.say);
+    await sayDangers(upContext, desired ?? (await upContext.declared(30)), context.say);
   }
   return { text: `${planText(plan)}\n`, code };
 }
 
-/** Says what `up` will do with a stack, and does it if that is wanted. */
-export async function deploy(subject: Subject, tools: Tools): Promise<Answer> {
-  const { request } = subject;
-  const isAgreed = request.isAgreed || request.skipsPreview;
-  // Pulumi says by itself that nobody can be asked.
-  if (!isAgreed && !canAsk()) return asPulumi(subject, tools);
-  if (request.display === "pulumi" || request.skipsPreview) return deployUnseen(subject, tools);
-  const { code, plan, place, declared: told } = await previewed(subject, tools);
+/** Runs `up`: prints the plan, asks for confirmation, and updates the stack. */
+export async function deploy(upContext: Subject, context: Tools): Promise<Answer> {
+  const { request: upOptions } = upContext;
+  const isApproved = upOptions.isAgreed || upOptions.skipsPreview;
+  // Without a terminal or --yes, let Pulumi report that it can't prompt.
+  if (!isApproved && !canAsk()) return runNative(upContext, context);
+  if (upOptions.display === "native" || upOptions.skipsPreview) {
+    return deployWithoutPlan(upContext, context);
+  }
+  const {
+    code,
+    plan,
+    place: execOptions,
+    declared: previewedState,
+  } = await previewed(upContext, context);
   if (code !== 0) return { text: "", code };
-  tools.say(planText(plan));
-  if (!isUpdateNeeded(subject, plan)) return { text: "", code: 0 };
-  await refuse(subject, plan);
-  const declared = told ?? (await subject.declared());
-  await sayDangers(subject, declared, tools.say);
+  context.say(planText(plan));
+  if (!isUpdateNeeded(upContext, plan)) return { text: "", code: 0 };
+  await checkDeletions(upContext, plan);
+  const desired = previewedState ?? (await upContext.declared());
+  await sayDangers(upContext, desired, context.say);
   const showFields = (): void => {
-    tools.say(resourceLines(plan).join("\n"));
+    context.say(resourceLines(plan).join("\n"));
   };
-  // What is only noted in the state is no change to ask about.
-  const isAsked = !isAgreed && plan.steps.length > 0;
-  if (isAsked && !(await isWanted(plan, showFields))) {
+  // Changes that affect only the state need no confirmation.
+  const needsConfirmation = !isApproved && plan.steps.length > 0;
+  if (needsConfirmation && !(await isWanted(plan, showFields))) {
     return { text: "Nothing was changed.\n", code: 1 };
   }
-  const own = { ...subject, backend: subject.backend.at(place) };
-  await prepare(own, declared, tools);
-  // People may think for a day, an image takes minutes, and colleagues go on.
-  const next = await deployedSince(own);
-  if (next !== undefined) {
-    tools.say("Somebody has deployed this stack meanwhile. It is compared again.");
-    return deploy(next, tools);
+  const unlocked = { ...upContext, backend: upContext.backend.at(execOptions) };
+  await prepareUpdate(unlocked, desired, context);
+  // The prompt and the image build can take long enough for another user to deploy the stack.
+  const latest = await deployedSince(unlocked);
+  if (latest !== undefined) {
+    context.say("The stack was updated by another process. Previewing again.");
+    return deploy(latest, context);
   }
-  if (own.cluster !== undefined) {
-    await removeUnused(own.cluster.api, plan.steps);
+  if (unlocked.cluster !== undefined) {
+    await removeUnused(unlocked.cluster.api, plan.steps);
   }
-  return update(own, plan, tools);
+  return update(unlocked, plan, context);
 }
 
-/** The same without a plan in words. */
-async function deployUnseen(subject: Subject, tools: Tools): Promise<Answer> {
-  await refuseHiddenLoss(subject, tools);
-  await prepare(subject, await subject.declared(), tools);
-  const next = await deployedSince(subject);
-  if (next !== undefined) await refuseHiddenLoss(next, tools);
-  return subject.request.display === "pulumi"
-    ? asPulumi(subject, tools)
-    : update(subject, undefined, tools);
+/** Runs `up` without printing a plan: for --skip-preview, or if Pulumi's own output is requested. */
+async function deployWithoutPlan(upContext: Subject, context: Tools): Promise<Answer> {
+  await checkDeletionsWithoutPlan(upContext, context);
+  await prepareUpdate(upContext, await upContext.declared(), context);
+  const latest = await deployedSince(upContext);
+  if (latest !== undefined) await checkDeletionsWithoutPlan(latest, context);
+  return upContext.request.display === "native"
+    ? runNative(upContext, context)
+    : update(upContext, undefined, context);
 }
 
-/** False where the preview has shown all that there is to know. A script reads the log of an update. */
-function isUpdateNeeded({ request }: Subject, { steps, isRefreshed, outputs }: Plan): boolean {
-  const isNoted = isRefreshed || outputs.length > 0;
-  return steps.length > 0 || isNoted || hasEventLog(request.options);
+/** Returns false if the update would do nothing. With --event-log it always runs, because a script expects the log. */
+function isUpdateNeeded(
+  { request: upOptions }: Subject,
+  { steps, isRefreshed, outputs }: Plan,
+): boolean {
+  const changesState = isRefreshed || outputs.length > 0;
+  return steps.length > 0 || changesState || hasEventLog(upOptions.options);
 }
 
-/** Does what an update can't do by itself. */
-async function prepare(
-  subject: Subject,
-  declared: RehearsedStack | undefined,
-  tools: Tools,
+/** Loads images into a local cluster, and removes interrupted Jobs from the state. */
+async function prepareUpdate(
+  upContext: Subject,
+  desired: RehearsedStack | undefined,
+  context: Tools,
 ): Promise<void> {
-  await provideImages(subject, declared, tools);
-  if (subject.isInterrupted && (await forgetInterruptedJobs(subject.backend)) > 0) {
-    tools.say(
-      "The last command was interrupted while a Job was running; this one runs the Job again.",
+  await provideImages(upContext, desired, context);
+  if (upContext.isInterrupted && (await forgetInterruptedJobs(upContext.backend)) > 0) {
+    context.say(
+      "The previous command was interrupted while a Job was running. The Job will run again.",
     );
   }
 }
 
-/** Pulumi's own command, with its output and its exit code. */
-async function asPulumi({ request, backend }: Subject, { pulumi }: Tools): Promise<Answer> {
-  const args = [request.command, "--stack", backend.stack, ...request.options];
+/** Runs the Pulumi command with its native output and exit code. */
+async function runNative(
+  { request: upOptions, backend }: Subject,
+  { pulumi }: Tools,
+): Promise<Answer> {
+  const args = [upOptions.command, "--stack", backend.stack, ...upOptions.options];
   return { text: "", code: await pulumi.run(args, backend.place) };
 }
 
-async function refuse(subject: Subject, plan: Plan): Promise<void> {
-  const refusal = await lossIn(subject, plan);
-  if (refusal !== undefined) throw new Failure(refusal);
+async function checkDeletions(upContext: Subject, plan: Plan): Promise<void> {
+  const rejection = await lossIn(upContext, plan);
+  if (rejection !== undefined) throw new UsageError("FrontEndDeletion", rejection);
 }
 
-/** The same where no plan is shown. The engine is only asked if the program seems to lack a front-end. */
-async function refuseHiddenLoss(subject: Subject, tools: Tools): Promise<void> {
-  const components = subject.recorded.filter(({ type }) => type === componentType);
+/**
+ * Rejects an update that deletes a front-end. Runs a preview only if the program seems to lack a deployed front-end.
+ */
+async function checkDeletionsWithoutPlan(upContext: Subject, context: Tools): Promise<void> {
+  const components = upContext.recorded.filter(({ type }) => type === componentType);
   if (components.length === 0) return;
-  // One that has moved to another place in the program has the same name.
-  const registrations = (await subject.declared())?.registrations ?? [];
-  if (components.every(({ urn }) => registrations.some((one) => one.urn === urn))) return;
-  const request = { ...subject.request, display: "words" } as const;
-  const quiet = { ...tools, say: () => undefined };
-  const { code, plan } = await previewed({ ...subject, request }, quiet);
-  if (code === 0) await refuse(subject, plan);
+  // Compare URNs: a front-end that moved to another parent keeps its name.
+  const registrations = (await upContext.declared())?.registrations ?? [];
+  if (
+    components.every(({ urn }) => registrations.some((registration) => registration.urn === urn))
+  ) {
+    return;
+  }
+  const upOptions = { ...upContext.request, display: "summary" } as const;
+  const quietContext = { ...context, say: () => undefined };
+  const { code, plan } = await previewed({ ...upContext, request: upOptions }, quietContext);
+  if (code === 0) await checkDeletions(upContext, plan);
 }

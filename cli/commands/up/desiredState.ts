@@ -3,7 +3,7 @@ import type { RehearsedStack } from "../../lib/pulumi/desiredState";
 import { inTime } from "../../lib/util/async";
 import { errorText } from "../../lib/util/errors";
 
-/** What a stack's program declares. It is rehearsed once, and only if somebody asks. */
+/** The desired state of a stack. The program is evaluated at most once, on first use. */
 export class Declared {
   private rehearsed: Promise<RehearsedStack> | undefined;
 
@@ -12,19 +12,25 @@ export class Declared {
     private readonly tools: Pick<Tools, "place" | "rehearse">,
   ) {}
 
-  /** Undefined if the program fails, which Pulumi explains, or takes longer. */
-  readonly find = (seconds?: number): Promise<RehearsedStack | undefined> => {
-    const found = this.rehearse();
-    return seconds === undefined ? found.catch(() => undefined) : inTime(found, seconds, undefined);
+  /** Returns the desired state, or undefined on a timeout or a failure, which Pulumi reports later. */
+  readonly find = (timeoutSeconds?: number): Promise<RehearsedStack | undefined> => {
+    const desired = this.rehearse();
+    return timeoutSeconds === undefined
+      ? desired.catch(() => undefined)
+      : inTime(desired, timeoutSeconds, undefined);
   };
 
-  /** Why the program fails; undefined if it doesn't. */
+  /** Returns the program's error message, or undefined if the evaluation succeeds. */
   readonly fault = (): Promise<string | undefined> =>
     this.rehearse().then(() => undefined, errorText);
 
   private rehearse(): Promise<RehearsedStack> {
-    const { place, rehearse } = this.tools;
-    const rest = { program: undefined, json: false, requiredEngine: undefined, quiet: true };
-    return (this.rehearsed ??= rehearse({ stack: this.stack, cwd: place.folder, ...rest }));
+    const { place: execOptions, rehearse: evaluate } = this.tools;
+    const defaults = { program: undefined, json: false, requiredEngine: undefined, quiet: true };
+    return (this.rehearsed ??= evaluate({
+      stack: this.stack,
+      cwd: execOptions.folder,
+      ...defaults,
+    }));
   }
 }

@@ -16,55 +16,53 @@ import { inTime } from "../../lib/util/async";
 import { readProject } from "../../lib/yaml/projectFile";
 import type { Subject } from "./context";
 
-type Surroundings = Pick<Subject, "cluster" | "request">;
-
-/** Says what may go wrong, and which virtual machines are in danger already. */
+/** Prints warnings from the preflight checks and, before an OpenNebula upgrade, the critical findings of `check`. */
 export async function sayDangers(
-  { request: { command }, cluster }: Surroundings,
-  declared: RehearsedStack | undefined,
-  say: Tools["say"],
+  { request: { command }, cluster }: Pick<Subject, "cluster" | "request">,
+  desired: RehearsedStack | undefined,
+  log: Tools["say"],
 ): Promise<void> {
-  if (cluster === undefined || declared === undefined) return;
+  if (cluster === undefined || desired === undefined) return;
   const { api } = cluster;
-  const problem = await inTime(missingRoom(api, declared), 5, undefined);
-  if (problem !== undefined) say(`Warning: ${problem}`);
-  const refusals = [
-    refusedPods(api, declared),
-    closedConnections(api, declared),
-    beyondLimits(api, declared),
+  const problem = await inTime(missingRoom(api, desired), 5, undefined);
+  if (problem !== undefined) log(`Warning: ${problem}`);
+  const checks = [
+    refusedPods(api, desired),
+    closedConnections(api, desired),
+    beyondLimits(api, desired),
   ];
-  for (const refusal of await inTime(Promise.all(refusals), 10, [])) {
-    for (const text of refusal) say(`Warning: ${text}`);
+  for (const warnings of await inTime(Promise.all(checks), 10, [])) {
+    for (const text of warnings) log(`Warning: ${text}`);
   }
   if (command !== "up") return;
-  // A large cloud has a hundred hypervisors.
-  for (const danger of await inTime(dangersBeforeUpgrade(api, declared), 60, [])) {
-    say(`Warning: ${danger}`);
+  // The long timeout allows for a hundred hypervisors.
+  for (const finding of await inTime(listCriticalFindings(api, desired), 60, [])) {
+    log(`Warning: ${finding}`);
   }
 }
 
-/** Virtual machines that are in danger before an upgrade of OpenNebula, a sentence each. */
-async function dangersBeforeUpgrade(api: Api, stack: RehearsedStack): Promise<string[]> {
-  const found = frontEndsOf(stack).map(async (declared) => {
-    const { version } = releaseOf(await api.find(addressOf(declared)));
-    if (version === undefined || version === releaseOf(declared).version) return [];
-    const pod = await commandingPod(api, declared);
+/** Returns a message for each VM that is at risk, if the update changes the OpenNebula version. */
+async function listCriticalFindings(api: Api, stack: RehearsedStack): Promise<string[]> {
+  const findings = frontEndsOf(stack).map(async (statefulSet) => {
+    const { version } = releaseOf(await api.find(addressOf(statefulSet)));
+    if (version === undefined || version === releaseOf(statefulSet).version) return [];
+    const pod = await commandingPod(api, statefulSet);
     return findingsIn(await askIn(api, { name: pod.name, pod })(["check", "--lock"])).findings;
   });
-  return (await Promise.all(found))
+  return (await Promise.all(findings))
     .flat()
     .filter(({ severity }) => severity === "danger")
-    .map(({ sentence }) => `${inOneLine(sentence)} ${commandName} check says what to do.`);
+    .map(({ sentence }) => `${inOneLine(sentence)} For the remedy, run ${commandName} check.`);
 }
 
-/** Gives a cluster on this machine the images that are pushed nowhere, as `demo` does. */
+/** Loads images that aren't pushed to a registry into a local cluster, as `demo` does. */
 export async function provideImages(
-  { cluster }: Pick<Surroundings, "cluster">,
-  declared: RehearsedStack | undefined,
-  { place: { folder, env }, say }: Pick<Tools, "place" | "say">,
+  { cluster }: Pick<Subject, "cluster">,
+  desired: RehearsedStack | undefined,
+  { place: { folder: cwd, env }, say: log }: Pick<Tools, "place" | "say">,
 ): Promise<void> {
-  if (cluster === undefined || declared === undefined) return;
-  // The build's context is named from there.
-  const runner = new Shell({ folder: readProject(folder).folder, env });
-  await deliverImages(declared.images, cluster, runner, say);
+  if (cluster === undefined || desired === undefined) return;
+  // The build context is relative to the project directory.
+  const runner = new Shell({ folder: readProject(cwd).folder, env });
+  await deliverImages(desired.images, cluster, runner, log);
 }

@@ -6,27 +6,29 @@ import {
   parseCommandLine,
 } from "../../lib/pulumi/cli/flags";
 
-/** Who shows a preview and an update: this command in words, Pulumi in rows beside them, or Pulumi alone. */
-export type Display = "words" | "rows" | "pulumi";
+/**
+ * How previews and updates are shown: as our summary, as the summary plus Pulumi's output, or as Pulumi's output only.
+ */
+export type Display = "summary" | "details" | "native";
 
-/** Who shows what Pulumi does with these options. */
-export function displayFor(options: readonly string[], wantsDetails: boolean): Display {
-  const { flags } = parseCommandLine(options);
+/** Selects the display mode from the flags that are forwarded to Pulumi. */
+export function displayFor(pulumiArgs: readonly string[], wantsDetails: boolean): Display {
+  const { flags } = parseCommandLine(pulumiArgs);
   const has = (...names: string[]): boolean => flags.some(({ name }) => names.includes(name));
   const enables = (...names: string[]): boolean => names.some((name) => isEnabled(flags, name));
-  // Scripts read the JSON, and a plan that binds the update needs Pulumi's own preview.
+  // Scripts parse the JSON output, and --strict binds the update to Pulumi's own preview.
   const isJson = enables("--json") || findValue(flags, "--output") === "json";
-  if (isJson || enables("--strict") || has("--attach-debugger")) return "pulumi";
-  const shown = flags.map(({ name }) => name).filter((name) => name.startsWith("--show-"));
+  if (isJson || enables("--strict") || has("--attach-debugger")) return "native";
+  const showFlags = flags.map(({ name }) => name).filter((name) => name.startsWith("--show-"));
   const wantsMore =
     has("--verbose", "--output", "--tracing") ||
-    enables("--diff", "--debug", "--urns", "--neo", "--logtostderr", "--logflow", ...shown);
-  return wantsDetails || wantsMore ? "rows" : "words";
+    enables("--diff", "--debug", "--urns", "--neo", "--logtostderr", "--logflow", ...showFlags);
+  return wantsDetails || wantsMore ? "details" : "summary";
 }
 
 const confirmationFlags = ["--yes", "--skip-preview"];
 
-// Options of `up` that `preview` doesn't have, or that would make it fail or write a file of the update.
+// Flags of `up` that `preview` lacks, or that would make the preview fail or overwrite a file of the update.
 const updateOnlyFlags = [
   ...confirmationFlags,
   "--preview-only",
@@ -37,21 +39,21 @@ const updateOnlyFlags = [
   "--event-log",
 ];
 
-function omitFlags(options: readonly string[], names: readonly string[]): Flag[] {
-  return parseCommandLine(options).flags.filter(({ name }) => !names.includes(name));
+function omitFlags(pulumiArgs: readonly string[], names: readonly string[]): Flag[] {
+  return parseCommandLine(pulumiArgs).flags.filter(({ name }) => !names.includes(name));
 }
 
-/** The options of an `up` for the preview before it. */
-export function optionsForPreview(options: readonly string[]): string[] {
-  return formatFlags(omitFlags(options, updateOnlyFlags));
+/** Converts the flags of `up` to flags for the preview that precedes it. */
+export function optionsForPreview(pulumiArgs: readonly string[]): string[] {
+  return formatFlags(omitFlags(pulumiArgs, updateOnlyFlags));
 }
 
-/** The options of an `up` for the update itself, once the user has confirmed it. */
-export function optionsForUpdate(options: readonly string[]): string[] {
-  return [...formatFlags(omitFlags(options, confirmationFlags)), ...confirmationFlags];
+/** Converts the flags of `up` to flags for the update, once the user has confirmed it. */
+export function optionsForUpdate(pulumiArgs: readonly string[]): string[] {
+  return [...formatFlags(omitFlags(pulumiArgs, confirmationFlags)), ...confirmationFlags];
 }
 
-/** True if a script reads what the engine did. */
-export function hasEventLog(options: readonly string[]): boolean {
-  return findValue(parseCommandLine(options).flags, "--event-log") !== undefined;
+/** Returns true if the user asked for the engine's event log. */
+export function hasEventLog(pulumiArgs: readonly string[]): boolean {
+  return findValue(parseCommandLine(pulumiArgs).flags, "--event-log") !== undefined;
 }

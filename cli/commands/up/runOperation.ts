@@ -16,7 +16,7 @@ import {
 } from "../../lib/pulumi/state/localBackend";
 import { locksAt, lockText } from "../../lib/pulumi/state/lock";
 import { inTime } from "../../lib/util/async";
-import { Failure } from "../../lib/util/errors";
+import { UsageError } from "../../lib/util/errors";
 import type { JsonObject } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/projectFile";
 import { deploy, foresee } from "./deploy";
@@ -31,142 +31,162 @@ import { targetOf } from "./stack/resolveTarget";
 import { passingStack } from "./stack/temporaryStack";
 import { renewLogin } from "./stack/updateKubeconfig";
 
-/** Runs one of Pulumi's commands on a stack, after naming the cluster that it connects to. */
-export async function operate(request: Request, tools: Tools): Promise<Answer> {
-  const { place, pulumi, say } = tools;
-  // It takes as long as Pulumi's first answer.
+/** Runs `up`, `preview`, `refresh` or `destroy`, after printing the target stack and cluster. */
+export async function operate(upOptions: Request, context: Tools): Promise<Answer> {
+  const { place: execOptions, pulumi, say: log } = context;
+  // Preload the Kubernetes client, which takes about as long as Pulumi's first response.
   void import("../../lib/kubernetes/clientNode.mjs");
-  const stack = request.stack ?? (await selectedStack(pulumi, place));
-  // The provider runs in the program's folder, where a relative path means another file.
-  const given = { ...place, env: absoluteKubeconfig(place.env, place.folder) };
-  if (creates(request)) checkStackFile(place.folder, stack);
-  const renewal = { stack, own: given, request };
-  const own = request.newPassphrase ? await renewPassphrase(renewal, tools) : given;
-  const found = await findBackend(pulumi, stack, own);
-  if (found === undefined && !creates(request)) throw new Error(loginAdvice);
-  const home = found?.place ?? (await makeLocalState(own, request.localState));
-  const passphrase = missingPassphrase(home);
-  if (passphrase !== undefined) say(passphrase);
-  if (found?.configuration !== undefined) return operateOn(found, request, tools);
-  if (creates(request)) checkNewStack(place.folder, stack);
-  if (request.isPreview && creates(request)) {
-    return passingStack(stack, home, tools, (isMade) =>
-      create(request, stack, home, tools, isMade),
+  const stack = upOptions.stack ?? (await selectedStack(pulumi, execOptions));
+  // The provider runs in the program's directory, where a relative KUBECONFIG would resolve differently.
+  const absolute = { ...execOptions, env: absoluteKubeconfig(execOptions.env, execOptions.folder) };
+  if (creates(upOptions)) checkStackFile(execOptions.folder, stack);
+  const reset = { stack, own: absolute, request: upOptions };
+  const unlocked = upOptions.newPassphrase ? await renewPassphrase(reset, context) : absolute;
+  const existing = await findBackend(pulumi, stack, unlocked);
+  if (existing === undefined && !creates(upOptions)) throw new Error(loginAdvice);
+  const backendOptions = existing?.place ?? (await makeLocalState(unlocked, upOptions.localState));
+  const passphrase = missingPassphrase(backendOptions);
+  if (passphrase !== undefined) log(passphrase);
+  if (existing?.configuration !== undefined) return runOnStack(existing, upOptions, context);
+  if (creates(upOptions)) checkNewStack(execOptions.folder, stack);
+  if (upOptions.isPreview && creates(upOptions)) {
+    return passingStack(stack, backendOptions, context, (onCreated) =>
+      createStackAndRun(upOptions, stack, backendOptions, context, onCreated),
     );
   }
-  return create(request, stack, home, tools);
+  return createStackAndRun(upOptions, stack, backendOptions, context);
 }
 
-/** Makes the stack, and runs the command on it. */
-async function create(
-  request: Request,
+/** Selects the stack, creating it for `up` and `preview`, and runs the operation. */
+async function createStackAndRun(
+  upOptions: Request,
   stack: string,
-  home: Place,
-  tools: Tools,
-  isMade: () => void = () => undefined,
+  backendOptions: Place,
+  context: Tools,
+  onCreated: () => void = () => undefined,
 ): Promise<Answer> {
-  const { pulumi } = tools;
-  // In the foreground, since Pulumi may ask for a passphrase.
-  const option = creates(request) ? ["--create"] : [];
-  const code = await pulumi.run(["stack", "select", ...option, stack], home);
+  const { pulumi } = context;
+  // Run in the foreground, because Pulumi may prompt for a passphrase.
+  const option = creates(upOptions) ? ["--create"] : [];
+  const code = await pulumi.run(["stack", "select", ...option, stack], backendOptions);
   if (code !== 0) return { text: "", code };
-  isMade();
-  const made = await findBackend(pulumi, stack, home);
-  if (made?.configuration !== undefined) return operateOn(made, request, tools);
+  onCreated();
+  const created = await findBackend(pulumi, stack, backendOptions);
+  if (created?.configuration !== undefined) return runOnStack(created, upOptions, context);
   const command = shell`pulumi stack init ${stack}`;
-  throw new Error(`Pulumi has no stack "${stack}"; create it with ${command}.`);
+  throw new Error(`Pulumi has no stack "${stack}". Create it with ${command}.`);
 }
 
-/** The same for a stack that exists. What an error advises then works on this stack, too. */
-async function operateOn(backend: Backend, request: Request, tools: Tools): Promise<Answer> {
+/**
+ * Runs the operation on an existing stack. On failure, selects the stack, so that the commands in the error message
+ * apply to it.
+ */
+async function runOnStack(backend: Backend, upOptions: Request, context: Tools): Promise<Answer> {
   try {
-    return await operateOnKnown(backend, request, tools);
+    return await runOnTarget(backend, upOptions, context);
   } catch (error) {
     await backend.ask(["stack", "select"]).catch(() => undefined);
     throw error;
   }
 }
 
-async function operateOnKnown(backend: Backend, request: Request, tools: Tools): Promise<Answer> {
-  const { say } = tools;
-  if (!request.isPreview) refuseLocked(backend);
-  const target = await targetOf(backend, request, tools);
+async function runOnTarget(backend: Backend, upOptions: Request, context: Tools): Promise<Answer> {
+  const { say: log } = context;
+  if (!upOptions.isPreview) checkNotLocked(backend);
+  const target = await targetOf(backend, upOptions, context);
   const { state, configured, cluster } = target;
-  if (!creates(request)) {
-    return selecting(backend, () => runOther(backend, request, state.resources, cluster, tools));
+  if (!creates(upOptions)) {
+    return withStackSelected(backend, () =>
+      runRefreshOrDestroy(backend, upOptions, state.resources, cluster, context),
+    );
   }
-  if (target.isKnown && (await renewLogin(backend, target, request))) {
-    say("The state names the cluster by its new address and certificate now.");
+  if (target.isKnown && (await renewLogin(backend, target, upOptions))) {
+    log("Updated the cluster's address and certificate in the state.");
   }
-  const { find: declared, fault } = new Declared(backend.stack, tools);
-  const situation = {
-    ...request,
+  const { find: getDesiredState, fault: getError } = new Declared(backend.stack, context);
+  const adoption = {
+    ...upOptions,
     backend,
-    declared,
-    fault,
+    declared: getDesiredState,
+    fault: getError,
     configured,
     recorded: state.resources,
     isUncertain: state.isUncertain,
   };
-  const hasMoved = cluster && (await meetCluster({ ...situation, api: cluster.api }, say));
-  const now = hasMoved ? await readState(backend) : state;
-  const { resources: recorded, isInterrupted, isUncertain } = now;
-  const notReady = cluster ? await inTime(standstills(cluster.api, recorded), 5, []) : [];
-  for (const text of notReady) say(text);
-  const subject = {
-    ...{ backend, recorded, isInterrupted, cluster, declared },
-    request: acceptNewCloud(isUncertain ? refreshing(request, say) : request),
+  const hasStateChanged = cluster && (await meetCluster({ ...adoption, api: cluster.api }, log));
+  const current = hasStateChanged ? await readState(backend) : state;
+  const { resources: stateResources, isInterrupted, isUncertain } = current;
+  const notReady = cluster ? await inTime(standstills(cluster.api, stateResources), 5, []) : [];
+  for (const text of notReady) log(text);
+  const upContext = {
+    backend,
+    recorded: stateResources,
+    isInterrupted,
+    cluster,
+    declared: getDesiredState,
+    request: acceptNewCloud(isUncertain ? addRefresh(upOptions, log) : upOptions),
     said: new Set<string>(),
   };
-  return selecting(backend, () => (request.isPreview ? foresee : deploy)(subject, tools));
+  return withStackSelected(backend, () =>
+    (upOptions.isPreview ? foresee : deploy)(upContext, context),
+  );
 }
 
 /** Translates `--new-cloud` into the option by which the component accepts the loss of its data volume. */
-function acceptNewCloud(request: Request): Request {
-  if (!request.isNewCloud) return request;
-  return { ...request, options: [...request.options, `--replace=**::${volumeRecordName("*")}`] };
+function acceptNewCloud(upOptions: Request): Request {
+  if (!upOptions.isNewCloud) return upOptions;
+  return {
+    ...upOptions,
+    options: [...upOptions.options, `--replace=**::${volumeRecordName("*")}`],
+  };
 }
 
-/** The request with a look at the cluster: else, Pulumi announces once more what an interrupted command has done. */
-function refreshing(request: Request, say: Tools["say"]): Request {
-  const { options } = request;
-  if (options.some((one) => /^(--refresh(=|$)|-[a-z]*r)/.test(one))) return request;
-  say("The last command was interrupted, so the cluster is read into the state first.");
-  return { ...request, options: [...options, "--refresh"] };
+/** Adds --refresh. Otherwise the preview would again list the changes that an interrupted command already made. */
+function addRefresh(upOptions: Request, log: Tools["say"]): Request {
+  const { options: pulumiArgs } = upOptions;
+  if (pulumiArgs.some((arg) => /^(--refresh(=|$)|-[a-z]*r)/.test(arg))) return upOptions;
+  log("The previous command was interrupted. Refreshing the state first.");
+  return { ...upOptions, options: [...pulumiArgs, "--refresh"] };
 }
 
-/** Selects the stack while something else goes on: Pulumi's own commands then use it without --stack, too. */
-async function selecting(backend: Backend, run: () => Promise<Answer>): Promise<Answer> {
+/** Selects the stack concurrently with `run`, so that later Pulumi commands use it without --stack. */
+async function withStackSelected(backend: Backend, run: () => Promise<Answer>): Promise<Answer> {
   const selected = backend.ask(["stack", "select"]).catch(() => undefined);
-  const answer = await run();
+  const result = await run();
   await selected;
-  return answer;
+  return result;
 }
 
-/** `refresh` and `destroy`, which Pulumi shows itself. */
-async function runOther(
-  { stack, place }: Backend,
-  request: Request,
-  recorded: readonly JsonObject[],
+/** Runs `refresh` or `destroy` with Pulumi's native output. */
+async function runRefreshOrDestroy(
+  { stack, place: execOptions }: Backend,
+  upOptions: Request,
+  stateResources: readonly JsonObject[],
   cluster: Cluster | undefined,
-  tools: Tools,
+  context: Tools,
 ): Promise<Answer> {
-  const { pulumi } = tools;
-  const { command, options } = request;
-  const isEnd = command === "destroy" && !request.isPreview;
-  const going = isEnd ? affectedBy(request, recorded) : [];
-  const { find: declared } = new Declared(stack, tools);
-  const refusal = await unwantedLoss(cluster?.api, { recorded, declared }, going);
-  if (refusal !== undefined) throw new Failure(refusal);
-  const left = await leaveHypervisors(cluster?.api, going);
-  const code = await pulumi.run([command, "--stack", stack, ...options], place);
-  if (code !== 0) await stayOnHypervisors(cluster?.api, going);
-  return { text: code === 0 ? left : "", code };
+  const { pulumi } = context;
+  const { command, options: pulumiArgs } = upOptions;
+  const isDestroy = command === "destroy" && !upOptions.isPreview;
+  const deleted = isDestroy ? affectedBy(upOptions, stateResources) : [];
+  const { find: getDesiredState } = new Declared(stack, context);
+  const rejection = await unwantedLoss(
+    cluster?.api,
+    { recorded: stateResources, declared: getDesiredState },
+    deleted,
+  );
+  if (rejection !== undefined) throw new UsageError("UnintendedDataLoss", rejection);
+  const instructions = await leaveHypervisors(cluster?.api, deleted);
+  const code = await pulumi.run([command, "--stack", stack, ...pulumiArgs], execOptions);
+  if (code !== 0) await stayOnHypervisors(cluster?.api, deleted);
+  return { text: code === 0 ? instructions : "", code };
 }
 
-/** Says it before people wait for a preview. Of states that aren't in a folder, Pulumi itself knows it later. */
-function refuseLocked({ stack, place }: Backend): void {
-  const { name: project } = readProject(place.folder);
-  const locked = lockText(locksAt(place.env["PULUMI_BACKEND_URL"], stack, project));
-  if (locked !== undefined) throw new Failure(locked);
+/**
+ * Fails before the preview if the stack is locked in a file backend. For other backends, Pulumi reports the lock later.
+ */
+function checkNotLocked({ stack, place: execOptions }: Backend): void {
+  const { name: project } = readProject(execOptions.folder);
+  const locked = lockText(locksAt(execOptions.env["PULUMI_BACKEND_URL"], stack, project));
+  if (locked !== undefined) throw new UsageError("StackLocked", locked);
 }

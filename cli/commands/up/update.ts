@@ -14,58 +14,70 @@ import { openText } from "./report/remainingWork";
 import { absenceLines, frontEndLines, plainRestarts } from "./report/summary";
 import { remembered } from "./stack/pendingChanges";
 
-/** Seconds for which nobody waits for a cluster that doesn't answer. */
-const patience = 5;
+const clusterTimeoutSeconds = 5;
 
-/** Carries an update out, and says what people need afterwards. `plan` is what was said before. */
+/** Runs the update and returns its summary. `plan` is the plan that was shown beforehand, if any. */
 export async function update(
-  subject: Subject,
+  upContext: Subject,
   plan: Plan | undefined,
-  tools: Tools,
+  context: Tools,
 ): Promise<Answer> {
-  const { request, backend, recorded, said, cluster } = subject;
-  const began = performance.now();
-  const end = cluster && (await inTime(watchFrontEnds(cluster.api, recorded), patience, undefined));
-  const told = new Told();
+  const {
+    request: upOptions,
+    backend,
+    recorded: stateResources,
+    said: printed,
+    cluster,
+  } = upContext;
+  const startTime = performance.now();
+  const stopWatching =
+    cluster &&
+    (await inTime(watchFrontEnds(cluster.api, stateResources), clusterTimeoutSeconds, undefined));
+  const events = new Told();
   const run = {
-    args: ["up", "--stack", backend.stack, ...optionsForUpdate(request.options)],
+    args: ["up", "--stack", backend.stack, ...optionsForUpdate(upOptions.options)],
     place: backend.place,
-    display: request.display === "rows" ? "rows" : "words",
-    lead: "Works",
+    display: upOptions.display === "details" ? "details" : "summary",
+    lead: "Updating",
     isUpdate: true,
-    said,
+    said: printed,
     api: cluster?.api,
   } as const;
-  const { code } = await remembered(subject, plan, told, () => observed(run, told, tools));
-  const absences = (end && (await inTime(end(), patience, undefined))) ?? [];
-  const time = performance.now() - began;
-  if (code !== 0) return { text: `${openText(plan, told, time)}\n`, code };
+  const { code } = await remembered(upContext, plan, events, () => observed(run, events, context));
+  const downtimes =
+    (stopWatching && (await inTime(stopWatching(), clusterTimeoutSeconds, undefined))) ?? [];
+  const elapsedMs = performance.now() - startTime;
+  if (code !== 0) return { text: `${openText(plan, events, elapsedMs)}\n`, code };
   const lines = [
-    `Done after ${durationText(time)}.`,
-    ...(plan === undefined ? [] : await judged(subject, plan, told, absences, tools.say)),
-    ...frontEndLines(told),
+    `Done in ${durationText(elapsedMs)}.`,
+    ...(plan === undefined
+      ? []
+      : await reportAccuracy(upContext, plan, events, downtimes, context.say)),
+    ...frontEndLines(events),
   ];
   return { text: `${lines.join("\n")}\n`, code };
 }
 
-/** Counts which sentences came true. Whether that can be done doesn't matter to the update. */
-async function judged(
+/** Compares the update with its plan, and records the result in stack tags. A failure here doesn't fail the update. */
+async function reportAccuracy(
   { backend }: Subject,
   plan: Plan,
-  told: Told,
-  absences: readonly Absence[],
-  say: Tools["say"],
+  events: Told,
+  downtimes: readonly Absence[],
+  log: Tools["say"],
 ): Promise<string[]> {
   try {
     const { name } = readProject(backend.place.folder);
-    const score = scoreOf(name, backend.stack, plan, told, absences);
+    const accuracy = scoreOf(name, backend.stack, plan, events, downtimes);
     const forecasts = await takeForecasts(backend);
-    const right = score.announced - score.wrong.length;
-    if (score.announced > 0) await addToRecord(backend, { announced: score.announced, right });
-    await noteRestarts(backend, plainRestarts(absences, plan));
-    return [...absenceLines(absences, plan, forecasts), ...scoreLines(score)];
+    const matched = accuracy.announced - accuracy.wrong.length;
+    if (accuracy.announced > 0) {
+      await addToRecord(backend, { announced: accuracy.announced, right: matched });
+    }
+    await noteRestarts(backend, plainRestarts(downtimes, plan));
+    return [...absenceLines(downtimes, plan, forecasts), ...scoreLines(accuracy)];
   } catch {
-    say("What happened couldn't be compared with the plan.");
+    log("Failed to compare the update with the plan.");
     return [];
   }
 }

@@ -10,53 +10,53 @@ import { kindOf, nameOf } from "../kubernetes/objectMeta";
 import { asObject, type JsonObject, mapObject, textAt } from "../util/json";
 import type { Options } from "./stackOptions";
 
-/** A resource of the Kubernetes provider that the stack's program declares. */
+/** A Kubernetes resource that the stack's program declares. */
 export interface DeclaredResource {
   readonly type: string;
-  /** Its name in Pulumi. */
+  /** The Pulumi resource name. */
   readonly name: string;
-  /** The program only reads it. */
+  /** True if the program only reads the object. */
   readonly existing: boolean;
-  /** The object as it would be applied; undefined for a patch that is merged into another one. */
+  /** The object as it would be applied. Undefined for a patch that is merged into another object. */
   readonly object: JsonObject | undefined;
-  /** The object's name is generated. */
+  /** True if Pulumi auto-names the object. */
   readonly isUnnamed: boolean;
-  /** Paths in its option `ignoreChanges`. */
+  /** The paths in the resource option `ignoreChanges`. */
   readonly ignored: readonly string[];
-  /** Undefined where a test has made it. */
+  /** Undefined only in test fixtures. */
   readonly urn?: string;
 }
 
-/** Result of a rehearsal of the stack. */
+/** What a stack's program declares, according to an offline evaluation or a preview. */
 export interface RehearsedStack {
   /** Settings of the Kubernetes provider, as far as they are known without Pulumi. */
   readonly provider: ProviderSettings;
   readonly resources: readonly DeclaredResource[];
   readonly images: readonly ImageBuild[];
-  /** Arguments of the front-ends, by their names. A secret is the text "secret". */
+  /** Front-end inputs by name. Secret values are replaced with the string "secret". */
   readonly frontEnds?: Readonly<Record<string, JsonObject>>;
-  /** Address of Sunstone, by the front-end's name; one that the cluster gives is a placeholder. */
+  /** Sunstone URLs by front-end name. An address that the cluster assigns is a placeholder. */
   readonly sunstones?: Readonly<Record<string, string>>;
-  /** All that the program has registered, in its order. */
+  /** All resources that the program registered, in order. */
   readonly registrations?: readonly Registration[];
 }
 
-/** Rehearses the stack, which leaves nothing behind. */
+/** Evaluates the stack's program offline, without side effects. */
 export async function rehearsedStack(options: Options): Promise<RehearsedStack> {
   const { stack, cwd, program, quiet = false } = options;
   return stackOf(await rehearse({ cwd, stack, program, quiet }));
 }
 
-/** What a rehearsal says of a stack's objects and front-ends. */
-export function stackOf(rehearsal: Rehearsal): RehearsedStack {
-  const { files, images } = rehearsal;
+/** Extracts the Kubernetes objects and front-ends from an evaluation. */
+export function stackOf(evaluation: Rehearsal): RehearsedStack {
+  const { files, images } = evaluation;
   const objects = new Map(files.map(({ urn, manifest }) => [urn, manifest.shown]));
-  const resources = rehearsal.resources
+  const resources = evaluation.resources
     .filter(({ type }) => type.startsWith("kubernetes:"))
     .sort((a, b) => (a.urn < b.urn ? -1 : 1));
-  const frontEnds = rehearsal.resources.filter(({ type }) => type === componentType);
+  const frontEnds = evaluation.resources.filter(({ type }) => type === componentType);
   return {
-    provider: providerOf(rehearsal),
+    provider: providerOf(evaluation),
     resources: resources.map(({ type, name, urn, existing, lifecycle }) => {
       const object = objects.get(urn);
       const isUnnamed = object !== undefined && isGenerated(nameOf(object) ?? "", name);
@@ -66,7 +66,7 @@ export function stackOf(rehearsal: Rehearsal): RehearsedStack {
     frontEnds: Object.fromEntries(
       frontEnds.map(({ name, inputs }) => [name, asObject(covered(inputs, "secret"))]),
     ),
-    registrations: rehearsal.resources,
+    registrations: evaluation.resources,
     sunstones: Object.fromEntries(
       frontEnds.flatMap(({ name, outputs = null }) => {
         const address = textAt(outputs, "endpoints", "fireedge");
@@ -76,7 +76,7 @@ export function stackOf(rehearsal: Rehearsal): RehearsedStack {
   };
 }
 
-/** The stack's objects of a kind. */
+/** Returns the stack's Kubernetes objects of the given kind. */
 export function objectsOf(
   { resources }: Pick<RehearsedStack, "resources">,
   kind: string,
@@ -84,22 +84,21 @@ export function objectsOf(
   return resources.flatMap(({ object }) => (object && kindOf(object) === kind ? [object] : []));
 }
 
-/** The StatefulSets of the stack's front-ends. */
 export function frontEndsOf(stack: RehearsedStack): JsonObject[] {
   return objectsOf(stack, "StatefulSet").filter(isFrontEnd);
 }
 
-/** Settings of the default provider; those that only Pulumi can read count as encrypted. */
+/** Returns the default provider's settings. Settings that only Pulumi can resolve are reported as encrypted. */
 export function providerOf({
   defaultProvider,
   hasEnvironment,
 }: Pick<Rehearsal, "defaultProvider" | "hasEnvironment">): ProviderSettings {
   if (hasEnvironment || isMade(defaultProvider)) return { isEncrypted: true };
-  const found = mapObject(defaultProvider, revealed);
-  return settingsBy((name) => textAt(found, name));
+  const settings = mapObject(defaultProvider, revealed);
+  return settingsBy((name) => textAt(settings, name));
 }
 
-/** True if Pulumi, or a rehearsal, generated a name from a resource's. */
+/** Returns true if `name` is the resource name plus the random suffix of Pulumi's auto-naming. */
 export function isGenerated(name: string, resource: string): boolean {
   return name.startsWith(`${resource}-`) && /^[0-9a-f]{8}$/.test(name.slice(resource.length + 1));
 }

@@ -4,45 +4,48 @@ import { nameOf, newestFirst } from "../kubernetes/objectMeta";
 import { type JsonObject, textAt, valueAt } from "../util/json";
 import { type DeclaredResource, isGenerated } from "./desiredState";
 
-/** A declared object, and its counterpart in the cluster. */
+/** A desired object and its live counterpart. */
 export interface Pair {
   readonly resource: DeclaredResource;
-  /** With the names that generated names have in the cluster. */
+  /** The desired object, with auto-generated names replaced by the live names. */
   readonly declared: JsonObject;
-  /** Undefined if it doesn't exist. */
+  /** Undefined if the object doesn't exist in the cluster. */
   readonly live: JsonObject | undefined;
 }
 
 /** A stack's objects in the cluster. */
 export interface LiveStack {
   readonly pairs: readonly Pair[];
-  /** Objects with the labels of a declared front-end that the stack doesn't declare. */
+  /** Objects that have the labels of one of the stack's front-ends but aren't in the program. */
   readonly leftOver: readonly JsonObject[];
 }
 
-type Declared = DeclaredResource & { readonly object: JsonObject };
+type ManagedResource = DeclaredResource & { readonly object: JsonObject };
 
-/** Finds each declared object in the cluster. An object with a generated name is found by its resource's name. */
+/** Finds each desired object in the cluster. Auto-named objects are matched by their resource name. */
 export async function liveStack(
   api: Api,
   resources: readonly DeclaredResource[],
 ): Promise<LiveStack> {
-  const declared = resources.filter(
-    (one): one is Declared => one.object !== undefined && !one.existing,
+  const managed = resources.filter(
+    (resource): resource is ManagedResource => resource.object !== undefined && !resource.existing,
   );
-  const lists = await listsFor(api, declared);
+  const lists = await listByKind(api, managed);
   const named = new Map(
     await Promise.all(
-      declared
+      managed
         .filter(({ isUnnamed }) => !isUnnamed)
-        .map(async (one) => [one, await api.find(addressOf(one.object))] as const),
+        .map(async (resource) => [resource, await api.find(addressOf(resource.object))] as const),
     ),
   );
-  const users = JSON.stringify([...named.values()]);
-  const found = declared.map((resource) => {
+  const referrers = JSON.stringify([...named.values()]);
+  const found = managed.map((resource) => {
     const { object, isUnnamed } = resource;
-    const candidates = isUnnamed ? (lists.get(listKey(addressOf(object))) ?? []) : [];
-    return { resource, live: named.get(resource) ?? usedOf(resource, candidates, users) };
+    const candidates = isUnnamed ? (lists.get(getListKey(addressOf(object))) ?? []) : [];
+    return {
+      resource,
+      live: named.get(resource) ?? findAutoNamed(resource, candidates, referrers),
+    };
   });
   const names = found.flatMap(({ resource, live }) =>
     live && resource.isUnnamed
@@ -51,20 +54,20 @@ export async function liveStack(
   );
   const pairs = found.map(({ resource, live }) => ({
     resource,
-    declared: renamed(resource.object, names),
+    declared: replaceNames(resource.object, names),
     live,
   }));
-  return { pairs, leftOver: leftOver(pairs, [...lists.values()].flat()) };
+  return { pairs, leftOver: findOrphans(pairs, [...lists.values()].flat()) };
 }
 
-/** All objects of the declared kinds in their namespaces. */
-async function listsFor(
+/** Lists all objects of the desired kinds in their namespaces. */
+async function listByKind(
   api: Api,
-  declared: readonly Declared[],
+  managed: readonly ManagedResource[],
 ): Promise<Map<string, readonly JsonObject[]>> {
-  const addresses = declared.map(({ object }) => addressOf(object));
-  const namespaced = addresses.filter(({ namespace }) => namespace !== undefined);
-  const distinct = new Map(namespaced.map((address) => [listKey(address), address]));
+  const references = managed.map(({ object }) => addressOf(object));
+  const namespaced = references.filter(({ namespace }) => namespace !== undefined);
+  const distinct = new Map(namespaced.map((reference) => [getListKey(reference), reference]));
   const lists = [...distinct].map(
     async ([key, { apiVersion, kind, namespace }]) =>
       [key, await api.list(apiVersion, kind, namespace)] as const,
@@ -72,22 +75,30 @@ async function listsFor(
   return new Map(await Promise.all(lists));
 }
 
-function listKey({ apiVersion, kind, namespace }: Address): string {
+function getListKey({ apiVersion, kind, namespace }: Address): string {
   return `${apiVersion} ${kind} ${namespace ?? ""}`;
 }
 
-/** The object of a generated name that others use. An update that failed may have left a newer one, which nobody uses. */
-function usedOf(
-  { name, object }: Declared,
+/**
+ * Finds an auto-named object, preferring the one that other objects reference. A failed update may have left a newer,
+ * unused one.
+ */
+function findAutoNamed(
+  { name, object }: ManagedResource,
   objects: readonly JsonObject[],
-  users: string,
+  referrers: string,
 ): JsonObject | undefined {
-  const generated = newestFirst(objects.filter((one) => isGenerated(nameOf(one) ?? "", name)));
-  const used = generated.find((one) => users.includes(JSON.stringify(nameOf(one))));
-  return objects.find((one) => nameOf(one) === nameOf(object)) ?? used ?? generated[0];
+  const generated = newestFirst(
+    objects.filter((candidate) => isGenerated(nameOf(candidate) ?? "", name)),
+  );
+  const used = generated.find((candidate) => referrers.includes(JSON.stringify(nameOf(candidate))));
+  return objects.find((candidate) => nameOf(candidate) === nameOf(object)) ?? used ?? generated[0];
 }
 
-function renamed(object: JsonObject, names: readonly (readonly [string, string])[]): JsonObject {
+function replaceNames(
+  object: JsonObject,
+  names: readonly (readonly [string, string])[],
+): JsonObject {
   const text = names.reduce(
     (result, [from, to]) => result.replaceAll(JSON.stringify(from), JSON.stringify(to)),
     JSON.stringify(object),
@@ -95,20 +106,20 @@ function renamed(object: JsonObject, names: readonly (readonly [string, string])
   return JSON.parse(text) as JsonObject;
 }
 
-function leftOver(pairs: readonly Pair[], objects: readonly JsonObject[]): JsonObject[] {
-  const identity = (object: JsonObject): string => JSON.stringify(addressOf(object));
-  const known = new Set(pairs.map(({ live = {} }) => identity(live)));
-  const owners = new Set(pairs.map(({ declared }) => ownerOf(declared)));
+function findOrphans(pairs: readonly Pair[], objects: readonly JsonObject[]): JsonObject[] {
+  const getKey = (object: JsonObject): string => JSON.stringify(addressOf(object));
+  const known = new Set(pairs.map(({ live = {} }) => getKey(live)));
+  const owners = new Set(pairs.map(({ declared }) => getOwnerKey(declared)));
   return objects.filter((object) => {
-    const owner = ownerOf(object);
+    const owner = getOwnerKey(object);
     // Kubernetes deletes an object together with its owner.
     const isOwned = valueAt(object, "metadata", "ownerReferences") !== undefined;
-    return owner !== undefined && owners.has(owner) && !isOwned && !known.has(identity(object));
+    return owner !== undefined && owners.has(owner) && !isOwned && !known.has(getKey(object));
   });
 }
 
-/** The front-end in an object's labels, and the tool that manages it. */
-function ownerOf(object: JsonObject): string | undefined {
+/** Returns a key made of an object's managed-by and instance labels. */
+function getOwnerKey(object: JsonObject): string | undefined {
   const manager = textAt(object, "metadata", "labels", "app.kubernetes.io/managed-by");
   const instance = instanceOf(object);
   return manager && instance && `${manager} ${instance}`;

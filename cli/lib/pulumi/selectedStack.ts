@@ -3,29 +3,32 @@ import { readProject } from "../yaml/projectFile";
 import type { Place, Pulumi } from "./cli/runner";
 import { statePlaces } from "./state/localBackend";
 
-/** The stack of a command that names none: the stack selected in Pulumi, else "dev", or the project's only stack. */
-export async function selectedStack(pulumi: Pulumi, place: Place): Promise<string> {
-  for (const one of statePlaces(place)) {
-    const name = await askForStack(pulumi, one);
+/**
+ * Returns the stack to use without --stack: the one selected in Pulumi, otherwise the project's only stack, otherwise
+ * "dev".
+ */
+export async function selectedStack(pulumi: Pulumi, execOptions: Place): Promise<string> {
+  for (const candidate of statePlaces(execOptions)) {
+    const name = await querySelectedStack(pulumi, candidate);
     if (name !== undefined) return name;
   }
-  return usualStack(place.folder);
+  return usualStack(execOptions.folder);
 }
 
-async function askForStack(pulumi: Pulumi, place: Place): Promise<string | undefined> {
+async function querySelectedStack(pulumi: Pulumi, execOptions: Place): Promise<string | undefined> {
   try {
-    const { code, stdout } = await pulumi.ask(["stack", "--show-name"], place);
+    const { code, stdout } = await pulumi.ask(["stack", "--show-name"], execOptions);
     // If the npm package `pulumi` downloads Pulumi, the output of the download comes first.
     return code === 0 ? stdout.trim().split("\n").at(-1) : undefined;
   } catch {
-    // Without Pulumi nothing is selected.
+    // If Pulumi isn't installed, no stack is selected.
     return undefined;
   }
 }
 
-/** The stack of a project in which none has been selected yet. */
-export function usualStack(folder: string): string {
-  const names = stackNames(readProject(folder));
+/** Returns the project's only stack, or "dev" if it has none or several. */
+export function usualStack(cwd: string): string {
+  const names = stackNames(readProject(cwd));
   const [only = "dev"] = names;
   return names.length === 1 ? only : "dev";
 }

@@ -1,2 +1,2 @@
-/** A terminal, or what takes its place. */
+/** The parts of a terminal stream that progress output uses. */
 export type Terminal = Pick<NodeJS.WriteStream, "isTTY" | "write"> & { readonly columns?: number };

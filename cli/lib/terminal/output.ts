@@ -1,49 +1,55 @@
 import { Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 
-// U+009B begins a command for the terminal as ESC does. The others show text in another order than it has, or begin a line.
-const acting = /(?![\n\t])[\p{Cc}\u2028-\u202E\u2066-\u2069]/gu;
+// Includes U+009B, which starts an escape sequence like ESC, and the Unicode line separators and bidirectional
+// overrides.
+const controlCharacters = /(?![\n\t])[\p{Cc}\u2028-\u202E\u2066-\u2069]/gu;
 
-const colours = /(?![\n\t])\p{Cc}\[[\d;]*m/gu;
+const colorCodes = /(?![\n\t])\p{Cc}\[[\d;]*m/gu;
 
-/** Text without colours and what else a terminal acts on. Characters are shown as JSON has them, so JSON keeps its meaning. */
+/**
+ * Strips colors and escapes other control characters. The escapes use JSON syntax, so JSON output keeps its meaning.
+ */
 export function visible(text: string): string {
   return text
-    .replace(colours, "")
+    .replace(colorCodes, "")
     .replaceAll("\r\n", "\n")
-    .replace(acting, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
+    .replace(controlCharacters, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-/** The same text in one line: nobody adds lines by a name or a reason. */
+/** Replaces line breaks with spaces, so that an untrusted name or message can't inject lines. */
 export function inOneLine(text: string): string {
   return text.trim().replace(/\s*[\n\v\f\r\u0085\u2028\u2029]\s*/g, " ");
 }
 
-// Making one takes as long as half of all else that a command loads.
-let letters: Intl.Segmenter | undefined;
+// Created lazily, because constructing a Segmenter adds about 50% to a command's load time.
+let segmenter: Intl.Segmenter | undefined;
 
-/** The beginning of a text, if it is longer than so many letters. No letter loses its accent. */
+/** Truncates text to `length` graphemes, including the ellipsis. */
 export function shortened(text: string, length: number): string {
   if (text.length <= length) return text;
-  // A letter may have any number of accents.
+  // Limit the input, because a grapheme can have any number of combining marks.
   const start = text.slice(0, 8 * length);
-  letters ??= new Intl.Segmenter();
-  const all = Array.from(letters.segment(start), ({ segment }) => segment);
-  const isWhole = start === text && all.length <= length;
-  return isWhole ? text : `${all.slice(0, length - 1).join("")}…`;
+  segmenter ??= new Intl.Segmenter();
+  const graphemes = Array.from(segmenter.segment(start), ({ segment }) => segment);
+  const fits = start === text && graphemes.length <= length;
+  return fits ? text : `${graphemes.slice(0, length - 1).join("")}…`;
 }
 
-/** Prints text to the standard output. */
+/** Writes text to stdout, with control characters escaped. */
 export function print(text: string, done?: (error?: Error | null) => void): void {
   process.stdout.write(visible(text), done);
 }
 
-/** Prints text to the error output. */
+/** Writes text to stderr, with control characters escaped. */
 export function warn(text: string, done?: (error?: Error | null) => void): void {
   process.stderr.write(visible(text), done);
 }
 
-/** Output of a command elsewhere. A terminal gets text from it, a file or another program gets the very bytes. */
+/**
+ * Wraps a stream for the output of a remote command. Control characters are escaped for a terminal, but not for a file
+ * or pipe.
+ */
 export function outputOf(stream: NodeJS.WriteStream): Writable {
   if (!stream.isTTY) return stream;
   const decoder = new StringDecoder();
@@ -53,15 +59,15 @@ export function outputOf(stream: NodeJS.WriteStream): Writable {
   });
 }
 
-/** Exit code of a program whose reader has gone, such as `head`. */
-const brokenPipe = 141;
+/** 128 + SIGPIPE, as for a program that is piped into `head`. */
+const exitCodeBrokenPipe = 141;
 
-/** Ends this process when the reader of its output has gone, or a disk is full. */
+/** Exits the process if stdout or stderr can't be written, for example after a broken pipe or on a full disk. */
 export function endWithOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "EPIPE") process.exit(brokenPipe);
-      if (stream === process.stdout) warn(`The output can't be written: ${error.message}\n`);
+      if (error.code === "EPIPE") process.exit(exitCodeBrokenPipe);
+      if (stream === process.stdout) warn(`Failed to write the output: ${error.message}\n`);
       process.exit(1);
     });
   }

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline/promises";
 
-/** Asks in the terminal, and answers with what is typed; undefined for Ctrl-C and Ctrl-D. */
+/** Prompts for a line of input. Returns undefined on Ctrl-C or Ctrl-D. */
 export async function answerTo(question: string): Promise<string | undefined> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const closed = new Promise<undefined>((resolve) => {
@@ -10,12 +10,12 @@ export async function answerTo(question: string): Promise<string | undefined> {
   });
   const answer = await Promise.race([terminal.question(question).catch(() => undefined), closed]);
   terminal.close();
-  // Nobody has ended the line.
+  // Without Enter, the cursor is still on the prompt's line.
   if (answer === undefined) process.stderr.write("\n");
   return answer?.trim();
 }
 
-/** Asks in the terminal; true for "y" and "yes". */
+/** Asks a yes/no question that defaults to no. */
 export async function isConfirmed(question: string): Promise<boolean> {
   return /^y(es)?$/i.test((await answerTo(`${question} (y/N) `)) ?? "");
 }

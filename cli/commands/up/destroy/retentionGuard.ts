@@ -9,55 +9,56 @@ import type { Subject } from "../context";
 import { fateOf } from "./volumes";
 
 /**
- * Why `destroy` is refused: it does what the last `up` has left in the state. Since then, somebody may have written that the data is to stay,
- * or others may have begun to use the namespace. `going` is what it deletes, by default everything.
+ * Returns why `destroy` must be rejected, if it would lose data unintentionally. `destroy` follows the state of the
+ * last `up`, but since then the program may have enabled retention, or other workloads may have moved into the
+ * namespace.
  */
 export async function unwantedLoss(
   api: Pick<Api, "list"> | undefined,
-  { recorded, declared }: Pick<Subject, "recorded" | "declared">,
-  going = recorded,
+  { recorded: stateResources, declared: getDesiredState }: Pick<Subject, "recorded" | "declared">,
+  deleted = stateResources,
 ): Promise<string | undefined> {
-  const { lost, namespaces } = fateOf(going);
+  const { lost, namespaces } = fateOf(deleted);
   if (lost.length === 0 && namespaces.length === 0) return undefined;
-  const frontEnds = recorded
+  const frontEnds = stateResources
     .filter(({ type }) => type === componentType)
-    .map((one) => textAt(one, "urn") ?? "")
+    .map((resource) => textAt(resource, "urn") ?? "")
     .map((urn) => ({ urn, name: urn.split("::").at(-1) ?? "" }));
-  const wanted = (await declared(30))?.frontEnds ?? {};
+  const desired = (await getDesiredState(30))?.frontEnds ?? {};
   for (const { urn, name } of frontEnds) {
-    const args = wanted[name];
-    const isKept = args !== undefined && valueAt(args, "storage", "retain") !== false;
-    const volumes = lost.filter(({ parent }) => parent === urn).map((one) => one.name);
-    if (!isKept || volumes.length === 0) continue;
+    const args = desired[name];
+    const isRetained = args !== undefined && valueAt(args, "storage", "retain") !== false;
+    const volumes = lost.filter(({ parent }) => parent === urn).map((pvc) => pvc.name);
+    if (!isRetained || volumes.length === 0) continue;
     return (
-      `The program says that the data of ${name} outlives \`destroy\`, and the last \`up\` was before that: ${enumeratedBriefly(volumes)} would go. ` +
-      "Run `up` first. If the data may go, write `storage: { retain: false }`."
+      `The program retains the data of ${name}, but that setting isn't deployed yet, so \`destroy\` would delete ${enumeratedBriefly(volumes)}. ` +
+      "Run `up` first. To delete the data, set `storage: { retain: false }`."
     );
   }
-  // Another front-end of the stack may stay, and have its pods there.
-  const staying = recorded
-    .filter((one) => !going.includes(one))
-    .map((one) => objectAt(one, "inputs"))
+  // The pods of a front-end that isn't being destroyed count as other workloads.
+  const remaining = stateResources
+    .filter((resource) => !deleted.includes(resource))
+    .map((resource) => objectAt(resource, "inputs"))
     .filter(isFrontEnd)
     .map(nameOf);
-  const names = frontEnds.map(({ name }) => name).filter((name) => !staying.includes(name));
-  return lossOfOthers(api, namespaces, names);
+  const names = frontEnds.map(({ name }) => name).filter((name) => !remaining.includes(name));
+  return findSharedNamespace(api, namespaces, names);
 }
 
-/** Why these namespaces have to stay: they also have what belongs to none of these front-ends. */
-async function lossOfOthers(
+/** Returns an error message if one of the namespaces has workloads that belong to none of the front-ends. */
+async function findSharedNamespace(
   api: Pick<Api, "list"> | undefined,
   namespaces: readonly string[],
   frontEnds: readonly string[],
 ): Promise<string | undefined> {
-  // Who may not look hears from the cluster what may not be deleted.
-  const list: Api["list"] = async (...given) => (await api?.list(...given).catch(() => [])) ?? [];
+  // Ignore missing list permissions. The cluster still rejects deletions that the user isn't allowed.
+  const list: Api["list"] = async (...args) => (await api?.list(...args).catch(() => [])) ?? [];
   for (const namespace of namespaces) {
-    const others = await foreignIn({ list }, namespace, frontEnds);
-    if (others.length === 0) continue;
+    const foreign = await foreignIn({ list }, namespace, frontEnds);
+    if (foreign.length === 0) continue;
     return (
-      `The namespace ${namespace} also has ${enumeratedBriefly(others)} of others, and \`destroy\` would delete it with everything in it. ` +
-      "Move that away first. Or write `storage: { retain: true }` and run `up`: then the namespace stays."
+      `Namespace ${namespace} also contains other workloads (${enumeratedBriefly(foreign)}), which \`destroy\` would delete with it. ` +
+      "Move them first, or keep the namespace: set `storage: { retain: true }` and run `up`."
     );
   }
   return undefined;

@@ -4,60 +4,75 @@ import { commandingPod, isFrontEnd } from "../../../lib/kubernetes/frontEndLabel
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
 import { enumeratedBriefly } from "../../../lib/util/text";
 
-const command = [
+const scheduleCommand = [
   "ruby",
   "/usr/local/lib/opennebula-kubernetes/caretaker.rb",
   "leave",
   "--later",
 ] as const;
-const forget = ["rm", "-f", "/run/one/leaving"] as const;
+const cancelCommand = ["rm", "-f", "/run/one/leaving"] as const;
 
 /**
- * Has the front-ends of a state end OpenNebula's monitoring on their hypervisors as soon as their pods end. It would go on there. Returns what is
- * left for people to do then, "" if nothing is.
+ * Makes each front-end stop OpenNebula's monitoring probes on its hypervisors when its pod terminates. The probes would
+ * otherwise keep running. Returns instructions for the hosts that need manual cleanup, or "" if there are none.
  */
 export async function leaveHypervisors(
   api: Pick<Api, "exec" | "list"> | undefined,
-  recorded: readonly JsonObject[],
+  stateResources: readonly JsonObject[],
 ): Promise<string> {
-  const sets = recorded.map((one) => objectAt(one, "inputs")).filter(isFrontEnd);
-  const silent = await Promise.all(sets.map((set) => silentIn(api, set)));
-  const names = silent.flatMap((some) => some ?? enrolled(recorded));
+  const statefulSets = stateResources
+    .map((resource) => objectAt(resource, "inputs"))
+    .filter(isFrontEnd);
+  const unreachable = await Promise.all(
+    statefulSets.map((statefulSet) => requestStop(api, statefulSet)),
+  );
+  const names = unreachable.flatMap((hosts) => hosts ?? listEnrolledHosts(stateResources));
   if (names.length === 0) return "";
-  return `OpenNebula's monitoring may still run on ${enumeratedBriefly(names)}. To end it there, type \`sudo pkill -f monitord-client\`.\n`;
+  return `OpenNebula monitoring may still be running on ${enumeratedBriefly(names)}. To stop it, run \`sudo pkill -f monitord-client\` on each host.\n`;
 }
 
-/** Takes that back where `destroy` didn't end: the next restart of a pod would stop the monitoring of a cloud that goes on. */
+/**
+ * Reverts `scheduleMonitoringStop` after a failed `destroy`. Otherwise the next pod restart would stop monitoring of a
+ * live cloud.
+ */
 export async function stayOnHypervisors(
   api: Pick<Api, "exec" | "list"> | undefined,
-  recorded: readonly JsonObject[],
+  stateResources: readonly JsonObject[],
 ): Promise<void> {
   if (api === undefined) return;
-  const sets = recorded.map((one) => objectAt(one, "inputs")).filter(isFrontEnd);
-  // A front-end without a pod has forgotten it.
+  const statefulSets = stateResources
+    .map((resource) => objectAt(resource, "inputs"))
+    .filter(isFrontEnd);
+  // Errors are ignored: the marker file is gone if the pod is.
   await Promise.allSettled(
-    sets.map(async (set) => api.exec(await commandingPod(api, set), "sshd", forget)),
+    statefulSets.map(async (statefulSet) =>
+      api.exec(await commandingPod(api, statefulSet), "sshd", cancelCommand),
+    ),
   );
 }
 
-/** Hypervisors that don't answer a front-end; undefined if it doesn't answer itself. */
-async function silentIn(
+/**
+ * Schedules the stop in one front-end. Returns the unreachable hypervisors, or undefined if the front-end itself is
+ * unreachable.
+ */
+async function requestStop(
   api: Pick<Api, "exec" | "list"> | undefined,
-  set: JsonObject,
+  statefulSet: JsonObject,
 ): Promise<string[] | undefined> {
   try {
-    const said = api && (await api.exec(await commandingPod(api, set), "sshd", command));
-    const names: unknown = JSON.parse(said?.trim().split("\n").at(-1) ?? "null");
+    const output =
+      api && (await api.exec(await commandingPod(api, statefulSet), "sshd", scheduleCommand));
+    const names: unknown = JSON.parse(output?.trim().split("\n").at(-1) ?? "null");
     return Array.isArray(names) ? names.map(String) : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Those that the last `up` has enrolled. */
-function enrolled(recorded: readonly JsonObject[]): string[] {
-  return recorded
-    .filter((one) => one["type"] === componentType)
-    .flatMap((one) => objectsAt(one, "outputs", "hypervisorStates"))
+/** Returns the names of the hypervisors that the last `up` enrolled. */
+function listEnrolledHosts(stateResources: readonly JsonObject[]): string[] {
+  return stateResources
+    .filter((resource) => resource["type"] === componentType)
+    .flatMap((resource) => objectsAt(resource, "outputs", "hypervisorStates"))
     .flatMap((host) => textAt(host, "name") ?? []);
 }

@@ -1,41 +1,44 @@
 import { type JsonObject, objectAt, textAt, textsAt } from "../../../lib/util/json";
 import type { Request } from "../options";
 
-/** The resources that `destroy` deletes with these options: all, or those that they choose, with what depends on them. */
+/** Returns the resources that `destroy` deletes, taking --target, --exclude and --exclude-protected into account. */
 export function affectedBy(
-  { options }: Pick<Request, "options">,
+  { options: pulumiArgs }: Pick<Request, "options">,
   resources: readonly JsonObject[],
 ): JsonObject[] {
   const [targets, excluded] = [/^(--target|-t)$/, /^(--exclude|-x)$/].map((name) =>
-    valuesOf(options, name).map(patternOf),
+    getFlagValues(pulumiArgs, name).map(toUrnPattern),
   );
-  const isIn = (patterns: readonly RegExp[] = [], one: JsonObject): boolean =>
-    patterns.some((pattern) => pattern.test(textAt(one, "urn") ?? ""));
-  const chosen =
+  const matches = (patterns: readonly RegExp[] = [], resource: JsonObject): boolean =>
+    patterns.some((pattern) => pattern.test(textAt(resource, "urn") ?? ""));
+  const selected =
     targets === undefined || targets.length === 0
       ? resources
       : withDependents(
-          resources.filter((one) => isIn(targets, one)),
+          resources.filter((resource) => matches(targets, resource)),
           resources,
         );
-  const sparesProtected = options.includes("--exclude-protected");
-  const spared = withNeeds(
-    resources.filter((one) => isIn(excluded, one) || (sparesProtected && one["protect"] === true)),
+  const excludesProtected = pulumiArgs.includes("--exclude-protected");
+  const retained = withDependencies(
+    resources.filter(
+      (resource) =>
+        matches(excluded, resource) || (excludesProtected && resource["protect"] === true),
+    ),
     resources,
   );
-  return chosen.filter((one) => !spared.has(one));
+  return selected.filter((resource) => !retained.has(resource));
 }
 
-function valuesOf(options: readonly string[], name: RegExp): string[] {
-  return options.flatMap((option, at) => {
+function getFlagValues(pulumiArgs: readonly string[], name: RegExp): string[] {
+  return pulumiArgs.flatMap((option, index) => {
     const [, key = "", value] = /^([^=]+)=(.*)$/s.exec(option) ?? [option, option];
-    const given = value ?? options[at + 1];
-    return name.test(key) && given !== undefined ? [given] : [];
+    const flagValue = value ?? pulumiArgs[index + 1];
+    return name.test(key) && flagValue !== undefined ? [flagValue] : [];
   });
 }
 
-/** As Pulumi reads it: one star stands for a part of a URN, and two for any number of them. */
-function patternOf(urn: string): RegExp {
+/** Compiles a URN glob as Pulumi does: `*` matches within one segment, and `**` across segments. */
+function toUrnPattern(urn: string): RegExp {
   const parts = urn.split(/(\*\*?)/).map((part) => {
     if (part === "**") return ".*";
     return part === "*" ? "[^:]*" : part.replace(/[.$^+?()[\]{}|\\]/g, "\\$&");
@@ -43,47 +46,51 @@ function patternOf(urn: string): RegExp {
   return new RegExp(`^${parts.join("")}$`, "s");
 }
 
-/** Without --target-dependents, Pulumi refuses to delete what others need. */
+/** Adds all transitive dependents. Pulumi either deletes them too (--target-dependents) or rejects the command. */
 function withDependents(
-  chosen: readonly JsonObject[],
+  selected: readonly JsonObject[],
   resources: readonly JsonObject[],
 ): JsonObject[] {
-  const found = new Set(chosen);
-  const urns = new Set(chosen.map((one) => textAt(one, "urn")));
+  const found = new Set(selected);
+  const urns = new Set(selected.map((resource) => textAt(resource, "urn")));
   for (let size = -1; size < found.size;) {
     size = found.size;
-    for (const one of resources) {
-      if (found.has(one) || !neededBy(one).some((urn) => urns.has(urn))) continue;
-      found.add(one);
-      urns.add(textAt(one, "urn"));
+    for (const resource of resources) {
+      if (found.has(resource) || !listDependencies(resource).some((urn) => urns.has(urn))) continue;
+      found.add(resource);
+      urns.add(textAt(resource, "urn"));
     }
   }
-  return resources.filter((one) => found.has(one));
+  return resources.filter((resource) => found.has(resource));
 }
 
-/** What stays needs others, such as a claim its namespace, so Pulumi leaves these, too. */
-function withNeeds(
+/**
+ * Adds all transitive dependencies, such as the namespace of a PVC. Pulumi keeps them along with an excluded resource.
+ */
+function withDependencies(
   kept: readonly JsonObject[],
   resources: readonly JsonObject[],
 ): ReadonlySet<JsonObject> {
   const found = new Set(kept);
-  // A set also gives what is added meanwhile.
-  for (const one of found) {
-    const needed = neededBy(one);
+  // Iterating over a Set also visits the items that are added during the loop.
+  for (const resource of found) {
+    const dependencies = listDependencies(resource);
     for (const other of resources) {
-      if (needed.includes(textAt(other, "urn") ?? "")) found.add(other);
+      if (dependencies.includes(textAt(other, "urn") ?? "")) found.add(other);
     }
   }
   return found;
 }
 
-/** What a resource can't be without. */
-function neededBy(one: JsonObject): string[] {
-  const inputs = objectAt(one, "propertyDependencies");
-  const provider = textAt(one, "provider")?.split("::").slice(0, -1).join("::");
+/** Returns the URNs that a resource depends on, including its parent and provider. */
+function listDependencies(resource: JsonObject): string[] {
+  const inputs = objectAt(resource, "propertyDependencies");
+  const provider = textAt(resource, "provider")?.split("::").slice(0, -1).join("::");
   return [
-    ...[textAt(one, "parent"), textAt(one, "deletedWith"), provider].flatMap((urn) => urn ?? []),
-    ...textsAt(one, "dependencies"),
+    ...[textAt(resource, "parent"), textAt(resource, "deletedWith"), provider].flatMap(
+      (urn) => urn ?? [],
+    ),
+    ...textsAt(resource, "dependencies"),
     ...Object.keys(inputs).flatMap((name) => textsAt(inputs, name)),
   ];
 }

@@ -1,49 +1,56 @@
 import { type JsonObject, textAt } from "../../../lib/util/json";
 import { enumerated } from "../../../lib/util/text";
 
-/** A claim in a stack's state. */
-interface Claim {
+/** A PersistentVolumeClaim in a stack's state. */
+interface Pvc {
   readonly name: string;
-  /** URN of the resource that declares it. */
+  /** URN of the parent component. */
   readonly parent: string | undefined;
 }
 
-/** What becomes of a stack's volumes when it is destroyed. */
+/** What `destroy` does to a stack's volumes. */
 export interface Fate {
-  /** Claims that are deleted with all their data, and those that stay. */
-  readonly lost: readonly Claim[];
-  readonly left: readonly Claim[];
+  /** PVCs that are deleted with all their data. */
+  readonly lost: readonly Pvc[];
+  readonly left: readonly Pvc[];
   /** Namespaces that are deleted with everything in them. */
   readonly namespaces: readonly string[];
 }
 
-/** Reads it from the stack's state: `destroy` doesn't ask the program. */
+/** Determines which volumes `destroy` deletes. It uses the state, because `destroy` doesn't run the program. */
 export function fateOf(resources: readonly JsonObject[]): Fate {
-  // Nothing is deleted that the program only reads.
+  // Pulumi never deletes external resources, which the program only reads.
   const managed = resources.filter((resource) => resource["external"] !== true);
   const objects = managed.map((resource) => ({
     type: (textAt(resource, "type") ?? "").replace(/Patch$/, ""),
     name: textAt(resource, "inputs", "metadata", "name") ?? "",
     namespace: textAt(resource, "inputs", "metadata", "namespace") ?? "default",
     parent: textAt(resource, "parent"),
-    // Deleting a patch leaves the object.
+    // Deleting a Patch resource leaves the Kubernetes object in place.
     isKept: resource["retainOnDelete"] === true || /Patch$/.test(textAt(resource, "type") ?? ""),
   }));
   const namespaces = objects
     .filter(({ type, isKept }) => type === "kubernetes:core/v1:Namespace" && !isKept)
     .map(({ name }) => name);
-  const claims = objects.filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim");
-  const isLeft = ({ isKept, namespace }: (typeof claims)[number]): boolean =>
+  const pvcs = objects.filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim");
+  const isRetained = ({ isKept, namespace }: (typeof pvcs)[number]): boolean =>
     isKept && !namespaces.includes(namespace);
-  return { lost: claims.filter((one) => !isLeft(one)), left: claims.filter(isLeft), namespaces };
+  return {
+    lost: pvcs.filter((pvc) => !isRetained(pvc)),
+    left: pvcs.filter(isRetained),
+    namespaces,
+  };
 }
 
-/** Names the volumes that `destroy` deletes, and those that it leaves; "" if there are none. */
+/** Lists the volumes that `destroy` deletes and retains. Returns "" if there are none. */
 export function volumesSentence(resources: readonly JsonObject[]): string {
-  const { lost, left } = fateOf(resources);
-  const names = (some: readonly Claim[]): string => enumerated(some.map(({ name }) => name).sort());
+  const { lost: deleted, left: retained } = fateOf(resources);
+  const formatNames = (list: readonly Pvc[]): string =>
+    enumerated(list.map(({ name }) => name).sort());
   return [
-    lost.length === 0 ? "" : ` Volumes that go, with all data: ${names(lost)}.`,
-    left.length === 0 ? "" : ` Volumes that stay: ${names(left)}.`,
+    deleted.length === 0
+      ? ""
+      : ` Volumes to be deleted with all their data: ${formatNames(deleted)}.`,
+    retained.length === 0 ? "" : ` Volumes to be retained: ${formatNames(retained)}.`,
   ].join("");
 }

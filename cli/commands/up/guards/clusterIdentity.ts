@@ -5,44 +5,47 @@ import type { Tools } from "../../../lib/pulumi/commandContext";
 import type { Cluster } from "../../../lib/pulumi/openStack";
 import type { Backend } from "../../../lib/pulumi/state/backend";
 import { readCluster } from "../../../lib/pulumi/state/stackTags";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import type { Request } from "../options";
 
-const choosing = "Choose that one, by KUBECONFIG or kubectl config use-context.";
-
 /**
- * Refuses to go on in a cluster that has nothing of a stack whose front-ends are in another one. `up` would begin a second cloud there, and
- * `destroy` would only forget the first one, which goes on.
+ * Rejects an operation on a cluster that has none of the stack's objects, if the stack was deployed to another cluster.
+ * `up` would create a second cloud, and `destroy` would orphan the first.
  */
 export async function refuseOtherCluster(
   backend: Backend,
   { api, name }: Cluster,
   { command, isNewCloud }: Pick<Request, "command" | "isNewCloud">,
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<void> {
   if (isNewCloud) return;
   const { stack } = backend;
-  const known = await readCluster(backend);
-  const number = await numberOf(api).catch(() => undefined);
-  if (known === undefined || number === undefined) {
-    // Before that, `up` says more of it.
+  const lastCluster = await readCluster(backend);
+  const clusterId = await numberOf(api).catch(() => undefined);
+  if (lastCluster === undefined || clusterId === undefined) {
+    // For `up` and `preview`, later checks report the missing front-end in more detail.
     if (command !== "destroy" && command !== "refresh") return;
-    say(
-      `Warning: ${name} has nothing of stack "${stack}". If its front-end runs in another cluster, stop here, and choose that one: else Pulumi only forgets it.`,
+    log(
+      `Warning: ${name} has no objects of stack "${stack}". If its front-end runs in another cluster, cancel and select that cluster. Otherwise Pulumi only removes the front-end from the state.`,
     );
     return;
   }
-  if (known.number === number) return;
-  const lead = `Stack "${stack}" is deployed to another cluster, ${known.server}, and this one has nothing of it.`;
+  if (lastCluster.number === clusterId) return;
+  const problem = `Stack "${stack}" is deployed to another cluster, ${lastCluster.server}, and has no objects in this cluster.`;
   if (command === "refresh") {
-    say(`Warning: ${lead} Go on only if that cluster is gone for good: the state forgets it.`);
+    log(
+      `Warning: ${problem} Continue only if that cluster is permanently lost: its resources will be removed from the state.`,
+    );
     return;
   }
-  // Without that, the state would go on with what isn't there.
-  const way = `run ${commandName} ${shell`refresh --stack ${stack}`} first`;
-  const next =
+  // The refresh removes the lost objects from the state.
+  const refresh = `run ${commandName} ${shell`refresh --stack ${stack}`} first`;
+  const suffix =
     command === "destroy"
       ? "."
-      : ": `up` then begins with a backup if the stack's file has `restore`, and with an empty cloud if you add --new-cloud.";
-  throw new Failure(`${lead} ${choosing} Only if it is gone for good, ${way}${next}`);
+      : ". `up` then restores a backup if `restore` is configured, or starts with an empty database if you add --new-cloud.";
+  throw new UsageError(
+    "WrongCluster",
+    `${problem} Select that cluster with KUBECONFIG or \`kubectl config use-context\`. Only if it is permanently lost, ${refresh}${suffix}`,
+  );
 }

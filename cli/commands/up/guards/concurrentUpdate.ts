@@ -2,16 +2,21 @@ import { readState } from "../../../lib/pulumi/state/checkpoint";
 import type { JsonObject } from "../../../lib/util/json";
 import type { Subject } from "../context";
 
-/** The subject with the state of now, if somebody has deployed the stack since its plan was made; undefined if nobody has. */
-export async function deployedSince<Known extends Pick<Subject, "backend" | "recorded">>(
-  subject: Known,
-): Promise<Known | undefined> {
-  const { resources: recorded, isInterrupted } = await readState(subject.backend);
-  if (stampOf(recorded) === stampOf(subject.recorded)) return undefined;
-  return { ...subject, recorded, isInterrupted };
+/**
+ * Rereads the state. Returns an updated context if the stack was deployed since the preview, and undefined otherwise.
+ */
+export async function deployedSince<Context extends Pick<Subject, "backend" | "recorded">>(
+  upContext: Context,
+): Promise<Context | undefined> {
+  const { resources: stateResources, isInterrupted } = await readState(upContext.backend);
+  if (getFingerprint(stateResources) === getFingerprint(upContext.recorded)) return undefined;
+  return { ...upContext, recorded: stateResources, isInterrupted };
 }
 
-/** When each resource was written last. Their secrets may be encrypted anew each time. */
-function stampOf(resources: readonly JsonObject[]): string {
+/**
+ * Identifies a state by its resources' modification times. The contents can't be compared, because secrets may be
+ * re-encrypted.
+ */
+function getFingerprint(resources: readonly JsonObject[]): string {
   return JSON.stringify(resources.map(({ urn, id, modified }) => [urn, id, modified]));
 }

@@ -10,43 +10,51 @@ import type { Subject } from "../context";
 import type { Plan } from "../plan/plan";
 
 /**
- * Why an update is refused that would delete a front-end that runs: only `destroy` does that. Most often, somebody has changed
- * its name or its place in the program by mistake.
+ * Returns an error message if the plan deletes a running front-end, which only `destroy` may do. The usual cause is an
+ * accidental change of the component's name or parent.
  */
 export async function lossIn(
-  { cluster, recorded, backend: { stack } }: Pick<Subject, "backend" | "cluster" | "recorded">,
+  {
+    cluster,
+    recorded: stateResources,
+    backend: { stack },
+  }: Pick<Subject, "backend" | "cluster" | "recorded">,
   { steps }: Plan,
 ): Promise<string | undefined> {
-  const lost = steps.filter(
+  const deleted = steps.filter(
     ({ type, operation }) => type === componentType && operation === "delete",
   );
-  for (const { name } of lost) {
-    const set = recorded
-      .map((one) => objectAt(one, "inputs"))
-      .find((one) => isFrontEnd(one) && nameOf(one) === name);
-    // Who can't look takes it for one that runs.
-    const isGone = cluster && set && (await cluster.api.find(addressOf(set))) === undefined;
-    if (set === undefined || isGone === true) continue;
-    const component = recorded.find(
-      (one) => one["type"] === componentType && textAt(one, "urn")?.endsWith(`::${name}`) === true,
+  for (const { name } of deleted) {
+    const statefulSet = stateResources
+      .map((resource) => objectAt(resource, "inputs"))
+      .find((object) => isFrontEnd(object) && nameOf(object) === name);
+    // If the cluster is unreachable, assume that the front-end is running.
+    const isGone =
+      cluster && statefulSet && (await cluster.api.find(addressOf(statefulSet))) === undefined;
+    if (statefulSet === undefined || isGone === true) continue;
+    const component = stateResources.find(
+      (resource) =>
+        resource["type"] === componentType &&
+        textAt(resource, "urn")?.endsWith(`::${name}`) === true,
     );
     const urn = textAt(component, "urn") ?? "";
     const command = shell`destroy --stack ${stack} --target ${urn} --target-dependents`;
     return (
-      `\`up\` deletes no front-end that runs, and ${changeOf(name, steps)} ` +
+      `\`up\` doesn't delete a running front-end, but ${describeChange(name, steps)} ` +
       `To delete ${name}, run ${commandName} ${command}, and then \`up\` again.`
     );
   }
   return undefined;
 }
 
-function changeOf(name: string, steps: readonly Step[]): string {
-  const made = steps
+function describeChange(name: string, steps: readonly Step[]): string {
+  const created = steps
     .filter(({ type, operation }) => type === componentType && operation === "create")
     .map((step) => step.name);
-  if (made.includes(name)) {
-    return `${name} has another place in the program. Give it an alias that names its former parent.`;
+  if (created.includes(name)) {
+    return `${name} has a different parent in the program. Add an alias for its previous parent.`;
   }
-  const verb = made.length === 0 ? "no longer declares" : `declares ${enumerated(made)} instead of`;
-  return `the program ${verb} ${name}. If the name was changed by mistake, put it back.`;
+  const verb =
+    created.length === 0 ? "no longer declares" : `declares ${enumerated(created)} instead of`;
+  return `the program ${verb} ${name}. If the rename was a mistake, revert it.`;
 }

@@ -6,73 +6,79 @@ import { kindOf, nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta"
 import { type JsonObject, objectAt, textAt } from "../../../lib/util/json";
 import type { Request } from "../options";
 
-/** An object as the state has it. */
-interface Recorded {
+/** A Kubernetes object in the state. */
+interface StateObject {
   readonly object: JsonObject;
   readonly uid: string | undefined;
 }
 
-/** A front-end of the state, beside what the cluster has under its name. */
+/** How a front-end in the state relates to the front-end of the same name in the cluster. */
 export interface Acquaintance {
   readonly name: string;
-  /** The cluster has this one, and not another; undefined where nobody can tell. */
+  /** True if the UIDs match, false if the cluster has a different front-end, and undefined if unknown. */
   readonly isOwn: boolean | undefined;
-  /** The cluster has nothing of it. */
+  /** True if the cluster has none of the front-end's objects. */
   readonly isAway: boolean;
 }
 
-/** Kinds of a front-end's objects that most changes leave as they are. */
-const lasting = ["Namespace", "PersistentVolumeClaim", "Service", "StatefulSet"];
+/** Kinds whose objects keep their UID across most updates. */
+const stableKinds = ["Namespace", "PersistentVolumeClaim", "Service", "StatefulSet"];
 
-/** Compares the front-ends of a state with those of the cluster, by the numbers of their objects. Names are alike in many clusters. */
+/** Compares the front-ends in the state with those in the cluster by UID, because many clusters use the same names. */
 export function acquainted(
   api: Pick<Api, "find">,
-  recorded: readonly JsonObject[],
+  stateResources: readonly JsonObject[],
 ): Promise<Acquaintance[]> {
-  const all = recorded
-    .map((one) => ({
-      object: objectAt(one, "inputs"),
-      uid: textAt(one, "outputs", "metadata", "uid"),
+  const objects = stateResources
+    .map((resource) => ({
+      object: objectAt(resource, "inputs"),
+      uid: textAt(resource, "outputs", "metadata", "uid"),
     }))
-    .filter(({ object }) => lasting.includes(kindOf(object)));
-  const sets = all.filter(({ object }) => isFrontEnd(object));
+    .filter(({ object }) => stableKinds.includes(kindOf(object)));
+  const statefulSets = objects.filter(({ object }) => isFrontEnd(object));
   return Promise.all(
-    sets.map(async (set) => {
-      const name = nameOf(set.object) ?? "";
-      const found = await comparedWith(api, set);
-      if (found === "unknown") return { name, isOwn: undefined, isAway: false };
-      if (found === "same") return { name, isOwn: true, isAway: false };
-      // Somebody may have made one of them anew, or deleted it.
-      const beside = all.filter(({ object }) => placeOf(object) === placeOf(set.object));
-      const others = await Promise.all(beside.map((one) => comparedWith(api, one)));
-      const isThere = others.includes("same");
-      const isAway = found === "missing" && !isThere && !others.includes("unknown");
-      return { name, isOwn: found === "missing" ? undefined : isThere, isAway };
+    statefulSets.map(async (statefulSet) => {
+      const name = nameOf(statefulSet.object) ?? "";
+      const match = await compareUid(api, statefulSet);
+      if (match === "unknown") return { name, isOwn: undefined, isAway: false };
+      if (match === "same") return { name, isOwn: true, isAway: false };
+      // The StatefulSet alone may have been recreated or deleted, so check the other objects in its namespace.
+      const siblings = objects.filter(
+        ({ object }) => getOwningNamespace(object) === getOwningNamespace(statefulSet.object),
+      );
+      const matches = await Promise.all(siblings.map((sibling) => compareUid(api, sibling)));
+      const hasMatch = matches.includes("same");
+      const isAbsent = match === "missing" && !hasMatch && !matches.includes("unknown");
+      return { name, isOwn: match === "missing" ? undefined : hasMatch, isAway: isAbsent };
     }),
   );
 }
 
-/** Says that the cluster has another cloud than the stack: Pulumi would change or delete it. */
+/**
+ * Returns the message for a cluster whose front-end isn't the stack's. Pulumi would change or delete that front-end.
+ */
 export function otherCloud(
   { name }: Acquaintance,
   { command, stack }: Pick<Request, "command"> & { readonly stack: string },
 ): string {
-  const lead = `This cluster has another front-end ${name} than stack "${stack}" has made.`;
+  const problem = `Front-end ${name} in this cluster is not the one that stack "${stack}" created.`;
   const restored = "this whole cluster was restored from a backup";
   return command === "refresh"
-    ? `${lead} Go on only if ${restored}.`
-    : `${lead} Choose the stack's cluster, by KUBECONFIG or kubectl config use-context. Only if ${restored}, run ${commandName} ${shell`refresh --stack ${stack}`} first.`;
+    ? `${problem} Continue only if ${restored}.`
+    : `${problem} Select the stack's cluster with KUBECONFIG or \`kubectl config use-context\`. Only if ${restored}, run ${commandName} ${shell`refresh --stack ${stack}`} first.`;
 }
 
-/** The namespace of an object, or the one that it is. */
-function placeOf(object: JsonObject): string | undefined {
+/** Returns an object's namespace, or the name of a Namespace. */
+function getOwningNamespace(object: JsonObject): string | undefined {
   return kindOf(object) === "Namespace" ? nameOf(object) : namespaceOf(object);
 }
 
-/** The cluster's object beside the one in the state; "unknown" where the state has no number, or the cluster doesn't answer. */
-async function comparedWith(
+/**
+ * Compares the UID in the state with the live object's. Returns "unknown" if the state has no UID or the request fails.
+ */
+async function compareUid(
   api: Pick<Api, "find">,
-  { object, uid }: Recorded,
+  { object, uid }: StateObject,
 ): Promise<"missing" | "other" | "same" | "unknown"> {
   if (uid === undefined) return "unknown";
   try {

@@ -1,37 +1,37 @@
 import { createInterface } from "node:readline/promises";
 import type { Readable } from "node:stream";
 import { answerTo } from "../../../lib/terminal/prompt";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Plan } from "./plan";
 
-/** True if somebody can be asked. */
+/** Returns true if the CLI runs in an interactive terminal. */
 export function canAsk(): boolean {
   return process.stdin.isTTY && process.stdout.isTTY;
 }
 
-/** The question before an update, and what Enter means: no where something is deleted, or a line has "!". */
-export function questionOf({ isGrave, deleted }: Pick<Plan, "deleted" | "isGrave">) {
-  const isYes = !isGrave && deleted.length === 0;
+/** Builds the confirmation prompt. The default is "no" if the plan deletes resources or has a destructive item. */
+export function questionOf({ isGrave: isDestructive, deleted }: Pick<Plan, "deleted" | "isGrave">) {
+  const defaultsToYes = !isDestructive && deleted.length === 0;
   const deletion = deleted.length === 0 ? "" : `This deletes ${enumeratedBriefly(deleted)}.\n`;
-  const mark = isGrave ? 'Read the lines with "!" first. ' : "";
-  const text = `${mark}Do this? (${isYes ? "Y/n" : "y/N"}, f shows the fields) `;
-  return { deletion, text, isYes };
+  const warning = isDestructive ? 'Review the lines marked "!" first. ' : "";
+  const text = `${warning}Proceed? (${defaultsToYes ? "Y/n" : "y/N"}, f shows the fields) `;
+  return { deletion, text, isYes: defaultsToYes };
 }
 
-/** Asks whether to carry a plan out. */
+/** Prompts until the user accepts or declines the plan. */
 export async function isWanted(plan: Plan, showFields: () => void): Promise<boolean> {
-  const { deletion, text: question, isYes } = questionOf(plan);
+  const { deletion, text: question, isYes: defaultsToYes } = questionOf(plan);
   process.stderr.write(deletion);
   for (;;) {
     const answer = (await answerTo(question)) ?? "no";
-    if (/^y(es)?$/i.test(answer) || (answer === "" && isYes)) return true;
+    if (/^y(es)?$/i.test(answer) || (answer === "" && defaultsToYes)) return true;
     if (answer === "" || /^no?$/i.test(answer)) return false;
     if (/^f/i.test(answer)) showFields();
   }
 }
 
-/** Asks for a secret, and doesn't show what is typed; undefined if nobody answers. */
+/** Prompts for a secret without echoing it. Returns undefined if the user cancels. */
 export async function hiddenAnswer(question: string): Promise<string | undefined> {
   const { stdin, stderr } = process;
   stderr.write(question);
@@ -44,51 +44,58 @@ export async function hiddenAnswer(question: string): Promise<string | undefined
   }
 }
 
-/** What is typed or pasted until a value has ended; undefined for Ctrl-C and Ctrl-D. */
+/** Reads one value from a terminal in raw mode. Returns undefined on Ctrl-C or Ctrl-D. */
 export async function typed(input: Readable): Promise<string | undefined> {
   let text = "";
   for await (const chunk of input.iterator({ destroyOnReturn: false })) {
-    for (const letter of String(chunk)) {
-      const isEnd = letter === "\r" || letter === "\n";
-      if (isEnd && !goesOn(text)) return text;
-      if (letter === "\u0003" || letter === "\u0004") return undefined;
-      const isTaken = letter === "\u007F" || letter === "\b";
-      text = isTaken ? text.slice(0, -1) : text + (isEnd ? "\n" : letter);
+    for (const char of String(chunk)) {
+      const isNewline = char === "\r" || char === "\n";
+      if (isNewline && !isIncomplete(text)) return text;
+      if (char === "\u0003" || char === "\u0004") return undefined;
+      const isBackspace = char === "\u007F" || char === "\b";
+      text = isBackspace ? text.slice(0, -1) : text + (isNewline ? "\n" : char);
     }
   }
   return undefined;
 }
 
-/** True if more lines belong to a value: a key has a last line of its own, and after a kubeconfig comes an empty one. */
-function goesOn(text: string): boolean {
+/**
+ * Returns true if a multi-line value continues. A PEM block ends at its END line, and a kubeconfig at an empty line.
+ */
+function isIncomplete(text: string): boolean {
   if (text.startsWith("-----BEGIN ")) return !/^-----END [^-]+-----\s*$/m.test(text);
   return text.startsWith("apiVersion:") && !text.endsWith("\n");
 }
 
-/** Asks for the value of each setting. Without a terminal, they are lines of the input. */
+/** Prompts for the value of each configuration path. Without a terminal, reads the values from stdin. */
 export async function secretAnswers(paths: readonly string[]): Promise<string[]> {
-  const given =
+  const piped =
     process.stdin.isTTY || paths.length === 0
       ? undefined
       : await valuesIn(process.stdin, paths.length);
   const values: string[] = [];
-  for (const [at, path] of paths.entries()) {
-    const hint = path.endsWith("kubeconfig") ? " (an empty line ends it)" : "";
-    const value = given === undefined ? await hiddenAnswer(`${path}${hint}: `) : given[at];
-    if (value === undefined) throw new Failure(`${path} has no value; nothing was changed.`);
+  for (const [index, path] of paths.entries()) {
+    const hint = path.endsWith("kubeconfig") ? " (end with an empty line)" : "";
+    const value = piped === undefined ? await hiddenAnswer(`${path}${hint}: `) : piped[index];
+    if (value === undefined) {
+      throw new UsageError(
+        "MissingSecret",
+        `No value was entered for ${path}. Nothing was changed.`,
+      );
+    }
     values.push(value);
   }
   return values;
 }
 
-/** The first values in a text, of which most have one line. */
+/** Reads up to `count` values from a stream. Each value is one line, except for PEM blocks and kubeconfigs. */
 export async function valuesIn(input: Readable, count: number): Promise<string[]> {
   const values: string[] = [];
-  let begun: string | undefined;
+  let partial: string | undefined;
   for await (const line of createInterface({ input })) {
-    const text = begun === undefined ? line : `${begun}\n${line}`;
-    begun = goesOn(text) ? text : undefined;
-    if (begun === undefined && values.push(text) === count) return values;
+    const text = partial === undefined ? line : `${partial}\n${line}`;
+    partial = isIncomplete(text) ? text : undefined;
+    if (partial === undefined && values.push(text) === count) return values;
   }
-  return begun === undefined ? values : [...values, begun];
+  return partial === undefined ? values : [...values, partial];
 }

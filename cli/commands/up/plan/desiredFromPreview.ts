@@ -2,18 +2,22 @@ import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
 import type { Told } from "../progress/engineEvents";
 
 /**
- * What a stack's program declares, from the engine's preview: so the program needn't run once more. Undefined if it builds images,
- * since the engine doesn't say from which folder.
+ * Derives the desired state from the engine's preview, which saves evaluating the program again. Returns undefined if
+ * the program builds images, because the events don't include the build directory.
  */
 export function declaredIn({ steps }: Told): RehearsedStack | undefined {
-  const declared = steps.flatMap(({ op, new: now }) => (now && op !== "read" ? [now] : []));
-  if (declared.some(({ type }) => /^docker(-build)?:/.test(type))) return undefined;
-  // A replacement comes in several steps.
-  const objects = new Map(declared.map((one) => [one.urn, one]));
+  const desired = steps.flatMap(({ op, new: state }) => (state && op !== "read" ? [state] : []));
+  if (desired.some(({ type }) => /^docker(-build)?:/.test(type))) return undefined;
+  // Deduplicate by URN: a replacement has several steps.
+  const objects = new Map(desired.map((resource) => [resource.urn, resource]));
   const resources = [...objects.values()]
     .filter(({ type }) => type.startsWith("kubernetes:") && !type.endsWith("Patch"))
     .map(({ type, urn, inputs }) => ({
-      ...{ type, urn, existing: false, isUnnamed: false, ignored: [] },
+      type,
+      urn,
+      existing: false,
+      isUnnamed: false,
+      ignored: [],
       name: urn.split("::").at(-1) ?? "",
       object: inputs,
     }));

@@ -4,35 +4,39 @@ import { addressOf, type Api } from "../../../lib/kubernetes/client";
 import { asObject, isObject, type Json } from "../../../lib/util/json";
 
 /**
- * True if an update would only write what the cluster has already. Right after a change, the provider sometimes notes an object as
- * it was before, and then wants to write it again.
+ * Returns true if the steps would only write values that the cluster already has. Right after a change, the provider
+ * sometimes records an object's previous state, and then plans to write the object again.
  */
 export async function isThereAlready(
   api: Pick<Api, "find">,
   steps: readonly StepEventMetadata[],
 ): Promise<boolean> {
   const changing = steps.filter(({ op }) => op !== "same" && op !== "read");
-  if (changing.length === 0 || !changing.every(isSame)) return false;
-  const found = changing.map(async ({ new: now }) => {
-    const declared = asObject(now?.inputs);
-    return covers(await api.find(addressOf(declared)), declared);
+  if (changing.length === 0 || !changing.every(hasUnchangedInputs)) return false;
+  const results = changing.map(async ({ new: state }) => {
+    const desired = asObject(state?.inputs);
+    return containsAll(await api.find(addressOf(desired)), desired);
   });
-  return (await Promise.all(found)).every(Boolean);
+  return (await Promise.all(results)).every(Boolean);
 }
 
-function isSame({ op, type, old, new: now }: StepEventMetadata): boolean {
-  const isObjectOfCluster = type.startsWith("kubernetes:") && now !== undefined;
-  return op === "update" && isObjectOfCluster && isDeepStrictEqual(old?.inputs, now.inputs);
+function hasUnchangedInputs({ op, type, old, new: state }: StepEventMetadata): boolean {
+  const isKubernetesObject = type.startsWith("kubernetes:") && state !== undefined;
+  return op === "update" && isKubernetesObject && isDeepStrictEqual(old?.inputs, state.inputs);
 }
 
-/** True if an object has all that is declared. */
-function covers(live: Json | undefined, declared: Json): boolean {
-  if (Array.isArray(declared)) {
+/** Returns true if `live` has every field of `desired`, with the same value. */
+function containsAll(live: Json | undefined, desired: Json): boolean {
+  if (Array.isArray(desired)) {
     const items = Array.isArray(live) ? live : [];
-    return items.length === declared.length && declared.every((one, at) => covers(items[at], one));
+    return (
+      items.length === desired.length &&
+      desired.every((item, index) => containsAll(items[index], item))
+    );
   }
-  if (!isObject(declared)) return live === declared;
+  if (!isObject(desired)) return live === desired;
   return (
-    isObject(live) && Object.entries(declared).every(([name, value]) => covers(live[name], value))
+    isObject(live) &&
+    Object.entries(desired).every(([name, value]) => containsAll(live[name], value))
   );
 }

@@ -11,70 +11,75 @@ import { inOneLine } from "../../../lib/terminal/output";
 import { enumerated } from "../../../lib/util/text";
 import type { Told } from "../progress/engineEvents";
 
-/** What an update will do, from the engine's preview. */
+/** What an update will do, according to the engine's preview. */
 export interface Plan {
   readonly chapters: readonly Chapter[];
   readonly steps: readonly Step[];
-  /** A sentence is marked with "!". */
+  /** True if any plan item is destructive. Such items are marked with "!". */
   readonly isGrave: boolean;
-  /** What is deleted, such as "Service one". */
+  /** Objects to be deleted, such as "Service one". */
   readonly deleted: readonly string[];
-  /** The state changes by a refresh. */
+  /** True if a refresh changes the state. */
   readonly isRefreshed: boolean;
-  /** Outputs that change though no resource does. */
+  /** Outputs that change although no resource does. */
   readonly outputs: readonly string[];
-  /** Arguments of front-ends that change. */
+  /** Changed input paths by front-end. */
   readonly changed: ChangedArguments;
 }
 
-/** Reads the engine's preview of a stack. `open` is what interrupted updates have changed, and `known` what the last ones tell of the cluster. */
+/**
+ * Builds the plan from the engine's preview events. `unfinished` holds the inputs that interrupted updates have
+ * changed.
+ */
 export function planOf(
   project: string,
   stack: string,
-  told: Told,
-  open: ChangedArguments = {},
-  known: Pick<Side, "restarts" | "unusedClaims"> = {},
+  events: Told,
+  unfinished: ChangedArguments = {},
+  clusterFacts: Pick<Side, "restarts" | "unusedClaims"> = {},
 ): Plan {
-  const { before: recorded, after, steps } = engineSteps(project, stack, told.steps);
-  const before = { ...recorded, ...known, open };
-  const chapters = chaptersOf(before, after, steps);
+  const { before: previous, after, steps } = engineSteps(project, stack, events.steps);
+  const before = { ...previous, ...clusterFacts, open: unfinished };
+  const sections = chaptersOf(before, after, steps);
   const { frontEnds } = byFrontEnd(before, after, steps);
-  const isGrave = chapters.some(({ sentences }) => sentences.some(({ grave }) => grave));
+  const isDestructive = sections.some(({ sentences: items }) => items.some(({ grave }) => grave));
   const deleted = steps
-    .filter((step) => step.operation === "delete" && !isKept(step) && !isDone(step))
+    .filter((step) => step.operation === "delete" && !isKept(step) && !isFinishedWorkload(step))
     .map((step) => `${step.kind} ${objectName(step)}`);
   return {
-    chapters,
+    chapters: sections,
     steps,
-    isGrave,
+    isGrave: isDestructive,
     deleted,
-    isRefreshed: told.isRefreshed,
-    outputs: told.outputs,
-    changed: Object.fromEntries(frontEnds.map((one) => [one.name, changedArguments(one)])),
+    isRefreshed: events.isRefreshed,
+    outputs: events.outputs,
+    changed: Object.fromEntries(
+      frontEnds.map((frontEnd) => [frontEnd.name, changedArguments(frontEnd)]),
+    ),
   };
 }
 
-/** True for a Job or a test pod of a front-end. Nobody misses what has ended. */
-function isDone({ kind, before }: Step): boolean {
+/** Returns true for a front-end's Jobs and preflight pods, whose deletion needs no warning. */
+function isFinishedWorkload({ kind, before }: Step): boolean {
   return before?.frontEnd !== undefined && ["Job", "Pod"].includes(kind);
 }
 
-/** The plan in words. */
-export function planText({ chapters, steps, isRefreshed, outputs }: Plan): string {
+/** Formats the plan for the terminal. */
+export function planText({ chapters: sections, steps, isRefreshed, outputs }: Plan): string {
   if (steps.length === 0) {
     const names = outputs.map((name) => `the output ${name}`);
-    const noted = [...names, ...(isRefreshed ? ["what the state says of the cluster"] : [])];
-    return noted.length === 0
-      ? "Nothing changes."
-      : `No resource changes, only ${enumerated(noted)}.`;
+    const stateChanges = [...names, ...(isRefreshed ? ["the recorded cluster state"] : [])];
+    return stateChanges.length === 0
+      ? "No changes."
+      : `No resource changes, only ${enumerated(stateChanges)}.`;
   }
-  const own = chapters.filter(({ sentences }) => sentences.length > 0);
-  // Changes that no sentence explains are named all the same.
-  if (own.length === 0) return steps.map((step) => `  - ${stepTitle(step)}`).join("\n");
-  return own
-    .flatMap(({ frontEnd, sentences }) => [
-      frontEnd === undefined ? "Beside the front-end:" : `Front-end ${frontEnd}:`,
-      ...sentences.map(({ grave, text }) => `  ${grave ? "!" : "-"} ${inOneLine(text)}`),
+  const nonEmpty = sections.filter(({ sentences: items }) => items.length > 0);
+  // If no plan item explains the changes, list the raw steps.
+  if (nonEmpty.length === 0) return steps.map((step) => `  - ${stepTitle(step)}`).join("\n");
+  return nonEmpty
+    .flatMap(({ frontEnd, sentences: items }) => [
+      frontEnd === undefined ? "Other resources:" : `Front-end ${frontEnd}:`,
+      ...items.map(({ grave, text }) => `  ${grave ? "!" : "-"} ${inOneLine(text)}`),
     ])
     .join("\n");
 }

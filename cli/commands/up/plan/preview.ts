@@ -14,49 +14,74 @@ import { declaredIn } from "./desiredFromPreview";
 import { isThereAlready } from "./noOpSteps";
 import { type Plan, planOf } from "./plan";
 
-/** What a preview has found. */
 export interface Previewed {
   /** Pulumi's exit code. */
   readonly code: number;
   readonly plan: Plan;
-  /** Undefined if only a rehearsal can tell. */
+  /** Undefined if the desired state requires an offline evaluation. */
   readonly declared: RehearsedStack | undefined;
-  /** Where Pulumi runs, with the passphrase if somebody has typed it. */
+  /** The options that Pulumi ran with, including the passphrase if the user entered one. */
   readonly place: Place;
 }
 
-/** Asks the engine what it would do. Changes nothing. */
+/** Runs `pulumi preview` and builds the plan. Prompts for the passphrase and retries if Pulumi needs one. */
 export async function previewed(
-  { request, backend, said, cluster }: Pick<Subject, "request" | "backend" | "said" | "cluster">,
-  tools: Tools,
+  {
+    request: upOptions,
+    backend,
+    said: printed,
+    cluster,
+  }: Pick<Subject, "request" | "backend" | "said" | "cluster">,
+  context: Tools,
 ): Promise<Previewed> {
   const { stack } = backend;
-  const run = async (place: Place): Promise<Previewed & { readonly isLocked: boolean }> => {
-    const told = new Told();
+  const run = async (execOptions: Place): Promise<Previewed & { readonly isLocked: boolean }> => {
+    const events = new Told();
     const options =
-      request.command === "preview" ? request.options : optionsForPreview(request.options);
+      upOptions.command === "preview" ? upOptions.options : optionsForPreview(upOptions.options);
     const args = ["preview", "--stack", stack, ...options];
-    const display = request.display === "rows" ? "rows" : "words";
-    const lead = "Compares the program with what is deployed";
-    const all = { args, place, display, lead, said, isUpdate: false } as const;
-    const ended = await observed(all, told, tools);
-    const declared = declaredIn(told);
-    const isNoted = told.isRefreshed || told.outputs.length > 0;
-    const isThere =
-      cluster && !isNoted && inTime(isThereAlready(cluster.api, told.steps), 5, false);
-    if ((await isThere) === true) told.steps.length = 0;
-    const isIdle = told.steps.every(({ op }) => op === "same" || op === "read");
-    const own = backend.at(place);
-    const [open, restarts] = isIdle ? [] : await Promise.all([readOpen(own), readRestarts(own)]);
-    const unbound = cluster && inTime(listUnboundClaims(cluster.api, told.steps), 5, []);
-    const known = { restarts, unusedClaims: await unbound };
-    const plan = planOf(readProject(place.folder).name, stack, told, open, known);
-    return { code: ended.code, plan, declared, place, isLocked: asksForPassphrase(ended) };
+    const display = upOptions.display === "details" ? "details" : "summary";
+    const heading = "Previewing changes";
+    const run_ = {
+      args,
+      place: execOptions,
+      display,
+      lead: heading,
+      said: printed,
+      isUpdate: false,
+    } as const;
+    const result = await observed(run_, events, context);
+    const desired = declaredIn(events);
+    const changesState = events.isRefreshed || events.outputs.length > 0;
+    const isNoOp =
+      cluster && !changesState && inTime(isThereAlready(cluster.api, events.steps), 5, false);
+    if ((await isNoOp) === true) events.steps.length = 0;
+    const isUnchanged = events.steps.every(({ op }) => op === "same" || op === "read");
+    const unlocked = backend.at(execOptions);
+    const [unfinished, restarts] = isUnchanged
+      ? []
+      : await Promise.all([readOpen(unlocked), readRestarts(unlocked)]);
+    const unbound = cluster && inTime(listUnboundClaims(cluster.api, events.steps), 5, []);
+    const clusterFacts = { restarts, unusedClaims: await unbound };
+    const plan = planOf(
+      readProject(execOptions.folder).name,
+      stack,
+      events,
+      unfinished,
+      clusterFacts,
+    );
+    return {
+      code: result.code,
+      plan,
+      declared: desired,
+      place: execOptions,
+      isLocked: asksForPassphrase(result),
+    };
   };
   const first = await run(backend.place);
   if (!first.isLocked || !canAsk()) return first;
-  const passphrase = await hiddenAnswer(`Passphrase of the secrets of stack "${stack}": `);
+  const passphrase = await hiddenAnswer(`Passphrase for stack "${stack}": `);
   if (passphrase === undefined) return first;
-  const { folder, env } = backend.place;
-  return run({ folder, env: { ...env, PULUMI_CONFIG_PASSPHRASE: passphrase } });
+  const { folder: cwd, env } = backend.place;
+  return run({ folder: cwd, env: { ...env, PULUMI_CONFIG_PASSPHRASE: passphrase } });
 }

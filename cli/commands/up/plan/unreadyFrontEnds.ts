@@ -5,27 +5,34 @@ import { isReady, problemOf } from "../../../lib/kubernetes/podStatus";
 import { inOneLine } from "../../../lib/terminal/output";
 import { type JsonObject, objectAt } from "../../../lib/util/json";
 
-/** Says which front-ends of a state don't answer before the update, and why: what is said of a restart then means little. */
+/**
+ * Describes each front-end that is already down before the update, because the plan's downtime estimate then means
+ * little.
+ */
 export async function standstills(
   api: Pick<Api, "find" | "list">,
-  recorded: readonly JsonObject[],
+  stateResources: readonly JsonObject[],
 ): Promise<string[]> {
-  const sets = recorded.map((one) => objectAt(one, "inputs")).filter(isFrontEnd);
-  const found = sets.map(async (set) => {
-    const name = nameOf(set) ?? "";
-    const all = await api.list("v1", "Pod", namespaceOf(set) ?? "default");
-    const isMember = new RegExp(`^${name}-\\d+$`);
-    const pods = all.filter((pod) => instanceOf(pod) === name && isMember.test(nameOf(pod) ?? ""));
+  const statefulSets = stateResources
+    .map((resource) => objectAt(resource, "inputs"))
+    .filter(isFrontEnd);
+  const messages = statefulSets.map(async (statefulSet) => {
+    const name = nameOf(statefulSet) ?? "";
+    const namespacePods = await api.list("v1", "Pod", namespaceOf(statefulSet) ?? "default");
+    const podName = new RegExp(`^${name}-\\d+$`);
+    const pods = namespacePods.filter(
+      (pod) => instanceOf(pod) === name && podName.test(nameOf(pod) ?? ""),
+    );
     const [first] = pods;
-    if (first === undefined && (await api.find(addressOf(set))) === undefined) {
+    if (first === undefined && (await api.find(addressOf(statefulSet))) === undefined) {
       return [
-        `Front-end ${name} is in the state, and no longer in the cluster. \`up --refresh\` makes it again. If it runs in another cluster, choose that one.`,
+        `Front-end ${name} is in the state but not in the cluster. Run \`up --refresh\` to recreate it. If it runs in another cluster, select that cluster.`,
       ];
     }
     if (first === undefined || pods.some(isReady)) return [];
     const { container = "", text = "" } = problemOf(first) ?? {};
-    const lead = container === "" || text.includes(container) ? "" : `${container}: `;
-    return [`Front-end ${name} doesn't answer now: ${lead}${inOneLine(text)}`];
+    const prefix = container === "" || text.includes(container) ? "" : `${container}: `;
+    return [`Front-end ${name} is not ready: ${prefix}${inOneLine(text)}`];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(messages)).flat();
 }

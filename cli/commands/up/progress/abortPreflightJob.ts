@@ -5,8 +5,8 @@ import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
 import type { AwaitedJob } from "./engineEvents";
 
 /**
- * Ends the Job that tries what new pods need, if its pod can't start. Pulumi would wait until the Job's time is over, and
- * then say the reason, which it does now.
+ * Fails the preflight Job at once if its pod can never start. Pulumi would otherwise report the reason only after the
+ * Job's deadline.
  */
 export async function endIfStuck(
   api: Api,
@@ -20,7 +20,9 @@ export async function endIfStuck(
   if (!waiting.some(isFinal)) return;
   const metadata = { name, namespace };
   await api.apply({
-    ...{ apiVersion: "batch/v1", kind: "Job", metadata },
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata,
     spec: { activeDeadlineSeconds: 1 },
   });
 }

@@ -3,33 +3,35 @@ import { shell } from "../../../../components/util";
 import { readableReason } from "./errorText";
 import { readableRow } from "./nativeOutput";
 
-/** What the program, the providers and the engine have to say, each thing once. */
+/** Prints diagnostics from the program, the providers and the engine, without duplicates. */
 export class Messages {
-  /** An error was among them. */
   hasError = false;
 
   constructor(
     private readonly say: (text: string) => void,
-    /** What was said already, such as by the preview. */
+    /** Messages that were already printed, for example by the preview. */
     private readonly said: Set<string>,
   ) {}
 
   readonly hear = ({ diagnosticEvent, policyEvent }: EngineEvent): void => {
     if (policyEvent !== undefined) {
       const { policyName, message, resourceUrn, enforcementLevel } = policyEvent;
-      const lead = enforcementLevel === "mandatory" ? "Error" : "Warning";
-      this.hasError ||= lead === "Error";
-      this.sayOnce(`${lead}: ${subjectOf(resourceUrn)}${plain(message)} (policy ${policyName})`);
+      const level = enforcementLevel === "mandatory" ? "Error" : "Warning";
+      this.hasError ||= level === "Error";
+      this.sayOnce(
+        `${level}: ${formatResourcePrefix(resourceUrn)}${stripColors(message)} (policy ${policyName})`,
+      );
     }
     if (diagnosticEvent === undefined) return;
     const { severity, message, urn } = diagnosticEvent;
-    const text = plain(message);
+    const text = stripColors(message);
     const isError = severity === "error";
-    if (text === "" || idle.test(text)) return;
+    if (text === "" || noise.test(text)) return;
     this.hasError ||= isError;
-    if (isError) this.sayOnce(`Error: ${subjectOf(urn)}${readableReason(text)}`);
-    else if (severity === "warning") this.sayOnce(`Warning: ${subjectOf(urn)}${advised(text)}`);
-    else if (severity.startsWith("info")) this.sayOnce(text);
+    if (isError) this.sayOnce(`Error: ${formatResourcePrefix(urn)}${readableReason(text)}`);
+    else if (severity === "warning") {
+      this.sayOnce(`Warning: ${formatResourcePrefix(urn)}${addPluginHint(text)}`);
+    } else if (severity.startsWith("info")) this.sayOnce(text);
   };
 
   private sayOnce(text: string): void {
@@ -39,30 +41,31 @@ export class Messages {
   }
 }
 
-// The last words of each failure name no reason, nor does what somebody has stopped; and a provider on PATH matters only if it is too old.
-const idle =
+// Diagnostics without useful content: the final "update failed", cancellation errors, and the notice about a plugin on
+// PATH.
+const noise =
   /^((update|preview) (failed|canceled)|using pulumi-\S+ from \$PATH at \S+( expected \S+)?|error hooks execution failed: [^]*\bcode = Unavailable\b[^]*|[^]*\b(context canceled|operation was cancelled for "[^"]*"))$/;
 
-/** Text without the marks for its colours. */
-function plain(text: string): string {
+/** Removes Pulumi's color markup. */
+function stripColors(text: string): string {
   return readableRow(text.replace(/<\{%[^%]*%\}>/g, "")).trim();
 }
 
-/** "StatefulSet one: ", for what concerns one resource. */
-function subjectOf(urn = ""): string {
+/** Returns a prefix such as "StatefulSet one: ", or "" for a diagnostic about the whole stack. */
+function formatResourcePrefix(urn = ""): string {
   const [type = "", ...name] = urn.split("::").slice(2);
   const kind = type.split(":").at(-1) ?? "";
   return urn === "" || kind === "Stack" ? "" : `${kind} ${name.join("::")}: `;
 }
 
-/** The engine's warning about an old provider, with what to do. */
-function advised(text: string): string {
-  const [, name = "", wanted = "", found = ""] =
+/** Rewrites the engine's warning about an outdated provider to include the remedy. */
+function addPluginHint(text: string): string {
+  const [, name = "", required = "", installed = ""] =
     /^resource plugin (\S+) is expected to have version >=(\S+), but has ([^;]*);/.exec(text) ?? [];
   if (name === "") return text;
-  const command = shell`pulumi plugin install resource ${name} ${wanted}`;
+  const command = shell`pulumi plugin install resource ${name} ${required}`;
   return (
-    `Pulumi's provider ${name} is version ${found || "unknown"}, and the program needs ${wanted} or newer: what it says of changes may be wrong. ` +
-    `Run ${command}, and take pulumi-resource-${name} off PATH if it is there.`
+    `The Pulumi provider ${name} is version ${installed || "unknown"}, but the program requires ${required} or later, so the preview may be wrong. ` +
+    `Run ${command}, and remove pulumi-resource-${name} from PATH if it is there.`
   );
 }

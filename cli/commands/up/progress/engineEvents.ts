@@ -8,11 +8,11 @@ import { guardTypePrefix } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
 import { asObject, type Json, textAt, valueAt } from "../../../lib/util/json";
 
-/** What the engine told of a preview or an update. */
+/** Collects the engine events of a preview or an update. */
 export class Told {
-  /** What it announced or did, resource by resource. */
+  /** The steps that the engine planned or started. */
   readonly steps: StepEventMetadata[] = [];
-  /** Resources at their end, by URN. */
+  /** Completed steps by URN. */
   readonly ended = new Map<string, StepEventMetadata>();
 
   private hasGuardChanges = false;
@@ -35,39 +35,43 @@ export class Told {
     return this.hasGuardChanges || this.steps.some(({ op }) => op === "refresh");
   }
 
-  /** Outputs of the stack and of components that change though no resource does, because somebody has declared them otherwise. */
+  /** Stack and component outputs that change because the program changed, although no resource does. */
   get outputs(): string[] {
-    const changed = [...this.ended.values()].flatMap(changedOutputs);
-    // The stack hands some of them on.
-    const seen = changed.filter(({ type, name }) => type === componentType && seenAgain.has(name));
-    const isSeen = ({ sides }: ChangedOutput): boolean =>
-      seen.some((one) => isDeepStrictEqual(one.sides, sides));
-    return [...new Set(changed.filter((one) => !isSeen(one)).map(({ name }) => name))].sort();
+    const changed = [...this.ended.values()].flatMap(listChangedOutputs);
+    // The stack may re-export a volatile output under another name, so compare values.
+    const volatile = changed.filter(
+      ({ type, name }) => type === componentType && volatileOutputs.has(name),
+    );
+    const isVolatile = ({ sides: values }: ChangedOutput): boolean =>
+      volatile.some((output) => isDeepStrictEqual(output.sides, values));
+    return [
+      ...new Set(changed.filter((output) => !isVolatile(output)).map(({ name }) => name)),
+    ].sort();
   }
 }
 
-/** Outputs that say how the cluster is, so they change by themselves, with each backup for example. */
-const seenAgain = new Set(["hypervisorStates", "lastBackup"]);
+/** Outputs that reflect the live cluster and change on their own, for example with each backup. */
+const volatileOutputs = new Set(["hypervisorStates", "lastBackup"]);
 
 interface ChangedOutput {
-  /** Type of the resource that has it. */
+  /** Type of the resource that has the output. */
   readonly type: string;
   readonly name: string;
   readonly sides: readonly [before: Json | undefined, after: Json | undefined];
 }
 
-function changedOutputs({ op, type, old, new: now }: StepEventMetadata): ChangedOutput[] {
-  if (op !== "same" || !old || !now || now.custom === true) return [];
-  const [before, after] = [asObject(old.outputs), asObject(now.outputs)];
+function listChangedOutputs({ op, type, old, new: state }: StepEventMetadata): ChangedOutput[] {
+  if (op !== "same" || !old || !state || state.custom === true) return [];
+  const [before, after] = [asObject(old.outputs), asObject(state.outputs)];
   return Object.keys({ ...before, ...after })
     .map((name) => ({ type, name, sides: [before[name], after[name]] as const }))
-    .filter(({ sides: [one, other] }) => !isDeepStrictEqual(one, other));
+    .filter(({ sides: [previous, next] }) => !isDeepStrictEqual(previous, next));
 }
 
-/** A Job that an update has made, and waits for. */
+/** A Job that an update has created and is waiting for. */
 export interface AwaitedJob {
   readonly urn: string;
-  /** URN of the component that declares it. */
+  /** URN of the parent component. */
   readonly parent: string;
   readonly name: string;
   readonly namespace: string;
@@ -76,7 +80,7 @@ export interface AwaitedJob {
 const jobType = "kubernetes:batch/v1:Job";
 const creations = ["create", "create-replacement"];
 
-/** The Jobs that an update waits for. */
+/** Tracks the Jobs that an update is waiting for. */
 export class AwaitedJobs {
   private readonly jobs = new Map<string, AwaitedJob>();
 
@@ -89,9 +93,9 @@ export class AwaitedJobs {
   }
 
   readonly hear = (event: EngineEvent): void => {
-    const { resourcePreEvent: begun, resOutputsEvent, resOpFailedEvent } = event;
-    if (begun !== undefined && begun.planning !== true && isCreation(begun.metadata)) {
-      const job = jobIn(begun.metadata.new);
+    const { resourcePreEvent: started, resOutputsEvent, resOpFailedEvent } = event;
+    if (started !== undefined && started.planning !== true && isCreation(started.metadata)) {
+      const job = toAwaitedJob(started.metadata.new);
       if (job !== undefined) this.jobs.set(job.urn, job);
     }
     for (const ended of [resOutputsEvent, resOpFailedEvent]) {
@@ -104,10 +108,10 @@ function isCreation({ type, op }: StepEventMetadata): boolean {
   return type === jobType && creations.includes(op);
 }
 
-function jobIn(declared: StepEventStateMetadata | undefined): AwaitedJob | undefined {
-  const metadata = valueAt(declared?.inputs, "metadata");
+function toAwaitedJob(state: StepEventStateMetadata | undefined): AwaitedJob | undefined {
+  const metadata = valueAt(state?.inputs, "metadata");
   const name = textAt(metadata, "name");
-  if (!declared || name === undefined) return undefined;
-  const { urn, parent } = declared;
+  if (!state || name === undefined) return undefined;
+  const { urn, parent } = state;
   return { urn, parent, name, namespace: textAt(metadata, "namespace") ?? "default" };
 }

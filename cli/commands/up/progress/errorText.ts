@@ -1,7 +1,7 @@
 import { readableRow } from "./nativeOutput";
 
-// What Pulumi's provider says around the reason of a failure. The line already has the resource.
-const frames: readonly RegExp[] = [
+// Boilerplate that the provider puts before the reason for a failure. Our output already names the resource.
+const prefixes: readonly RegExp[] = [
   /^(Preview|Update) failed: /,
   /^before hook "[^"]*" failed: /,
   /^(update|creat)\w* (of )?resource "?urn:\S+ failed because /,
@@ -11,53 +11,54 @@ const frames: readonly RegExp[] = [
   /^\[Error\] /,
 ];
 
-// What only says that there is a reason, beside the reason itself.
-const idle: readonly RegExp[] = [
+// Messages that only state that something failed.
+const noise: readonly RegExp[] = [
   /^Resource '[^']*' was created but failed to initialize$/,
   /^'[^']*' timed out waiting to be Ready$/,
   /^containers with (unready|incomplete) status: \[[^\]]*\]$/,
   /^\[BackoffLimitExceeded\]/,
 ];
 
-// containerd names the image three times.
-const nested =
+// containerd repeats the image name three times.
+const pullErrorPrefix =
   /(rpc error: code = \w+ desc = )?failed to pull and unpack image "[^"]*": (failed to resolve (reference|image): )?/g;
-const unresolved = /failed to resolve reference "([^"]*)": (?=\1)/g;
+const resolveErrorPrefix = /failed to resolve reference "([^"]*)": (?=\1)/g;
 
-// Who followed this after a login has expired would take a running cloud out of the state.
-const forgetting =
+// The provider suggests deleting unreachable resources from the state. If the credentials have only expired, that would
+// orphan a running deployment, so replace the suggestion.
+const deleteUnreachableHint =
   /failed to read resource state due to unreachable cluster\..*PULUMI_K8S_DELETE_.*/s;
-const loggingIn =
-  "the cluster can't be reached; log in, see that your network leads there, and run this again. The state stays as it is.";
+const reconnectHint =
+  "the cluster is unreachable. Check your credentials and network connection, then try again. The state is unchanged.";
 
 const dockerUnreachable =
   "Pulumi's Docker provider can't reach Docker, which `image.build` needs even for a preview. Start Docker; with a Docker context (Colima, rootless Docker), also set DOCKER_HOST. Or use `image.reference`.";
 
-/** The reason of a failure without what surrounds it: each part once, and only those that say something. */
+/** Reduces a provider error to its distinct reasons, without boilerplate. */
 export function readableReason(text: string): string {
-  const [lead = "", ...items] = text.split(/\n\s*\* /);
-  const parts = /\d+ errors? occurred:$/.test(lead.trim()) ? items : [text];
-  const bare = [...new Set(parts.map(withoutFrames))];
-  const telling = bare.filter((part) => !idle.some((one) => one.test(part)));
-  const found = telling.length > 0 ? telling : bare.slice(0, 1);
-  return found
+  const [heading = "", ...items] = text.split(/\n\s*\* /);
+  const parts = /\d+ errors? occurred:$/.test(heading.trim()) ? items : [text];
+  const stripped = [...new Set(parts.map(stripPrefixes))];
+  const informative = stripped.filter((part) => !noise.some((pattern) => pattern.test(part)));
+  const reasons = informative.length > 0 ? informative : stripped.slice(0, 1);
+  return reasons
     .join("\n")
-    .replace(nested, "")
-    .replace(unresolved, "")
-    .replace(forgetting, loggingIn)
+    .replace(pullErrorPrefix, "")
+    .replace(resolveErrorPrefix, "")
+    .replace(deleteUnreachableHint, reconnectHint)
     .replace(/^.*failed to connect to any docker daemon.*$/m, dockerUnreachable);
 }
 
-/** What the provider says while it waits; "" if that says nothing beside the resource and the time. */
+/** Simplifies a provider's status message. Returns "" if it adds nothing to the resource name and elapsed time. */
 export function readableNote(severity: string, message: string): string {
-  // The cluster's events, which Pulumi itself shows only where it is debugged.
+  // Kubernetes events, which Pulumi itself shows only with --debug.
   if (severity === "debug") return "";
-  const text = withoutFrames(readableRow(message));
+  const text = stripPrefixes(readableRow(message));
   return /^(Waiting for Job|Found \{)/.test(text) ? "" : text;
 }
 
-function withoutFrames(text: string): string {
+function stripPrefixes(text: string): string {
   const part = text.trim();
-  const frame = frames.find((one) => one.test(part));
-  return frame === undefined ? part : withoutFrames(part.replace(frame, ""));
+  const prefix = prefixes.find((pattern) => pattern.test(part));
+  return prefix === undefined ? part : stripPrefixes(part.replace(prefix, ""));
 }

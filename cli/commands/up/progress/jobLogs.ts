@@ -7,13 +7,13 @@ import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
 import { endIfStuck } from "./abortPreflightJob";
 import { type AwaitedJob, AwaitedJobs } from "./engineEvents";
 
-/** Takes what a Job says. */
+/** Receives the latest log line of a Job. */
 export type Tell = (job: AwaitedJob, text: string) => void;
 
-const minute = 60_000;
-const longest = 200;
+const repeatIntervalMs = 60_000;
+const maxLineLength = 200;
 
-/** Reads what the Jobs say that an update waits for. */
+/** Polls the logs of the Jobs that an update is waiting for. */
 export class Progress {
   private readonly told = new Map<string, { readonly text: string; readonly time: number }>();
   private readonly awaited = new AwaitedJobs();
@@ -29,47 +29,49 @@ export class Progress {
     this.awaited.hear(event);
   };
 
-  /** Tells what is new of the Jobs, and each minute the same again. */
+  /** Reports each Job's latest log line if it is new, and repeats an unchanged line every minute. */
   async look(): Promise<void> {
     if (this.isLooking) return;
     this.isLooking = true;
-    // Without an answer or the right to read logs, the update goes on as well.
+    // A failed request, or missing permission to read logs, must not affect the update.
     await Promise.allSettled(this.awaited.all.map((job) => this.lookAt(job)));
     this.isLooking = false;
   }
 
   private async lookAt(job: AwaitedJob): Promise<void> {
-    const pod = await newestPod(this.api, job);
+    const pod = await findNewestPod(this.api, job);
     if (pod === undefined) return;
     await endIfStuck(this.api, job, pod);
-    const text = await newestLine(this.api, pod);
+    const text = await readLastLine(this.api, pod);
     const last = this.told.get(job.urn);
-    const isOld = last?.text === text && this.now() - last.time < minute;
-    if (text === "" || isOld || !this.awaited.has(job)) return;
+    const isRepeat = last?.text === text && this.now() - last.time < repeatIntervalMs;
+    if (text === "" || isRepeat || !this.awaited.has(job)) return;
     this.told.set(job.urn, { text, time: this.now() });
     this.tell(job, text);
   }
 }
 
-async function newestPod(api: Api, { name, namespace }: AwaitedJob) {
+async function findNewestPod(api: Api, { name, namespace }: AwaitedJob) {
   const pods = await api.list("v1", "Pod", namespace);
   return newestFirst(pods.filter((pod) => isLabelled(pod, { "job-name": name })))[0];
 }
 
-async function newestLine(api: Api, pod: JsonObject): Promise<string> {
-  // Each line begins with the role, which is the name of the container.
-  const role = textAt(objectsAt(pod, "spec", "containers")[0], "name") ?? "";
+async function readLastLine(api: Api, pod: JsonObject): Promise<string> {
+  // The image prefixes each line with its entrypoint command, which is also the container name.
+  const container = textAt(objectsAt(pod, "spec", "containers")[0], "name") ?? "";
   const log = await api.log(addressOf(pod), { tailLines: 10 });
-  const lines = log.split("\n").map((line) => readable(line, role));
+  const lines = log.split("\n").map((line) => cleanLine(line, container));
   return lines.filter((line) => line !== "").at(-1) ?? "";
 }
 
-// What the scheduler adds to the reason why a pod has no node.
-const attempts = /[.,]? (no new claims to deallocate|preemption: ).*$/;
+// The scheduler appends this to the reason why a pod is unschedulable.
+const schedulerSuffix = /[.,]? (no new claims to deallocate|preemption: ).*$/;
 
-/** A line without colours, control characters and the role that wrote it. */
-function readable(line: string, role: string): string {
+/** Removes colors, control characters and the container prefix from a log line, and truncates it. */
+function cleanLine(line: string, container: string): string {
   const plain = stripVTControlCharacters(line).replace(/\p{Cc}+/gu, " ");
-  const text = (plain.startsWith(`${role}: `) ? plain.slice(role.length + 2) : plain).trim();
-  return shortened(visible(text.replace(attempts, "")), longest);
+  const text = (
+    plain.startsWith(`${container}: `) ? plain.slice(container.length + 2) : plain
+  ).trim();
+  return shortened(visible(text.replace(schedulerSuffix, "")), maxLineLength);
 }

@@ -7,22 +7,22 @@ import type { Terminal } from "../../../lib/terminal/interactive";
 import type { Tell } from "./jobLogs";
 
 /**
- * Pulumi's own rows, with what Jobs say. It goes to the component, which has Pulumi show it in the row of the Job, beside the
- * time that it takes: on a terminal, Pulumi draws over what others print.
+ * Adds Job logs to Pulumi's native output. On a terminal, Pulumi draws over anything that other processes print, so the
+ * lines go through a file to the component, which logs them in the Job's row.
  */
 export class Rows {
   private readonly folder = mkdtempSync(join(tmpdir(), "opennebula-progress-"));
   private readonly file = join(this.folder, "lines");
-  private readonly title: Title;
+  private readonly title: WindowTitle;
 
   constructor(terminal: Terminal = process.stdout) {
-    this.title = new Title(terminal);
+    this.title = new WindowTitle(terminal);
     writeFileSync(this.file, "");
   }
 
-  /** Where Pulumi has to run, so that the component finds what is told. */
-  placeFor({ folder, env }: Place): Place {
-    return { folder, env: { ...env, [progressVariable]: this.file } };
+  /** Adds the environment variable through which the component finds the file. */
+  placeFor({ folder: cwd, env }: Place): Place {
+    return { folder: cwd, env: { ...env, [progressVariable]: this.file } };
   }
 
   readonly tell: Tell = (job, text) => {
@@ -37,41 +37,40 @@ export class Rows {
 }
 
 /**
- * The title of a terminal's window. Pulumi draws its table over everything else, and where the window is narrower than some
- * 130 columns it cuts off the one with the messages.
+ * Shows progress in the terminal's window title, because Pulumi cuts off its message column below about 130 columns.
  */
-class Title {
+class WindowTitle {
   private isChanged = false;
 
   constructor(private readonly terminal: Terminal) {}
 
-  /** Shows one line of text without control characters. */
+  /** Sets the title. `text` must be one line without control characters. */
   show(text: string): void {
     if (!this.terminal.isTTY) return;
-    const keeping = this.isChanged ? "" : "\u001B[22;2t";
+    const saveTitle = this.isChanged ? "" : "\u001B[22;2t";
     this.isChanged = true;
-    this.terminal.write(`${keeping}\u001B]2;${text}\u0007`);
+    this.terminal.write(`${saveTitle}\u001B]2;${text}\u0007`);
   }
 
-  /** Gives the window its former title back. */
+  /** Restores the previous title. */
   restore(): void {
     if (this.isChanged) this.terminal.write("\u001B[23;2t");
     this.isChanged = false;
   }
 }
 
-// As Pulumi's provider names the condition for the end of the test pod: its search for errors that may pass takes 400 characters.
-const searched = /(Found )?\{\$\[\?.*\]\}( selected nothing)?/;
+// The provider prints the JSONPath wait condition of the preflight pod, which is 400 characters long.
+const waitCondition = /(Found )?\{\$\[\?.*\]\}( selected nothing)?/;
 
-/** Text of Pulumi's, with words in the place of a condition that nobody reads. */
+/** Replaces the JSONPath wait condition in a line of Pulumi's output with a short description. */
 export function readableRow(row: string): string {
-  return row.replace(searched, (_, isFound?: string) =>
-    isFound === undefined ? "Waiting until the pod has ended" : "The pod has ended",
+  return row.replace(waitCondition, (_, isFound?: string) =>
+    isFound === undefined ? "Waiting for the pod to finish" : "The pod has finished",
   );
 }
 
-/** How Pulumi's rows are shown; undefined if they are asked for whole. */
-export function rowsFor(options: readonly string[]): ((row: string) => string) | undefined {
-  const isWhole = options.some((option) => /^(--debug|-d|--verbose|-v)(=|\d|$)/.test(option));
-  return isWhole ? undefined : readableRow;
+/** Returns the formatter for Pulumi's output lines, or undefined if --debug or --verbose asks for them unchanged. */
+export function rowsFor(pulumiArgs: readonly string[]): ((row: string) => string) | undefined {
+  const isVerbose = pulumiArgs.some((option) => /^(--debug|-d|--verbose|-v)(=|\d|$)/.test(option));
+  return isVerbose ? undefined : readableRow;
 }

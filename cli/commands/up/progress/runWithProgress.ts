@@ -9,103 +9,109 @@ import { Progress } from "./jobLogs";
 import { Rows, rowsFor } from "./nativeOutput";
 import { View } from "./renderer";
 
-/** A preview or an update of Pulumi's. */
+/** Describes a run of `pulumi preview` or `pulumi up`. */
 export interface Run {
   readonly args: readonly string[];
   readonly place: Place;
-  readonly display: Exclude<Display, "pulumi">;
-  /** What it does, as the head of the lines that move. */
+  readonly display: Exclude<Display, "native">;
+  /** First line of the live display. */
   readonly lead: string;
-  /** What was said already. */
+  /** Diagnostics that were already printed. */
   readonly said: Set<string>;
-  /** It changes something, so it takes care where it stops. */
+  /** True for an update, which Pulumi cancels gracefully on the first signal. */
   readonly isUpdate: boolean;
-  /** Undefined if nobody may ask Jobs what they do. */
+  /** Used to poll Job logs. Undefined for a preview, or if the cluster is unreachable. */
   readonly api?: Api | undefined;
 }
 
-/** Runs it, and shows how it goes on: in our words, or in Pulumi's rows. */
-export function observed(run: Run, told: Told, tools: Tools): Promise<Observed> {
-  return run.display === "rows" ? inRows(run, told, tools) : inWords(run, told, tools);
+/** Runs Pulumi and shows its progress, either summarized or in Pulumi's native output. */
+export function observed(run: Run, events: Told, context: Tools): Promise<Observed> {
+  return run.display === "details"
+    ? runWithDetails(run, events, context)
+    : runWithSummary(run, events, context);
 }
 
-const stopping = {
-  preview: ["Stops. Nothing was changed."],
+const interruptMessages = {
+  preview: ["Canceling. Nothing was changed."],
   update: [
-    "Stops when what has begun has ended. Ctrl-C again stops at once, and may leave something half done.",
-    "Stops at once.",
+    "Canceling after the running steps finish. Press Ctrl-C again to stop immediately, which may leave changes incomplete.",
+    "Stopping immediately.",
   ],
 };
 
-async function inWords(
-  { args, place, lead, said, isUpdate, api }: Run,
-  told: Told,
-  { pulumi, say }: Tools,
+async function runWithSummary(
+  { args, place: execOptions, lead: heading, said: printed, isUpdate, api }: Run,
+  events: Told,
+  { pulumi, say: log }: Tools,
 ) {
-  const view = new View(say, lead, said);
-  const progress = api && new Progress(api, view.tell);
+  const renderer = new View(log, heading, printed);
+  const poller = api && new Progress(api, renderer.tell);
   const timer = setInterval(() => {
-    view.look();
-    void progress?.look();
+    renderer.look();
+    void poller?.look();
   }, 1000);
-  // Pulumi gets the signal as well, and its own answer isn't shown.
-  let stops = 0;
-  const stop = (): void => {
-    const words = stopping[isUpdate ? "update" : "preview"][stops];
-    stops += 1;
-    if (words !== undefined) view.print(words);
+  // Pulumi also receives the signal, but its response is hidden with the rest of its output.
+  let signalCount = 0;
+  const onSignal = (): void => {
+    const message = interruptMessages[isUpdate ? "update" : "preview"][signalCount];
+    signalCount += 1;
+    if (message !== undefined) renderer.print(message);
   };
-  process.on("SIGINT", stop).on("SIGTERM", stop);
+  process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
   try {
-    const ended = await pulumi.observe(args, place, {
+    const result = await pulumi.observe(args, execOptions, {
       hear: (event) => {
-        told.hear(event);
-        view.hear(event);
-        progress?.hear(event);
+        events.hear(event);
+        renderer.hear(event);
+        poller?.hear(event);
       },
       isHidden: true,
     });
-    view.close();
-    const isExplained = view.messages.hasError || asksForPassphrase(ended) || stops > 0;
-    if (ended.code !== 0 && !isExplained) {
-      say(lockText(locksIn(ended.output)) ?? reasonIn(ended.output));
+    renderer.close();
+    const isExplained = renderer.messages.hasError || asksForPassphrase(result) || signalCount > 0;
+    if (result.code !== 0 && !isExplained) {
+      log(lockText(locksIn(result.output)) ?? extractError(result.output));
     }
-    return ended;
+    return result;
   } finally {
-    process.off("SIGINT", stop).off("SIGTERM", stop);
+    process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
     clearInterval(timer);
-    view.close();
+    renderer.close();
   }
 }
 
-async function inRows({ args, place, api }: Run, told: Told, { pulumi }: Tools) {
-  const rows = new Rows();
-  const progress = api && new Progress(api, rows.tell);
-  const timer = setInterval(() => void progress?.look(), 2000);
+async function runWithDetails(
+  { args, place: execOptions, api }: Run,
+  events: Told,
+  { pulumi }: Tools,
+) {
+  const nativeProgress = new Rows();
+  const poller = api && new Progress(api, nativeProgress.tell);
+  const timer = setInterval(() => void poller?.look(), 2000);
   try {
-    return await pulumi.observe(args, rows.placeFor(place), {
+    return await pulumi.observe(args, nativeProgress.placeFor(execOptions), {
       hear: (event) => {
-        told.hear(event);
-        progress?.hear(event);
+        events.hear(event);
+        poller?.hear(event);
       },
       shown: rowsFor(args),
     });
   } finally {
     clearInterval(timer);
-    rows.end();
+    nativeProgress.end();
   }
 }
 
-/** True if Pulumi would have asked for a passphrase on a terminal of its own. */
+/** Returns true if Pulumi failed because it couldn't prompt for a passphrase. */
 export function asksForPassphrase({ code, output }: Observed): boolean {
   return code !== 0 && output.includes("passphrase must be set");
 }
 
-/** What Pulumi says at its end, without what it printed before. */
-function reasonIn(output: string): string {
+/** Extracts the final error from Pulumi's output. */
+function extractError(output: string): string {
   if (output.includes("incorrect passphrase")) {
-    return `The secrets of this stack have another passphrase; correct PULUMI_CONFIG_PASSPHRASE. If it is lost, run ${commandName} up --new-passphrase.`;
+    return `Incorrect passphrase for this stack. Correct PULUMI_CONFIG_PASSPHRASE. If the passphrase is lost, run ${commandName} up --new-passphrase.`;
   }
-  const at = output.search(/^error: /m);
-  return output.slice(Math.max(0, at)).trim();
+  const start = output.search(/^error: /m);
+  return output.slice(Math.max(0, start)).trim();
 }

@@ -3,48 +3,48 @@ import type { Operation, Step } from "../../../lib/plan/compare/step";
 import { engineSteps } from "../../../lib/plan/engine/steps";
 import { objectName } from "../../../lib/plan/frontEndChange";
 import type { Chapter } from "../../../lib/plan/plan";
-import type { Sentence } from "../../../lib/plan/planItem";
+import { getExpectedSteps, type Sentence } from "../../../lib/plan/planItem";
 import { enumerated } from "../../../lib/util/text";
 import type { Plan } from "../plan/plan";
 import type { Told } from "../progress/engineEvents";
 
-/** How many sentences of a plan came true. */
+/** How well a plan matched the update. */
 export interface Score {
   readonly announced: number;
-  /** What was wrong, as sentences. */
+  /** One message for each wrong plan item and each unplanned change. */
   readonly wrong: readonly string[];
 }
 
-/** Compares each sentence about an update with what happened, and looks for what no sentence was about. */
+/** Compares each plan item with what the update did. An unplanned change counts as a wrong item. */
 export function scoreOf(
   project: string,
   stack: string,
-  { chapters, steps }: Pick<Plan, "chapters" | "steps">,
-  told: Told,
-  absences: readonly Absence[],
+  { chapters: sections, steps }: Pick<Plan, "chapters" | "steps">,
+  events: Told,
+  downtimes: readonly Absence[],
 ): Score {
-  const done = engineSteps(project, stack, told.steps).steps;
-  const happened = new Map(done.map((step) => [step.key, step]));
-  const wrong = chapters.flatMap(({ frontEnd, sentences }) => {
-    const absence = absences.find(({ name }) => name === frontEnd);
-    return sentences.flatMap((one) => errorIn(one, happened, absence) ?? []);
+  const actualSteps = engineSteps(project, stack, events.steps).steps;
+  const performed = new Map(actualSteps.map((step) => [step.key, step]));
+  const mismatches = sections.flatMap(({ frontEnd, sentences: items }) => {
+    const downtime = downtimes.find(({ name }) => name === frontEnd);
+    return items.flatMap((item) => findMismatch(item, performed, downtime) ?? []);
   });
-  const planned = new Set(steps.map(({ key }) => key));
-  const unsaid = [
-    ...absences
-      .filter((one) => one.restarted && !isRestartSaid(one, chapters))
-      .map(({ name }) => `The pod ${name}-0 was started again, and no sentence said so.`),
-    ...done
-      .filter(({ key }) => !planned.has(key))
-      .map((step) => `${titleOf(step)} was ${pasts[step.operation]}, and no sentence said so.`),
+  const plannedKeys = new Set(steps.map(({ key }) => key));
+  const unplanned = [
+    ...downtimes
+      .filter((downtime) => downtime.restarted && !isRestartPlanned(downtime, sections))
+      .map(({ name }) => `Unplanned change: pod ${name}-0 was restarted.`),
+    ...actualSteps
+      .filter(({ key }) => !plannedKeys.has(key))
+      .map((step) => `Unplanned change: ${formatStep(step)} was ${pastTense[step.operation]}.`),
   ];
   return {
-    announced: chapters.reduce((sum, { sentences }) => sum + sentences.length, unsaid.length),
-    wrong: [...wrong, ...unsaid],
+    announced: sections.reduce((sum, { sentences: items }) => sum + items.length, unplanned.length),
+    wrong: [...mismatches, ...unplanned],
   };
 }
 
-const pasts: Readonly<Record<Operation, string>> = {
+const pastTense: Readonly<Record<Operation, string>> = {
   create: "created",
   update: "changed",
   replace: "replaced",
@@ -52,49 +52,50 @@ const pasts: Readonly<Record<Operation, string>> = {
   rename: "renamed",
 };
 
-function titleOf(step: Step): string {
+function formatStep(step: Step): string {
   return `${step.kind} ${objectName(step)}`;
 }
 
-function errorIn(
-  { text, about, restart, weight }: Sentence,
-  happened: ReadonlyMap<string, Step>,
-  absence: Absence | undefined,
+function findMismatch(
+  item: Sentence,
+  performed: ReadonlyMap<string, Step>,
+  downtime: Absence | undefined,
 ): string | undefined {
-  const [first = text] = text.split(/(?<=\.) /);
-  const others = about.filter((step, at) => {
-    const done = happened.get(step.key)?.operation;
-    // Before an update, a value that isn't known counts as another one. Only what a sentence names has to change.
-    const mayStay = weight === "unknown" || (at > 0 && !text.includes(objectName(step)));
-    return done !== step.operation && !(done === undefined && mayStay);
+  const { text, restart } = item;
+  const prefix = `Mismatch: "${text.split(/(?<=\.) /)[0] ?? text}"`;
+  const expected = getExpectedSteps(item);
+  const differing = item.about.filter((step) => {
+    const operation = performed.get(step.key)?.operation;
+    return operation === undefined ? expected.includes(step) : operation !== step.operation;
   });
-  if (others.length > 0) {
-    return `"${first}" But something else happened to ${enumerated([...new Set(others.map(titleOf))])}.`;
+  if (differing.length > 0) {
+    return `${prefix} The outcome differed for ${enumerated([...new Set(differing.map(formatStep))])}.`;
   }
-  if (absence === undefined || restart === undefined) return undefined;
-  if (!absence.restarted) return `"${first}" But the pod kept running.`;
-  // Nobody can say how long such work takes.
-  if (restart.work.length > 0 || absence.seconds <= 2 * restart.seconds + 10) return undefined;
-  return `"${first}" But it took ${Math.round(absence.seconds)} s.`;
+  if (downtime === undefined || restart === undefined) return undefined;
+  if (!downtime.restarted) return `${prefix} The pod kept running.`;
+  // The duration of extra work, such as a database upgrade, can't be predicted.
+  if (restart.work.length > 0 || downtime.seconds <= 2 * restart.seconds + 10) return undefined;
+  return `${prefix} The restart took ${Math.round(downtime.seconds)} s instead of about ${restart.time}.`;
 }
 
-function isRestartSaid({ name }: Absence, chapters: readonly Chapter[]): boolean {
-  const own = chapters.find(({ frontEnd }) => frontEnd === name);
-  return (own?.sentences ?? []).some(
-    ({ restart, about }) => restart !== undefined || about.some((step) => isMadeAnew(step, name)),
+function isRestartPlanned({ name }: Absence, sections: readonly Chapter[]): boolean {
+  const section = sections.find(({ frontEnd }) => frontEnd === name);
+  return (section?.sentences ?? []).some(
+    ({ restart, about: steps }) =>
+      restart !== undefined || steps.some((step) => isRecreated(step, name)),
   );
 }
 
-/** True if the front-end's pod goes with its StatefulSet, to another namespace for example. */
-function isMadeAnew(step: Step, frontEnd: string): boolean {
+/** Returns true if the step creates, replaces or deletes the front-end's StatefulSet, and with it the pod. */
+function isRecreated(step: Step, frontEnd: string): boolean {
   return step.kind === "StatefulSet" && step.name === frontEnd && step.operation !== "update";
 }
 
-/** The score in words, a line each. */
-export function scoreLines({ announced, wrong }: Score): string[] {
-  if (announced === 0) return [];
+/** Formats the totals and the mismatches, one per line. */
+export function scoreLines({ announced: planned, wrong: mismatches }: Score): string[] {
+  if (planned === 0) return [];
   return [
-    `${announced - wrong.length} of ${announced} sentences of the plan came true.`,
-    ...wrong.map((text) => `Wrong: ${text}`),
+    `${planned - mismatches.length} of ${planned} planned changes matched the update.`,
+    ...mismatches,
   ];
 }

@@ -6,19 +6,19 @@ import { enumeratedBriefly } from "../../../lib/util/text";
 import type { Plan } from "../plan/plan";
 import type { Told } from "../progress/engineEvents";
 
-/** How an update has ended that isn't done, and what the next one goes on with. */
+/** Describes a failed or canceled update, and lists the planned steps that didn't complete. */
 export function openText(
   plan: Pick<Plan, "steps"> | undefined,
-  { steps: begun, ended }: Told,
-  milliseconds: number,
+  { steps: started, ended: completed }: Told,
+  elapsedMs: number,
 ): string {
-  const head = `Stopped after ${durationText(milliseconds)}`;
-  const isIdle = begun.every(({ op }) => /^(same|read|refresh)$/.test(op));
-  if (isIdle) return `${head}. Nothing was changed.`;
-  const done = new Set([...ended.keys()].map(keyOf));
-  const open = (plan?.steps ?? [])
+  const prefix = `Stopped after ${durationText(elapsedMs)}`;
+  const isUnchanged = started.every(({ op }) => /^(same|read|refresh)$/.test(op));
+  if (isUnchanged) return `${prefix}. Nothing was changed.`;
+  const done = new Set([...completed.keys()].map(keyOf));
+  const remaining = (plan?.steps ?? [])
     .filter(({ key, type }) => type !== componentType && !done.has(key))
     .map((step) => `${step.kind} ${objectName(step)}`);
-  const left = open.length === 0 ? "" : ` Still to do: ${enumeratedBriefly(open)}.`;
-  return `${head}.${left} The next \`up\` goes on from there.`;
+  const list = remaining.length === 0 ? "" : ` Remaining: ${enumeratedBriefly(remaining)}.`;
+  return `${prefix}.${list} Run \`up\` again to resume.`;
 }

@@ -15,86 +15,93 @@ import { affectedBy } from "../destroy/targets";
 import { volumesSentence } from "../destroy/volumes";
 import { creates, type Request } from "../options";
 
-const sentences: Readonly<Record<Request["command"], (clusters: string) => string>> = {
-  preview: (clusters) => `compares with ${clusters} and changes nothing.`,
-  refresh: (clusters) => `reads ${clusters} into the state.`,
-  up: (clusters) => `deploys to ${clusters}.`,
-  destroy: (clusters) => `deletes from ${clusters}.`,
+const actions: Readonly<Record<Request["command"], (clusters: string) => string>> = {
+  preview: (clusters) => `previewing against ${clusters}.`,
+  refresh: (clusters) => `refreshing from ${clusters}.`,
+  up: (clusters) => `deploying to ${clusters}.`,
+  destroy: (clusters) => `deleting from ${clusters}.`,
 };
 
-/** Names a stack and the clusters that Pulumi will connect to. */
+/** Returns the message that names the stack and the clusters that Pulumi will connect to. */
 export function announcement(
-  request: Request & { readonly stack: string },
+  upOptions: Request & { readonly stack: string },
   configured: ProviderSettings,
-  { providers: recorded, resources }: State,
-  place: ProviderPlace,
+  { providers, resources }: State,
+  execOptions: ProviderPlace,
 ): string {
-  const { command, stack } = request;
-  const loginOf = (settings: ProviderSettings): Login | undefined =>
-    settings.isEncrypted === true ? undefined : findLogin(settings, place);
-  const usesRecorded = usesState(request, place.env);
-  const used = recorded.map((one) => settingsOf(one, configured, usesRecorded));
+  const { command, stack } = upOptions;
+  const resolveLogin = (settings: ProviderSettings): Login | undefined =>
+    settings.isEncrypted === true ? undefined : findLogin(settings, execOptions);
+  const fromState = usesStateProviders(upOptions, execOptions.env);
+  const used = providers.map((provider) => getProviderSettings(provider, configured, fromState));
   const clusters = (used.length > 0 ? used : [configured]).map((settings) => {
     try {
-      return loginOf(settings);
+      return resolveLogin(settings);
     } catch (error) {
-      if (!usesRecorded || used.length === 0) throw error;
+      if (!fromState || used.length === 0) throw error;
       throw new Error(
-        `The stack was deployed to a cluster that isn't known here. ${errorText(error)} ` +
-          "Or add --run-program, which uses the cluster in the stack's present settings.",
+        `The stack was deployed to a cluster that isn't configured here. ${errorText(error)} ` +
+          "Alternatively, add --run-program to use the cluster in the current stack configuration.",
         { cause: error },
       );
     }
   });
-  const volumes = command === "destroy" ? volumesSentence(affectedBy(request, resources)) : "";
-  const sentence = `Stack "${stack}": ${sentences[command](namesOf(clusters))}${volumes}`;
-  const others = recorded.flatMap(({ settings }) => {
+  const volumes = command === "destroy" ? volumesSentence(affectedBy(upOptions, resources)) : "";
+  const message = `Stack "${stack}": ${actions[command](formatClusters(clusters))}${volumes}`;
+  const others = providers.flatMap(({ settings }) => {
     try {
-      const login = loginOf(settings);
-      return login && !clusters.some((one) => one?.server === login.server) ? [login] : [];
+      const login = resolveLogin(settings);
+      return login && !clusters.some((cluster) => cluster?.server === login.server) ? [login] : [];
     } catch {
       return [];
     }
   });
   return others.length === 0
-    ? sentence
-    : `${sentence} Its present objects are in ${namesOf(others)}, and Pulumi doesn't move them: use another stack for another cluster.`;
+    ? message
+    : `${message} Its existing objects are in ${formatClusters(others)}, and Pulumi doesn't move them. Use a separate stack for each cluster.`;
 }
 
 /**
- * Settings of the provider by which a command reaches the front-ends: their cluster may be another one than the stack's settings
- * name. Undefined if there is no front-end, and none to make.
+ * Returns the settings of the front-ends' provider, which may select a different cluster than the stack configuration.
+ * Returns undefined if no front-end exists and the command creates none.
  */
 export function providerOfFrontEnds(
-  request: Request,
+  upOptions: Request,
   configured: ProviderSettings,
   { providers, resources }: State,
   env: NodeJS.ProcessEnv,
 ): ProviderSettings | undefined {
-  if (!creates(request) && resources.every(({ type }) => type !== componentType)) return undefined;
-  const set = resources.find((one) => isFrontEnd(objectAt(one, "inputs")));
-  const found = providers.find(({ reference }) => reference === set?.["provider"]);
-  return found === undefined ? configured : settingsOf(found, configured, usesState(request, env));
+  if (!creates(upOptions) && resources.every(({ type }) => type !== componentType)) {
+    return undefined;
+  }
+  const statefulSet = resources.find((resource) => isFrontEnd(objectAt(resource, "inputs")));
+  const provider = providers.find(({ reference }) => reference === statefulSet?.["provider"]);
+  return provider === undefined
+    ? configured
+    : getProviderSettings(provider, configured, usesStateProviders(upOptions, env));
 }
 
-/** The configuration decides on the default provider; the program's own ones are as recorded. */
-function settingsOf(
+/** The default provider follows the stack configuration. Explicit providers keep the settings in the state. */
+function getProviderSettings(
   { isDefault, settings }: RecordedProvider,
   configured: ProviderSettings,
-  usesRecorded: boolean,
+  fromState: boolean,
 ): ProviderSettings {
-  return isDefault && !usesRecorded ? configured : settings;
+  return isDefault && !fromState ? configured : settings;
 }
 
-// Without the program, Pulumi knows only the providers in the state.
-function usesState({ command, options }: Request, env: NodeJS.ProcessEnv): boolean {
+// Unless it runs the program, Pulumi knows only the providers in the state.
+function usesStateProviders(
+  { command, options: pulumiArgs }: Request,
+  env: NodeJS.ProcessEnv,
+): boolean {
   const runsProgram =
-    options.some((option) => /^--run-program(=true)?$/.test(option)) ||
+    pulumiArgs.some((option) => /^--run-program(=true)?$/.test(option)) ||
     /^(1|t|true)$/i.test(env["PULUMI_RUN_PROGRAM"] ?? "");
   return (command === "destroy" || command === "refresh") && !runsProgram;
 }
 
-function namesOf(clusters: readonly (Login | undefined)[]): string {
+function formatClusters(clusters: readonly (Login | undefined)[]): string {
   const names = clusters.map((cluster) =>
     cluster === undefined ? "the cluster in the stack's encrypted kubeconfig" : loginName(cluster),
   );

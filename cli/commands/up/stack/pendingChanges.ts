@@ -8,37 +8,40 @@ import type { Subject } from "../context";
 import { type Plan, planOf } from "../plan/plan";
 import type { Told } from "../progress/engineEvents";
 
-/** Runs an update, and remembers which arguments it changes until one has ended well. The next one names them. */
+/**
+ * Runs an update, and keeps its changed inputs in a stack tag until an update succeeds. After an interruption, the next
+ * plan can then still explain them.
+ */
 export async function remembered<T extends { readonly code: number }>(
-  subject: Pick<Subject, "backend" | "cluster">,
+  upContext: Pick<Subject, "backend" | "cluster">,
   plan: Plan | undefined,
-  told: Told,
+  events: Told,
   run: () => Promise<T>,
 ): Promise<T> {
-  const { backend } = subject;
-  // Not while the update starts: Pulumi Cloud then replaces all tags with those that the CLI has read before.
-  await note(subject, plan).catch(warnOfTags);
-  const ended = await run();
-  const isNoted = plan === undefined || Object.values(plan.changed).flat().length > 0;
-  if (ended.code === 0 && isNoted) await forgetOpen(backend);
-  if (ended.code !== 0 && plan === undefined) {
+  const { backend } = upContext;
+  // Write the tags before the update starts: Pulumi Cloud then replaces all tags with those that the CLI last read.
+  await writeTags(upContext, plan).catch(warnTagFailure);
+  const result = await run();
+  const mayBeTagged = plan === undefined || Object.values(plan.changed).flat().length > 0;
+  if (result.code === 0 && mayBeTagged) await forgetOpen(backend);
+  if (result.code !== 0 && plan === undefined) {
     const { name } = readProject(backend.place.folder);
     await noteOpen(
       backend,
-      planOf(name, backend.stack, told, await readOpen(backend)).changed,
-    ).catch(warnOfTags);
+      planOf(name, backend.stack, events, await readOpen(backend)).changed,
+    ).catch(warnTagFailure);
   }
-  return ended;
+  return result;
 }
 
-function warnOfTags(error: unknown): void {
+function warnTagFailure(error: unknown): void {
   warn(
     `Warning: The stack's tags couldn't be updated, so later commands may not notice a wrong cluster or an interrupted update: ${errorText(error)}\n`,
   );
 }
 
-/** One after the other, since Pulumi writes all tags of a stack at once. */
-async function note(
+/** Writes the tags sequentially, because Pulumi rewrites all of a stack's tags each time. */
+async function writeTags(
   { backend, cluster }: Pick<Subject, "backend" | "cluster">,
   plan: Plan | undefined,
 ): Promise<void> {
@@ -46,6 +49,8 @@ async function note(
   if (cluster === undefined) return;
   const { api, login } = cluster;
   // A user whose permissions are limited to one namespace can't read the cluster's UID.
-  const number = await inTime(numberOf(api), 5, undefined);
-  if (number !== undefined) await noteCluster(backend, { number, server: login.server });
+  const clusterId = await inTime(numberOf(api), 5, undefined);
+  if (clusterId !== undefined) {
+    await noteCluster(backend, { number: clusterId, server: login.server });
+  }
 }

@@ -15,155 +15,173 @@ import {
 } from "../../../lib/pulumi/state/localBackend";
 import { isConfirmed } from "../../../lib/terminal/prompt";
 import { writeWhole } from "../../../lib/util/atomicWrite";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import { isObject, type Json, type JsonObject, objectAt } from "../../../lib/util/json";
 import { enumerated } from "../../../lib/util/text";
 import { readProject, readYaml } from "../../../lib/yaml/projectFile";
 import type { Request } from "../options";
 import { canAsk, hiddenAnswer, secretAnswers } from "../plan/confirm";
 
-/** What `--new-passphrase` needs to know. */
-interface Renewal {
+interface ResetOptions {
   readonly stack: string;
   readonly own: Place;
   readonly request: Pick<Request, "isAgreed" | "localState">;
 }
 
 /**
- * Begins a stack's state anew with another passphrase, since nobody has the old one. `up` then takes over what runs. All
- * questions come first, and the old state stays under another name: a colleague may still know its passphrase. Returns
- * where Pulumi finds the new passphrase.
+ * Implements --new-passphrase: creates a new state, into which `up` then adopts the running resources. All prompts come
+ * first. The old state is kept under another name, because a colleague may still know its passphrase. Returns the
+ * options with which Pulumi finds the new passphrase.
  */
 export async function renewPassphrase(
-  { stack, own, request: { isAgreed, localState } }: Renewal,
-  { pulumi, say }: Tools,
-  answers = secretAnswers,
+  { stack, own: base, request: { isAgreed: isApproved, localState } }: ResetOptions,
+  { pulumi, say: log }: Tools,
+  prompt = secretAnswers,
 ): Promise<Place> {
-  const backend = await findBackend(pulumi, stack, own);
-  const former = backend?.configuration && (await checkedForLoss(backend));
-  if (former !== undefined && !isAgreed) await agree(stack);
-  const file = fileOfStack(readProject(own.folder), stack);
+  const backend = await findBackend(pulumi, stack, base);
+  const previous = backend?.configuration && (await checkPassphraseLost(backend));
+  if (previous !== undefined && !isApproved) await confirmReset(stack);
+  const file = fileOfStack(readProject(base.folder), stack);
   const text = file === undefined ? "" : readFileSync(file, "utf8");
   const paths = file === undefined ? [] : encryptedPaths(objectAt(readYaml(file), "config"));
   if (paths.length > 0) {
     const [were, them] = paths.length === 1 ? ["was", "its value"] : ["were", "their values"];
-    say(`${enumerated(paths)} ${were} encrypted with the lost passphrase. Type ${them} again.`);
+    log(`${enumerated(paths)} ${were} encrypted with the lost passphrase. Enter ${them} again.`);
   }
-  const values = await answers(paths);
-  const place = await withNewPassphrase(await placeFor(backend, own, localState), text);
-  await beginAnew({ stack, former, place, file, text }, { pulumi, say });
-  const next = new Backend(pulumi, stack, place);
-  for (const [at, path] of paths.entries()) {
-    await next.succeed(["config", "set", "--secret", "--path", path], values[at]);
+  const values = await prompt(paths);
+  const execOptions = await withNewPassphrase(
+    await resolveExecOptions(backend, base, localState),
+    text,
+  );
+  await replaceState(
+    { stack, former: previous, place: execOptions, file, text },
+    { pulumi, say: log },
+  );
+  const newBackend = new Backend(pulumi, stack, execOptions);
+  for (const [index, path] of paths.entries()) {
+    await newBackend.succeed(["config", "set", "--secret", "--path", path], values[index]);
   }
-  return isOwnState(place) ? own : place;
+  return isOwnState(execOptions) ? base : execOptions;
 }
 
-interface Beginning {
+interface ReplaceOptions {
   readonly stack: string;
-  /** Backend of the old state; undefined if there is none. */
+  /** Backend of the old state, if there is one. */
   readonly former: Backend | undefined;
   readonly place: Place;
-  /** The stack's file, if it has one, and its text. */
+  /** Path of the stack configuration file, if there is one. `text` is its content. */
   readonly file: string | undefined;
   readonly text: string;
 }
 
-/** Keeps the old state under another name, and makes a new one. If that fails, everything is as before. */
-async function beginAnew(
-  { stack, former, place, file, text }: Beginning,
-  { pulumi, say }: Pick<Tools, "pulumi" | "say">,
+/** Renames the old stack and creates an empty one. Rolls back on failure. */
+async function replaceState(
+  { stack, former: previous, place: execOptions, file, text }: ReplaceOptions,
+  { pulumi, say: log }: Pick<Tools, "pulumi" | "say">,
 ): Promise<void> {
   const name = formerName(stack, new Date());
-  await former?.succeed(["stack", "rename", name]);
+  await previous?.succeed(["stack", "rename", name]);
   try {
     // With the old salt, Pulumi would ask for the old passphrase.
     if (file !== undefined) writeWhole(file, withoutSalt(text));
-    const code = await pulumi.run(["stack", "select", "--create", stack], place);
-    if (code !== 0) throw new Failure(`Stack "${stack}" can't begin anew, and is as it was.`);
+    const code = await pulumi.run(["stack", "select", "--create", stack], execOptions);
+    if (code !== 0) {
+      throw new UsageError(
+        "StackResetFailed",
+        `Failed to recreate stack "${stack}". It is unchanged.`,
+      );
+    }
   } catch (error) {
-    if (former !== undefined) {
-      await new Backend(pulumi, name, former.place).succeed(["stack", "rename", stack]);
+    if (previous !== undefined) {
+      await new Backend(pulumi, name, previous.place).succeed(["stack", "rename", stack]);
     }
     if (file !== undefined) writeWhole(file, text);
     throw error;
   }
-  if (former === undefined) return;
+  if (previous === undefined) return;
   const command = shell`pulumi stack select ${name}`;
-  say(
-    `The old state stays as stack "${name}": if you find its passphrase, you can open it (${commandName} ${command}).`,
+  log(
+    `The old state is kept as stack "${name}". If you find its passphrase, open it with ${commandName} ${command}.`,
   );
 }
 
-/** Asks for the new passphrase, where the old one was typed as well. */
-async function withNewPassphrase(place: Place, file: string): Promise<Place> {
-  if (hasPassphrase(place.env) || !/^encryptionsalt:/m.test(file) || !canAsk()) return place;
+/** Prompts for the new passphrase, unless the environment provides one or the stack uses none. */
+async function withNewPassphrase(execOptions: Place, stackFileText: string): Promise<Place> {
+  if (hasPassphrase(execOptions.env) || !/^encryptionsalt:/m.test(stackFileText) || !canAsk()) {
+    return execOptions;
+  }
   const passphrase = await hiddenAnswer("New passphrase: ");
-  if (!passphrase) throw new Failure("There is no new passphrase; nothing was changed.");
-  return { ...place, env: { ...place.env, PULUMI_CONFIG_PASSPHRASE: passphrase } };
+  if (!passphrase) throw new UsageError("Canceled", "No passphrase entered. Nothing was changed.");
+  return { ...execOptions, env: { ...execOptions.env, PULUMI_CONFIG_PASSPHRASE: passphrase } };
 }
 
-async function agree(stack: string): Promise<void> {
-  const lead = `Nobody can read the secrets of stack "${stack}" here. `;
+async function confirmReset(stack: string): Promise<void> {
+  const problem = `The secrets of stack "${stack}" can't be decrypted. A colleague may still know the passphrase. `;
   if (!canAsk()) {
-    throw new Failure(
-      `${lead}To begin a new state all the same, add --yes. A colleague may still know the passphrase: ask first.`,
+    throw new UsageError(
+      "ConfirmationRequired",
+      `${problem}To create a new state anyway, add --yes.`,
     );
   }
-  const question = `${lead}A colleague may still know its passphrase. Begin a new state?`;
-  if (!(await isConfirmed(question))) throw new Failure("Nothing was changed.");
+  if (!(await isConfirmed(`${problem}Create a new state?`))) {
+    throw new UsageError("Canceled", "Nothing was changed.");
+  }
 }
 
-function placeFor(
+function resolveExecOptions(
   backend: Backend | undefined,
-  own: Place,
-  isLocalWished: boolean,
+  base: Place,
+  localState: boolean,
 ): Place | Promise<Place> {
-  if (backend === undefined) return makeLocalState(own, isLocalWished);
-  return isOwnState(backend.place) ? withPassphrase(own) : backend.place;
+  if (backend === undefined) return makeLocalState(base, localState);
+  return isOwnState(backend.place) ? withPassphrase(base) : backend.place;
 }
 
-/** The backend of a state that nobody can read. Another state stays as it is. */
-async function checkedForLoss(backend: Backend): Promise<Backend> {
-  const readings = await readingsOf(backend);
-  if (readings.every(({ code }) => code === 0)) {
-    throw new Failure(
-      "--new-passphrase is for a passphrase that is lost, and Pulumi still reads the secrets of this stack; " +
-        "to change the passphrase, run pulumi stack change-secrets-provider passphrase.",
+/** Throws unless the stack's secrets can't be decrypted with any known passphrase. Returns `backend`. */
+async function checkPassphraseLost(backend: Backend): Promise<Backend> {
+  const results = await tryDecrypt(backend);
+  if (results.every(({ code }) => code === 0)) {
+    throw new UsageError(
+      "PassphraseNotLost",
+      "--new-passphrase is for a lost passphrase, but Pulumi can decrypt this stack's secrets. " +
+        "To change the passphrase, run `pulumi stack change-secrets-provider passphrase`.",
     );
   }
-  // A broken file or a backend that doesn't answer is no reason to put a state aside.
-  const other = readings.find(
+  // A corrupt file or an unreachable backend is no reason to archive the state.
+  const unrelated = results.find(
     ({ code, stderr }) => code !== 0 && !/passphrase|decrypt/i.test(stderr),
   );
-  if (other !== undefined) throw failureOf(other);
-  const kept = withKeptPassphrase(backend.place);
-  if (kept && (await readingsOf(backend.at(kept))).every(({ code }) => code === 0)) {
-    throw new Failure(
-      `The passphrase isn't lost: ${kept.env["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? ""} has it. ` +
-        "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE names another one; unset it.",
+  if (unrelated !== undefined) throw failureOf(unrelated);
+  const generated = withKeptPassphrase(backend.place);
+  if (generated && (await tryDecrypt(backend.at(generated))).every(({ code }) => code === 0)) {
+    throw new UsageError(
+      "PassphraseNotLost",
+      `The passphrase isn't lost: it is in ${generated.env["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? ""}. ` +
+        "Unset PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE, which overrides it.",
     );
   }
   return backend;
 }
 
-/** What Pulumi says when it has to show the secrets of a stack's settings and state. */
-async function readingsOf(backend: Backend): Promise<Result[]> {
+/** Runs the Pulumi commands that decrypt the stack's configuration and state. */
+async function tryDecrypt(backend: Backend): Promise<Result[]> {
   return [
     await backend.ask(["config", "--show-secrets"]),
     await backend.ask(["stack", "export", "--show-secrets"]),
   ];
 }
 
-/** Where a configuration has encrypted values, as `pulumi config set --path` takes it. */
+/** Returns the paths of the encrypted configuration values, in the syntax of `pulumi config set --path`. */
 export function encryptedPaths(config: JsonObject): string[] {
-  const below = (value: Json, path: string): string[] => {
+  const walk = (value: Json, path: string): string[] => {
     if (isSecure(value)) return [path];
-    if (Array.isArray(value)) return value.flatMap((item, at) => below(item, `${path}[${at}]`));
+    if (Array.isArray(value)) {
+      return value.flatMap((item, index) => walk(item, `${path}[${index}]`));
+    }
     if (!isObject(value)) return [];
     return Object.entries(value).flatMap(([key, item]) =>
-      below(item, /^[\w-]+$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`),
+      walk(item, /^[\w-]+$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`),
     );
   };
-  return Object.entries(config).flatMap(([key, value]) => below(value, key));
+  return Object.entries(config).flatMap(([key, value]) => walk(value, key));
 }

@@ -5,54 +5,67 @@ import type { Tools } from "../../../lib/pulumi/commandContext";
 import { type Cluster, connect } from "../../../lib/pulumi/openStack";
 import { type Backend, configuredProvider } from "../../../lib/pulumi/state/backend";
 import { readState, type State } from "../../../lib/pulumi/state/checkpoint";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import { readProject } from "../../../lib/yaml/projectFile";
 import { refuseOtherCluster } from "../guards/clusterIdentity";
 import { acquainted, otherCloud } from "../guards/objectIdentity";
 import { creates, type Request } from "../options";
 import { announcement, providerOfFrontEnds } from "./describeTarget";
 
-/** What a command works on. */
+/** The state and the cluster that an operation works on. */
 export interface Target {
   readonly state: State;
-  /** Settings of the provider that Pulumi makes from the stack's configuration. */
+  /** Settings of the default provider, from the stack configuration. */
   readonly configured: ProviderSettings;
-  /** The cluster with the front-ends; undefined if it doesn't answer, which Pulumi explains. */
+  /** The front-ends' cluster. Undefined if it is unreachable, which Pulumi then reports. */
   readonly cluster: Cluster | undefined;
-  /** The cluster is the one that has the stack's front-ends. */
+  /** True if the cluster is confirmed to have the stack's front-ends. */
   readonly isKnown: boolean;
 }
 
-/** Finds a stack's state and its cluster, and names them. Refuses to go on where the cluster has another cloud. */
+/**
+ * Reads the state, connects to the cluster, and prints the target. Throws if the cluster isn't the one that the stack
+ * is deployed to.
+ */
 export async function targetOf(
   backend: Backend,
-  request: Request,
-  { place, say }: Tools,
+  upOptions: Request,
+  { place: execOptions, say: log }: Tools,
 ): Promise<Target> {
   const { stack, configuration } = backend;
-  const { folder } = placeOf(readProject(place.folder));
+  const { folder } = placeOf(readProject(execOptions.folder));
   const provider = { folder, env: configuration?.env ?? {} };
-  const reach = (by: ProviderSettings) => connect(by, provider).catch(() => undefined);
-  const configuring = configuredProvider(backend);
-  // Most often it is the right one, and the state comes later.
-  const early = creates(request) ? configuring.then(reach, () => undefined) : undefined;
-  const [configured, state] = await Promise.all([configuring, readState(backend)]);
-  const named = { ...request, stack };
-  say(announcement(named, configured, state, provider));
-  if (place.env["npm_config_yes"] === "true" && !request.isAgreed) {
-    say(`npm reads --yes itself; for Pulumi, write ${commandName} ${request.command} --yes.`);
+  const tryConnect = (settings: ProviderSettings) =>
+    connect(settings, provider).catch(() => undefined);
+  const configuredPromise = configuredProvider(backend);
+  // Connect while the state is still loading, because the configured cluster is usually the right one.
+  const earlyConnection = creates(upOptions)
+    ? configuredPromise.then(tryConnect, () => undefined)
+    : undefined;
+  const [configured, state] = await Promise.all([configuredPromise, readState(backend)]);
+  const stackOptions = { ...upOptions, stack };
+  log(announcement(stackOptions, configured, state, provider));
+  if (execOptions.env["npm_config_yes"] === "true" && !upOptions.isAgreed) {
+    log(`npm consumed --yes. To pass it to Pulumi, run ${commandName} ${upOptions.command} --yes.`);
   }
-  const used = providerOfFrontEnds(request, configured, state, provider.env);
-  const cluster = await (early !== undefined && used === configured ? early : used && reach(used));
-  const known = cluster === undefined ? [] : await acquainted(cluster.api, state.resources);
-  const other = known.find(({ isOwn }) => isOwn === false);
-  if (other !== undefined && request.command !== "refresh") {
-    throw new Failure(otherCloud(other, named));
+  const used = providerOfFrontEnds(upOptions, configured, state, provider.env);
+  const cluster = await (earlyConnection !== undefined && used === configured
+    ? earlyConnection
+    : used && tryConnect(used));
+  const identities = cluster === undefined ? [] : await acquainted(cluster.api, state.resources);
+  const mismatch = identities.find(({ isOwn: isSame }) => isSame === false);
+  if (mismatch !== undefined && upOptions.command !== "refresh") {
+    throw new UsageError("ForeignFrontEnd", otherCloud(mismatch, stackOptions));
   }
-  if (other !== undefined) say(`Warning: ${otherCloud(other, named)}`);
-  const isElsewhere = known.length > 0 && known.every(({ isAway }) => isAway);
+  if (mismatch !== undefined) log(`Warning: ${otherCloud(mismatch, stackOptions)}`);
+  const isElsewhere = identities.length > 0 && identities.every(({ isAway: isAbsent }) => isAbsent);
   if (cluster !== undefined && isElsewhere) {
-    await refuseOtherCluster(backend, cluster, request, say);
+    await refuseOtherCluster(backend, cluster, upOptions, log);
   }
-  return { state, configured, cluster, isKnown: known.some(({ isOwn }) => isOwn === true) };
+  return {
+    state,
+    configured,
+    cluster,
+    isKnown: identities.some(({ isOwn: isSame }) => isSame === true),
+  };
 }

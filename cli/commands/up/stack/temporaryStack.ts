@@ -7,40 +7,41 @@ import { writeWhole } from "../../../lib/util/atomicWrite";
 import { readProject } from "../../../lib/yaml/projectFile";
 
 /**
- * Runs a preview of a stack that doesn't exist. Pulumi needs it for that, so it is made and taken away again, and its file is
- * as it was: a preview leaves nothing behind. `run` calls its argument as soon as the stack is made.
+ * Runs a preview of a stack that doesn't exist yet. Pulumi requires a stack, so `run` creates one and calls
+ * `onCreated`. The stack is then removed and its configuration file restored, so that the preview leaves nothing
+ * behind.
  */
 export async function passingStack(
   stack: string,
-  place: Place,
+  execOptions: Place,
   { pulumi }: Tools,
-  run: (isMade: () => void) => Promise<Answer>,
+  run: (onCreated: () => void) => Promise<Answer>,
 ): Promise<Answer> {
-  const project = readProject(place.folder);
+  const project = readProject(execOptions.folder);
   const name = stack.slice(stack.lastIndexOf("/") + 1);
   const file = fileOfStack(project, stack) ?? join(project.stackFolder, `Pulumi.${name}.yaml`);
   const read = () => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
   const before = read();
-  let made = before;
-  const selected = await pulumi.ask(["stack", "--show-name"], place);
+  let afterCreate = before;
+  const selected = await pulumi.ask(["stack", "--show-name"], execOptions);
   try {
     return await run(() => {
-      made = read();
+      afterCreate = read();
     });
   } finally {
-    const words = ["stack", "rm", "--yes", "--preserve-config", "--stack", stack];
-    const removed = await pulumi.ask(words, place);
-    const now = read();
-    // Pulumi keeps a stack that somebody has deployed meanwhile, and that one needs its file.
-    if (removed.code === 0 && now !== undefined && now !== before) {
-      // A preview takes long, and people go on writing.
-      const text = now === made ? before : withoutSalt(now);
+    const args = ["stack", "rm", "--yes", "--preserve-config", "--stack", stack];
+    const removed = await pulumi.ask(args, execOptions);
+    const current = read();
+    // `stack rm` fails if the stack was deployed in the meantime. That stack still needs its configuration file.
+    if (removed.code === 0 && current !== undefined && current !== before) {
+      // Keep edits that the user made during the preview.
+      const text = current === afterCreate ? before : withoutSalt(current);
       if (text === undefined) rmSync(file);
       else writeWhole(file, text);
     }
-    const former = selected.stdout.trim().split("\n").at(-1) ?? "";
-    if (selected.code === 0 && former !== "") {
-      await pulumi.ask(["stack", "select", "--stack", former], place);
+    const previous = selected.stdout.trim().split("\n").at(-1) ?? "";
+    if (selected.code === 0 && previous !== "") {
+      await pulumi.ask(["stack", "select", "--stack", previous], execOptions);
     }
   }
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { sealed } from "../../../lib/adopt/secretValues";
 import { clusterIn, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { Backend } from "../../../lib/pulumi/state/backend";
-import { Failure } from "../../../lib/util/errors";
+import { UsageError } from "../../../lib/util/errors";
 import {
   asObject,
   type Json,
@@ -16,56 +16,69 @@ import type { Request } from "../options";
 import type { Target } from "./resolveTarget";
 
 /**
- * Has the state name a front-end's own cluster as the stack's kubeconfig does now. By a new address or certificate, Pulumi takes it for
- * another cluster, and would make each object anew. True if that changed the state.
+ * Copies the configured kubeconfig into the default provider's state. Otherwise Pulumi would interpret a new address or
+ * certificate as a different cluster, and replace every object. Returns true if the state changed.
  */
 export async function renewLogin(
   backend: Backend,
   { state: { providers, isInterrupted }, configured }: Pick<Target, "configured" | "state">,
   { isPreview }: Request,
 ): Promise<boolean> {
-  const now = activeCluster(configured);
-  const isOther = ({ settings }: { settings: ProviderSettings }): boolean => {
-    const known = activeCluster(settings);
-    return known !== undefined && now !== undefined && !isDeepStrictEqual(known, now);
+  const current = getActiveCluster(configured);
+  const hasChanged = ({ settings }: { settings: ProviderSettings }): boolean => {
+    const previous = getActiveCluster(settings);
+    return previous !== undefined && current !== undefined && !isDeepStrictEqual(previous, current);
   };
-  // An import would drop what Pulumi has to say of an interrupted command.
-  if (isInterrupted || !providers.some((one) => one.isDefault && isOther(one))) return false;
+  // Importing a state would drop the pending operations of an interrupted command.
+  if (isInterrupted || !providers.some((provider) => provider.isDefault && hasChanged(provider))) {
+    return false;
+  }
   if (isPreview) {
-    throw new Failure(
-      "The kubeconfig names this cluster by another address or certificate than Pulumi's state. A preview changes no state, so it ends here; `up` notes that first.",
+    throw new UsageError(
+      "KubeconfigChanged",
+      "The cluster's address or certificate in the kubeconfig differs from the Pulumi state. `preview` can't update the state. Run `up`, which updates it first.",
     );
   }
   const state = await backend.state();
-  const resources = objectsAt(state, "deployment", "resources").map((one) =>
-    isDefaultProvider(one) ? withLogin(one, configured) : one,
+  const resources = objectsAt(state, "deployment", "resources").map((resource) =>
+    isDefaultProvider(resource) ? withKubeconfig(resource, configured) : resource,
   );
   await backend.importState(state, resources);
   return true;
 }
 
-/** The cluster in a kubeconfig's text; undefined for the path of a file, of which Pulumi knows only the name. */
-function activeCluster({ kubeconfig = "", context, cluster }: ProviderSettings): Json | undefined {
+/**
+ * Returns the selected cluster of an inline kubeconfig. Returns undefined for a file path, whose content Pulumi doesn't
+ * track.
+ */
+function getActiveCluster({
+  kubeconfig = "",
+  context,
+  cluster,
+}: ProviderSettings): Json | undefined {
   try {
-    const chosen = { ...(context && { context }), ...(cluster && { cluster }) };
-    return clusterIn(asObject(loadKubeconfig(kubeconfig) as Json), chosen);
+    const overrides = { ...(context && { context }), ...(cluster && { cluster }) };
+    return clusterIn(asObject(loadKubeconfig(kubeconfig) as Json), overrides);
   } catch {
     return undefined;
   }
 }
 
-function isDefaultProvider(one: JsonObject): boolean {
-  const isKubernetes = one["type"] === "pulumi:providers:kubernetes";
-  return isKubernetes && /::default[^:]*$/.test(textAt(one, "urn") ?? "");
+function isDefaultProvider(resource: JsonObject): boolean {
+  const isKubernetes = resource["type"] === "pulumi:providers:kubernetes";
+  return isKubernetes && /::default[^:]*$/.test(textAt(resource, "urn") ?? "");
 }
 
-function withLogin(one: JsonObject, { kubeconfig = "", context, cluster }: ProviderSettings) {
-  const [inputs, outputs] = [objectAt(one, "inputs"), objectAt(one, "outputs")];
-  if (inputs["kubeconfig"] === undefined) return one;
-  const login = {
+function withKubeconfig(
+  provider: JsonObject,
+  { kubeconfig = "", context, cluster }: ProviderSettings,
+) {
+  const [inputs, outputs] = [objectAt(provider, "inputs"), objectAt(provider, "outputs")];
+  if (inputs["kubeconfig"] === undefined) return provider;
+  const settings = {
     kubeconfig: sealed(kubeconfig),
     ...(context !== undefined && { context }),
     ...(cluster !== undefined && { cluster }),
   };
-  return { ...one, inputs: { ...inputs, ...login }, outputs: { ...outputs, ...login } };
+  return { ...provider, inputs: { ...inputs, ...settings }, outputs: { ...outputs, ...settings } };
 }

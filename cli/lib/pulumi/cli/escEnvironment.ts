@@ -7,56 +7,59 @@ import { absoluteKubeconfig } from "../../kubernetes/auth/kubeconfig";
 import { readProject } from "../../yaml/projectFile";
 import { failureOf, type Place, type Pulumi } from "./runner";
 
-/** Text that Pulumi shows instead of a secret that it can't decrypt. */
+/** What Pulumi prints in place of a secret that it doesn't decrypt. */
 export const hiddenValue = "[secret]";
 
-/** The variables that a stack's ESC environments set for its updates, such as KUBECONFIG. */
+/** Returns the environment variables, such as KUBECONFIG, that the stack's ESC environments set. */
 export async function environmentVariables(
   pulumi: Pulumi,
   stack: string,
-  place: Place,
+  execOptions: Place,
 ): Promise<NodeJS.ProcessEnv> {
-  const project = readProject(place.folder);
+  const project = readProject(execOptions.folder);
   if (!importsEnvironment(project, stack)) return {};
-  const within = { folder: place.folder, env: { ...place.env, TMPDIR: filesFolder() } };
-  const ask = (...options: string[]) =>
-    pulumi.ask(["config", "--open", "--stack", stack, ...options], within);
-  const open = await ask("--show-secrets");
-  // Secrets need the passphrase, if the stack has one. Without it, the other values will do.
-  const result = open.code === 0 ? open : await ask();
+  const escOptions = {
+    folder: execOptions.folder,
+    env: { ...execOptions.env, TMPDIR: getTempDir() },
+  };
+  const query = (...options: string[]) =>
+    pulumi.ask(["config", "--open", "--stack", stack, ...options], escOptions);
+  const withSecrets = await query("--show-secrets");
+  // Decrypting secrets may require the stack's passphrase. Without it, fall back to the plaintext values.
+  const result = withSecrets.code === 0 ? withSecrets : await query();
   if (result.code !== 0) throw failureOf(result);
   return absoluteKubeconfig(variablesIn(result.stdout), placeOf(project).folder);
 }
 
-let files: string | undefined;
+let tempDir: string | undefined;
 
 /**
- * Folder for the files that Pulumi writes for an environment, such as a kubeconfig. Pulumi doesn't delete them, so this
- * process does at its end.
+ * Returns the directory for the files that ESC writes, such as a kubeconfig. Pulumi doesn't delete them, so it is
+ * removed on exit.
  */
-function filesFolder(): string {
-  if (files !== undefined) return files;
-  const folder = mkdtempSync(join(tmpdir(), "opennebula-environment-"));
+function getTempDir(): string {
+  if (tempDir !== undefined) return tempDir;
+  const directory = mkdtempSync(join(tmpdir(), "opennebula-environment-"));
   process.once("exit", () => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
-  return (files = folder);
+  return (tempDir = directory);
 }
 
-/** Reads them from the table that `pulumi config` prints; its JSON hasn't got them. */
+/** Parses the variables from the table that `pulumi config` prints. The JSON output omits them. */
 export function variablesIn(output: string): NodeJS.ProcessEnv {
   const lines = output.split(/\r?\n/);
   const header = lines.findIndex((line) => /^ENVIRONMENT VARIABLE +VALUE$/.test(line));
   if (header < 0) return {};
   const column = lines[header]?.indexOf("VALUE") ?? 0;
-  const found: Record<string, string> = {};
+  const variables: Record<string, string> = {};
   let name = "";
   for (const line of lines.slice(header + 1)) {
     if (line === "") break;
     const [key, value] = [line.slice(0, column).trimEnd(), line.slice(column)];
-    // A value of several lines has the name beside the first one only.
-    found[key || name] = key === "" ? `${found[name] ?? ""}\n${value}` : value;
+    // The continuation lines of a multi-line value have an empty name column.
+    variables[key || name] = key === "" ? `${variables[name] ?? ""}\n${value}` : value;
     name = key || name;
   }
-  return found;
+  return variables;
 }

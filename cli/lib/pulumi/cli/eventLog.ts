@@ -2,11 +2,10 @@ import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
-/** Reads the engine's log of events, one JSON document a line, while the engine writes it. */
+/** Tails the engine's event log, which has one JSON document per line. */
 export class EventLog {
   private position = 0;
   private decoder = new StringDecoder();
-  /** A line whose end isn't written yet. */
   private begun = "";
 
   constructor(
@@ -14,12 +13,12 @@ export class EventLog {
     private readonly hear: (event: EngineEvent) => void,
   ) {}
 
-  /** Hands over each event that is new. */
+  /** Passes each new event to `onEvent`. */
   read(): void {
     const lines = (this.begun + this.newText()).split("\n");
     this.begun = lines.pop() ?? "";
     for (const line of lines) {
-      const event = eventIn(line);
+      const event = parseEvent(line);
       if (event !== undefined) this.hear(event);
     }
   }
@@ -29,7 +28,7 @@ export class EventLog {
     const file = openSync(this.file, "r");
     try {
       const { size } = fstatSync(file);
-      // An update begins the file anew, after its preview.
+      // `pulumi up` truncates the file between its preview and the update.
       if (size < this.position) {
         [this.position, this.begun, this.decoder] = [0, "", new StringDecoder()];
       }
@@ -43,8 +42,8 @@ export class EventLog {
   }
 }
 
-/** The event in a line; undefined if a full disk has cut it off: the update goes on. */
-function eventIn(line: string): EngineEvent | undefined {
+/** Parses an event. Ignores a line that is truncated, for example by a full disk, so that the update can continue. */
+function parseEvent(line: string): EngineEvent | undefined {
   try {
     return line.trim() === "" ? undefined : (JSON.parse(line) as EngineEvent);
   } catch {

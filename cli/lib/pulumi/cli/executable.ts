@@ -16,22 +16,22 @@ export interface Executable {
  * Finds the Pulumi CLI: an installed one, else the one that the npm package `pulumi` has downloaded. That package's launcher is
  * bypassed, because it forwards no signals: it would exit on Ctrl-C and leave the update running.
  */
-export function findPulumi(given: NodeJS.ProcessEnv): Executable {
-  const path = installedFirst(given["PATH"]);
-  const onPath = { file: "pulumi", env: { ...given, PATH: path } };
+export function findPulumi(baseEnv: NodeJS.ProcessEnv): Executable {
+  const path = installedFirst(baseEnv["PATH"]);
+  const onPath = { file: "pulumi", env: { ...baseEnv, PATH: path } };
   const launcherVersion = readLauncherVersion(path);
   if (launcherVersion === undefined) return { ...onPath, needsDownload: false };
-  const home = given["PULUMI_HOME"] || join(given["HOME"] || homedir(), ".pulumi");
-  const directory = join(home, "versions", given["PULUMI_VERSION"] || launcherVersion, "bin");
+  const home = baseEnv["PULUMI_HOME"] || join(baseEnv["HOME"] || homedir(), ".pulumi");
+  const directory = join(home, "versions", baseEnv["PULUMI_VERSION"] || launcherVersion, "bin");
   const file = join(directory, "pulumi");
   if (!isExecutable(file)) return { ...onPath, needsDownload: true };
   // As the launcher does: the language hosts are in the same directory.
-  return { file, env: { ...given, PATH: directory + delimiter + path }, needsDownload: false };
+  return { file, env: { ...baseEnv, PATH: directory + delimiter + path }, needsDownload: false };
 }
 
-/** The version of the npm package `pulumi`, if the first `pulumi` on a PATH is its launcher. */
+/** Returns the version of the npm package `pulumi`, if the first `pulumi` on PATH is that package's launcher. */
 function readLauncherVersion(path: string): string | undefined {
-  const directory = path.split(delimiter).find((one) => isExecutable(join(one, "pulumi")));
+  const directory = path.split(delimiter).find((entry) => isExecutable(join(entry, "pulumi")));
   if (directory === undefined) return undefined;
   // npm links to the launcher, also from a global directory; pnpm writes a shell script into node_modules/.bin.
   const packages = [
@@ -39,9 +39,9 @@ function readLauncherVersion(path: string): string | undefined {
     ...(basename(directory) === ".bin" ? [join(directory, "..", "pulumi")] : []),
   ];
   const manifest = packages
-    .map((one) => join(one, "package.json"))
+    .map((packageDir) => join(packageDir, "package.json"))
     .filter((file) => existsSync(file))
     .map((file) => jsonIn(readFileSync(file, "utf8")))
-    .find((one) => textAt(one, "name") === "pulumi");
+    .find((json) => textAt(json, "name") === "pulumi");
   return textAt(manifest, "version");
 }

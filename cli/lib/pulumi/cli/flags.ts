@@ -45,7 +45,8 @@ const valueFlags = toFlagNames(`client coherence-window color config config-file
   secrets-provider stack target target-replace tracing tracing-header verbose`);
 
 /** Flags that never take the next argument. A value follows "=". */
-const switchFlags = toFlagNames(`attach-debugger clear-pending-creates config-path continue-on-error
+const booleanFlags =
+  toFlagNames(`attach-debugger clear-pending-creates config-path continue-on-error
   copilot debug diff disable-integrity-checking emoji exclude-dependents exclude-protected
   expect-no-changes fully-qualify-stack-names help ignore-protect json logflow logtostderr neo
   neo-task-on-failure non-interactive preview-only refresh remove run-program show-config
@@ -54,12 +55,13 @@ const switchFlags = toFlagNames(`attach-debugger clear-pending-creates config-pa
   skip-preview strict suppress-outputs suppress-permalink suppress-progress target-dependents urns yes`);
 
 /**
- * Parses arguments by the rules of Pulumi's flag parser: `-yf` is two flags, while `-mtypo` and `-m --yes` are a message each.
- * An unknown flag takes the next argument unless that looks like a flag. `ownSwitches` are further flags without a value.
+ * Parses arguments by the rules of Pulumi's flag parser: `-yf` is two flags, while `-mtypo` and `-m --yes` are a
+ * message each. An unknown flag takes the next argument unless that looks like a flag or the flag is in
+ * `extraBooleanFlags`.
  */
 export function parseCommandLine(
   args: readonly string[],
-  ownSwitches: readonly string[] = [],
+  extraBooleanFlags: readonly string[] = [],
 ): CommandLine {
   const flags: Flag[] = [];
   const positionals: string[] = [];
@@ -67,7 +69,7 @@ export function parseCommandLine(
   const takesNext = ({ name, value }: Flag): boolean => {
     const [next] = rest;
     if (value !== undefined || next === undefined) return false;
-    if (switchFlags.has(name) || ownSwitches.includes(name)) return false;
+    if (booleanFlags.has(name) || extraBooleanFlags.includes(name)) return false;
     return valueFlags.has(name) || !next.startsWith("-");
   };
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
@@ -84,17 +86,17 @@ export function parseCommandLine(
 
 function parseArgument(arg: string): Flag[] {
   if (!arg.startsWith("--")) return parseShorthands(arg);
-  const at = arg.indexOf("=");
-  return [at < 0 ? { name: arg } : { name: arg.slice(0, at), value: arg.slice(at + 1) }];
+  const index = arg.indexOf("=");
+  return [index < 0 ? { name: arg } : { name: arg.slice(0, index), value: arg.slice(index + 1) }];
 }
 
 function parseShorthands(arg: string): Flag[] {
   const flags: Flag[] = [];
-  for (let at = 1; at < arg.length; at += 1) {
-    const name = shorthands[arg.charAt(at)];
+  for (let index = 1; index < arg.length; index += 1) {
+    const name = shorthands[arg.charAt(index)];
     // Pulumi rejects the whole argument, so none of its letters counts.
     if (name === undefined) return [{ name: arg }];
-    const rest = arg.slice(at + 1);
+    const rest = arg.slice(index + 1);
     if (rest.length > 1 && rest.startsWith("=")) return [...flags, { name, value: rest.slice(1) }];
     if (rest !== "" && valueFlags.has(name)) return [...flags, { name, value: rest }];
     flags.push({ name });
@@ -106,17 +108,17 @@ function findFlag(flags: readonly Flag[], name: string): Flag | undefined {
   return flags.filter((flag) => flag.name === name).at(-1);
 }
 
-/** The value of a flag. If the flag is repeated, the last one counts. */
+/** Returns the value of a flag. If the flag is repeated, the last value wins. */
 export function findValue(flags: readonly Flag[], name: string): string | undefined {
   return findFlag(flags, name)?.value;
 }
 
-/** True for no value, and for the strings that Go parses as true. */
+/** Returns true for a missing value, and for the strings that Go parses as true. */
 function isTrue(value: string | undefined): boolean {
   return value === undefined || ["1", "t", "T", "true", "TRUE", "True"].includes(value);
 }
 
-/** True if a boolean flag is on. If the flag is repeated, the last one counts. */
+/** Returns true if a boolean flag is on. If the flag is repeated, the last value wins. */
 export function isEnabled(flags: readonly Flag[], name: string): boolean {
   const flag = findFlag(flags, name);
   return flag !== undefined && isTrue(flag.value);
@@ -129,8 +131,8 @@ export function isEnabled(flags: readonly Flag[], name: string): boolean {
 export function formatFlags(flags: readonly Flag[]): string[] {
   return flags.flatMap((flag) => {
     const { name, value, isSeparate = false } = flag;
-    // The others without a value are strings or lists with a default.
-    if (switchFlags.has(name) && !["--attach-debugger", "--suppress-permalink"].includes(name)) {
+    // These two flags take an optional string or list, so they aren't normalized like booleans.
+    if (booleanFlags.has(name) && !["--attach-debugger", "--suppress-permalink"].includes(name)) {
       if (findFlag(flags, name) !== flag) return [];
       if (isTrue(value)) return [name];
     }
@@ -139,17 +141,17 @@ export function formatFlags(flags: readonly Flag[]): string[] {
   });
 }
 
-/** The flags among `names` that PULUMI_OPTION_* variables set and the command line doesn't. Other flags than booleans are lists. */
+/** Returns the flags among `names` that are set by PULUMI_OPTION_* variables and absent from the command line. */
 export function readFlagVariables(
   names: readonly string[],
-  given: readonly Flag[],
+  present: readonly Flag[],
   env: NodeJS.ProcessEnv,
 ): Flag[] {
   return names.flatMap((name) => {
     const text = env[`PULUMI_OPTION_${name.slice(2).replaceAll("-", "_").toUpperCase()}`];
-    if (!text || given.some((flag) => flag.name === name)) return [];
-    if (switchFlags.has(name)) return /^(1|true)$/i.test(text) ? [{ name }] : [];
-    // One line of CSV.
+    if (!text || present.some((flag) => flag.name === name)) return [];
+    if (booleanFlags.has(name)) return /^(1|true)$/i.test(text) ? [{ name }] : [];
+    // Non-boolean flags are lists, encoded as one line of CSV.
     return [...text.matchAll(/"((?:[^"]|"")*)"|[^,]+/g)].map(([field, quoted]) => ({
       name,
       value: quoted?.replaceAll('""', '"') ?? field,

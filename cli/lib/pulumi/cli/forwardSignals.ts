@@ -7,15 +7,15 @@ import type { ChildProcess } from "node:child_process";
  */
 export function passSignals(child: ChildProcess, isDetached: boolean): () => void {
   let count = 0;
-  const pass = (received: NodeJS.Signals): void => {
+  const forward = (received: NodeJS.Signals): void => {
     count += 1;
     const signal = count > 2 ? "SIGKILL" : received;
     if (!isDetached || !signalGroup(child, signal)) child.kill(signal);
   };
-  const interrupt = isDetached ? pass : () => undefined;
-  process.on("SIGINT", interrupt).on("SIGTERM", pass);
+  const interrupt = isDetached ? forward : () => undefined;
+  process.on("SIGINT", interrupt).on("SIGTERM", forward);
   return () => {
-    process.off("SIGINT", interrupt).off("SIGTERM", pass);
+    process.off("SIGINT", interrupt).off("SIGTERM", forward);
   };
 }
 

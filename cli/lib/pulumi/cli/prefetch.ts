@@ -1,50 +1,51 @@
 import type { Place, Pulumi, Result } from "./runner";
 
 /**
- * Pulumi, with its first answers asked for before the code that needs them is loaded, since both take as long. A question is answered
- * anew where something has happened since, or where other settings of Pulumi apply.
+ * Starts `queries` immediately, so that they run while the code that needs them is loading. The returned client uses
+ * each result once, and discards the results if the directory or PULUMI_* variables differ, or if another command may
+ * have changed the stack.
  */
 export function askingAhead(
   pulumi: Pulumi,
-  place: Place,
-  questions: readonly (readonly string[])[],
+  execOptions: Place,
+  queries: readonly (readonly string[])[],
 ): Pulumi {
-  const asked = new Map<string, Promise<Result>>();
-  const settings = settingsIn(place);
-  const own = { folder: place.folder, env: withoutAgents(place.env) };
-  for (const words of questions) {
-    const answer = pulumi.ask(words, own);
-    // Who needs it hears of an error.
-    answer.catch(() => undefined);
-    asked.set(words.join(" "), answer);
+  const prefetched = new Map<string, Promise<Result>>();
+  const cacheKey = getCacheKey(execOptions);
+  const prefetchOptions = { folder: execOptions.folder, env: withoutAgents(execOptions.env) };
+  for (const args of queries) {
+    const result = pulumi.ask(args, prefetchOptions);
+    // Avoid an unhandled rejection. The consumer of the result still gets the error.
+    result.catch(() => undefined);
+    prefetched.set(args.join(" "), result);
   }
-  const ask: Pulumi["ask"] = (words, at, input) => {
-    const key = words.join(" ");
-    const answer = settingsIn(at) === settings ? asked.get(key) : undefined;
-    if (answer === undefined && words[0] !== "config") asked.clear();
-    asked.delete(key);
-    return answer ?? pulumi.ask(words, at, input);
+  const query: Pulumi["ask"] = (args, queryOptions, input) => {
+    const key = args.join(" ");
+    const result = getCacheKey(queryOptions) === cacheKey ? prefetched.get(key) : undefined;
+    if (result === undefined && args[0] !== "config") prefetched.clear();
+    prefetched.delete(key);
+    return result ?? pulumi.ask(args, queryOptions, input);
   };
   return {
-    ask,
-    run: (...given) => {
-      asked.clear();
-      return pulumi.run(...given);
+    ask: query,
+    run: (...args) => {
+      prefetched.clear();
+      return pulumi.run(...args);
     },
-    observe: (...given) => pulumi.observe(...given),
+    observe: (...args) => pulumi.observe(...args),
   };
 }
 
-function settingsIn({ folder, env }: Place): string {
-  const own = Object.entries(env).filter(([name]) => name.startsWith("PULUMI_"));
-  return JSON.stringify([folder, own.sort()]);
+function getCacheKey({ folder: cwd, env }: Place): string {
+  const variables = Object.entries(env).filter(([name]) => name.startsWith("PULUMI_"));
+  return JSON.stringify([cwd, variables.sort()]);
 }
 
 // Pulumi recognizes coding agents by these variables, and creates an account for them if there is no login.
 const agentVariables =
   /^(AI_AGENT|ANTIGRAVITY_AGENT|AUGMENT_AGENT|CLAUDE_?CODE\w*|CODEX_\w+|COPILOT_\w+|CURSOR_\w+|GEMINI_CLI|GOOSE_PROVIDER|OPENCODE\w*|REPL_ID)$/;
 
-/** The environment of somebody who types. */
+/** Removes the variables by which Pulumi detects a coding agent. */
 export function withoutAgents(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !agentVariables.test(name)));
 }

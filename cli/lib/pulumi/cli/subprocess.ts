@@ -9,39 +9,49 @@ import { createGzip } from "node:zlib";
 import { errorText } from "../../util/errors";
 import type { Place } from "./runner";
 
-/** Runs commands in a folder. The signal ends the running command. */
+/** A subprocess exited with an error. `reason` is the end of its stderr, or its exit code. */
+export class SubprocessError extends Error {
+  constructor(
+    command: string,
+    readonly reason: string,
+  ) {
+    super(`${command} failed: ${reason}`);
+  }
+}
+
+/** Runs subprocesses with a fixed working directory and environment. The abort signal kills the running subprocess. */
 export class Shell {
   constructor(
     private readonly place: Place,
     private readonly signal?: AbortSignal,
   ) {}
 
-  /** The same shell with further environment variables. */
+  /** Returns a copy with additional environment variables. */
   withVariables(variables: NodeJS.ProcessEnv): Shell {
     return new Shell({ ...this.place, env: { ...this.place.env, ...variables } }, this.signal);
   }
 
-  /** Returns what a command prints. */
+  /** Runs a command and returns its trimmed stdout. */
   async output(command: string, ...args: readonly string[]): Promise<string> {
     return (await this.run(command, args, "", text)).trim();
   }
 
-  /** Runs a command, and hands over each line that it prints at once. */
+  /** Runs a command and passes each line of stdout and stderr to `onLine` as it arrives. */
   async follow(
-    line: (text: string) => void,
+    onLine: (text: string) => void,
     command: string,
     ...args: readonly string[]
   ): Promise<void> {
-    await this.run(command, args, "", (stdout) => linesOf(stdout, line), line);
+    await this.run(command, args, "", (stdout) => readLines(stdout, onLine), onLine);
   }
 
-  /** Compresses what a command prints into a file. It passes in pieces, so its size doesn't matter. */
+  /** Streams a command's stdout into a gzip file. */
   async save(file: string, command: string, args: readonly string[], input = ""): Promise<void> {
     await this.run(command, args, input, async (stdout) => {
       try {
         await pipeline(stdout, createGzip(), createWriteStream(file));
       } catch (error) {
-        throw new Error(`${file} can't be written: ${errorText(error)}`, { cause: error });
+        throw new Error(`Failed to write ${file}: ${errorText(error)}`, { cause: error });
       }
     });
   }
@@ -51,39 +61,39 @@ export class Shell {
     args: readonly string[],
     input: string,
     read: (stdout: Readable) => Promise<T>,
-    line: (text: string) => void = () => undefined,
+    onLine: (text: string) => void = () => undefined,
   ): Promise<T> {
     const { folder: cwd, env } = this.place;
     const child = spawn(command, args, { cwd, env, signal: this.signal });
-    // A command may end before it has read everything.
+    // Ignore EPIPE: a command may exit before it reads its input.
     child.stdin.on("error", () => undefined).end(input);
-    const [closed, printed, errors] = await Promise.allSettled([
+    const [closed, output, errors] = await Promise.allSettled([
       once(child, "close"),
       read(child.stdout),
-      linesOf(child.stderr, line),
+      readLines(child.stderr, onLine),
     ]);
-    if (closed.status === "rejected") throw startError(command, closed.reason);
-    if (printed.status === "rejected") throw printed.reason;
-    if (child.exitCode === 0) return printed.value;
+    if (closed.status === "rejected") throw toSpawnError(command, closed.reason);
+    if (output.status === "rejected") throw output.reason;
+    if (child.exitCode === 0) return output.value;
     const last = errors.status === "fulfilled" ? errors.value : [];
     const reason = last.join("\n") || `exit code ${String(child.exitCode)}`;
-    throw new Error(`${command} ${args[0] ?? ""} fails: ${reason}`);
+    throw new SubprocessError(`${command} ${args[0] ?? ""}`, reason);
   }
 }
 
-/** Hands over each line of a stream, and returns the last ones that aren't empty. */
-async function linesOf(stream: Readable, line: (text: string) => void): Promise<string[]> {
+/** Passes each line of a stream to `onLine`, and returns the last 10 non-empty lines. */
+async function readLines(stream: Readable, onLine: (text: string) => void): Promise<string[]> {
   const last: string[] = [];
-  for await (const one of createInterface({ input: stream })) {
-    line(one);
-    if (one.trim() === "") continue;
-    last.push(one);
+  for await (const line of createInterface({ input: stream })) {
+    onLine(line);
+    if (line.trim() === "") continue;
+    last.push(line);
     if (last.length > 10) last.shift();
   }
   return last;
 }
 
-function startError(command: string, error: unknown): unknown {
+function toSpawnError(command: string, error: unknown): unknown {
   const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
-  return isMissing ? new Error(`There is no ${command} command on PATH; install it.`) : error;
+  return isMissing ? new Error(`There is no ${command} command on PATH. Install it.`) : error;
 }

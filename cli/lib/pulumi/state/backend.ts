@@ -13,104 +13,107 @@ import {
 } from "../cli/runner";
 import { stateFolder, statePlaces } from "./localBackend";
 
-/** A stack's configuration, as an update gets it. */
+/** A stack's configuration, as an update sees it. */
 export interface Configuration {
-  /** Settings as Pulumi merges them. */
+  /** Configuration values, as merged by Pulumi. */
   readonly values: JsonObject;
-  /** Variables of this process, with those that the stack's ESC environments set. */
+  /** The process environment plus the variables from the stack's ESC environments. */
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** The backend with a stack's state. */
+/** Runs Pulumi commands on a stack in a specific state backend. */
 export class Backend {
   constructor(
     readonly pulumi: Pulumi,
     readonly stack: string,
-    /** With the environment variables that select the backend. */
+    /** Includes the environment variables that select the backend. */
     readonly place: Place,
     /** Undefined if the stack doesn't exist yet. */
     readonly configuration?: Configuration,
   ) {}
 
-  /** The same stack where other variables are set. */
-  at(place: Place): Backend {
-    return new Backend(this.pulumi, this.stack, place, this.configuration);
+  at(execOptions: Place): Backend {
+    return new Backend(this.pulumi, this.stack, execOptions, this.configuration);
   }
 
-  /** Runs one of Pulumi's commands on the stack. */
-  ask(words: readonly string[], input?: string): Promise<Result> {
-    return this.pulumi.ask([...words, "--stack", this.stack], this.place, input);
+  /** Runs a Pulumi command with --stack and captures its output. */
+  ask(args: readonly string[], input?: string): Promise<Result> {
+    return this.pulumi.ask([...args, "--stack", this.stack], this.place, input);
   }
 
-  /** The same for a command that has to succeed. An error has Pulumi's own words. */
-  async succeed(words: readonly string[], input?: string): Promise<Result> {
-    const result = await this.ask(words, input);
+  /** Runs a Pulumi command with --stack. Throws Pulumi's error if it fails. */
+  async succeed(args: readonly string[], input?: string): Promise<Result> {
+    const result = await this.ask(args, input);
     if (result.code !== 0) throw failureOf(result);
     return result;
   }
 
-  /** The stack's state as Pulumi exports it. */
+  /** Returns the output of `pulumi stack export`. */
   async state(...options: readonly string[]): Promise<JsonObject> {
     return objectAt(jsonOf(await this.succeed(["stack", "export", ...options])));
   }
 
-  /** Writes a state, in one step. Pulumi then forgets operations that were interrupted. */
+  /** Replaces the stack's state atomically, and clears its pending operations. */
   async importState(
     state: JsonObject,
     resources = objectsAt(state, "deployment", "resources"),
   ): Promise<void> {
     const deployment = { ...objectAt(state, "deployment"), resources, pending_operations: [] };
-    // It has secrets, so it goes to Pulumi directly, and in no file.
+    // The state contains secrets, so pass it on stdin instead of in a file.
     await this.succeed(["stack", "import"], JSON.stringify({ ...state, deployment }));
   }
 }
 
 /**
- * Finds a stack's backend: the backend that Pulumi is logged in to, else the project's own; undefined without either.
+ * Finds a stack's backend: the one that Pulumi is logged in to, otherwise the project's local backend, otherwise
+ * undefined.
  */
 export async function findBackend(
   pulumi: Pulumi,
   stack: string,
-  place: Place,
+  execOptions: Place,
 ): Promise<Backend | undefined> {
-  const env = withoutAgents(place.env);
-  const found = await readConfiguration(new Backend(pulumi, stack, { ...place, env }));
-  if (typeof found === "object") return new Backend(pulumi, stack, place, found);
-  const [, local] = statePlaces(place);
-  const own = local && (await readConfiguration(new Backend(pulumi, stack, local)));
-  const configuration = typeof own === "object" ? own : undefined;
+  const env = withoutAgents(execOptions.env);
+  const found = await readConfiguration(new Backend(pulumi, stack, { ...execOptions, env }));
+  if (typeof found === "object") return new Backend(pulumi, stack, execOptions, found);
+  const [, local] = statePlaces(execOptions);
+  const localResult = local && (await readConfiguration(new Backend(pulumi, stack, local)));
+  const configuration = typeof localResult === "object" ? localResult : undefined;
   if (found === "no login") return local && new Backend(pulumi, stack, local, configuration);
-  if (configuration === undefined) return new Backend(pulumi, stack, place);
+  if (configuration === undefined) return new Backend(pulumi, stack, execOptions);
   throw new Error(
-    `The state of stack "${stack}" is in ${stateFolder(place)}, but Pulumi uses another backend, which has no such stack. ` +
-      "Its login, PULUMI_BACKEND_URL or backend.url of Pulumi.yaml selects that: undo it (pulumi logout), or move the folder away to start with an empty state.",
+    `The state of stack "${stack}" is in ${stateFolder(execOptions)}, but Pulumi uses another backend, which has no such stack. ` +
+      "That backend is selected by a login, PULUMI_BACKEND_URL or backend.url in Pulumi.yaml. Deselect it (pulumi logout), or move the directory away to start with an empty state.",
   );
 }
 
 // Pulumi's exit codes since version 3.226.
-const loginNeeded = 3;
-const stackNotFound = 6;
+const exitCodeLoginRequired = 3;
+const exitCodeStackNotFound = 6;
 
-/** Asks Pulumi for a stack's configuration, which merges its file, its environments and Pulumi.yaml, or what it lacks. */
+/** Reads the configuration that Pulumi merges from the stack configuration file, ESC environments and Pulumi.yaml. */
 async function readConfiguration(
   backend: Backend,
 ): Promise<Configuration | "no login" | "no stack"> {
-  const { pulumi, stack, place } = backend;
+  const { pulumi, stack, place: execOptions } = backend;
   const result = await backend.ask(["config", "--json", "--open"]);
-  if (result.code === stackNotFound) return "no stack";
-  // Other errors have the same code, such as a stack that this user may not read.
-  if (result.code === loginNeeded && result.stderr.includes("PULUMI_ACCESS_TOKEN must be set")) {
+  if (result.code === exitCodeStackNotFound) return "no stack";
+  // Other errors share this exit code, such as a stack that the user isn't allowed to read.
+  if (
+    result.code === exitCodeLoginRequired &&
+    result.stderr.includes("PULUMI_ACCESS_TOKEN must be set")
+  ) {
     return "no login";
   }
   if (result.code !== 0) {
-    await engineVersion(pulumi, place, readProject(place.folder).requiredEngine);
+    await engineVersion(pulumi, execOptions, readProject(execOptions.folder).requiredEngine);
     throw failureOf(result);
   }
-  const variables = await environmentVariables(pulumi, stack, place);
-  return { values: asObject(jsonOf(result)), env: { ...place.env, ...variables } };
+  const variables = await environmentVariables(pulumi, stack, execOptions);
+  return { values: asObject(jsonOf(result)), env: { ...execOptions.env, ...variables } };
 }
 
-/** The settings of the provider that Pulumi makes from a stack's configuration. */
+/** Returns the settings of the default Kubernetes provider from the stack configuration. */
 export async function configuredProvider(backend: Backend): Promise<ProviderSettings> {
   const { values = {}, env = {} } = backend.configuration ?? {};
   const settings = ["kubeconfig", "context", "cluster"].map(async (name) => {
@@ -121,6 +124,6 @@ export async function configuredProvider(backend: Backend): Promise<ProviderSett
     return result.code === 0 ? { [name]: textAt(jsonOf(result), "value") } : { isEncrypted: true };
   });
   const found = Object.assign({}, ...(await Promise.all(settings))) as ProviderSettings;
-  const isHidden = found.kubeconfig === undefined && env["KUBECONFIG"]?.endsWith(hiddenValue);
-  return isHidden ? { isEncrypted: true } : found;
+  const isSecret = found.kubeconfig === undefined && env["KUBECONFIG"]?.endsWith(hiddenValue);
+  return isSecret ? { isEncrypted: true } : found;
 }

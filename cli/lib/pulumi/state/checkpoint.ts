@@ -4,33 +4,33 @@ import type { Backend } from "./backend";
 
 /** A Kubernetes provider that has objects in a stack's state. */
 export interface RecordedProvider {
-  /** How resources name it. */
+  /** The reference by which resources name the provider: "URN::ID". */
   readonly reference: string;
-  /** Pulumi made it from the stack's configuration, and not the program. */
+  /** True for the default provider, which Pulumi creates from the stack configuration. */
   readonly isDefault: boolean;
   readonly settings: ProviderSettings;
 }
 
-/** Parts of a stack's state that concern the cluster. */
+/** The parts of a stack's state that concern the cluster. */
 export interface State {
   readonly resources: readonly JsonObject[];
   readonly providers: readonly RecordedProvider[];
-  /** A command was interrupted while it worked on a resource. */
+  /** True if the state has pending operations from an interrupted command. */
   readonly isInterrupted: boolean;
-  /** What it did to that resource isn't known. */
+  /** True if a pending operation has an unknown outcome that requires a refresh. */
   readonly isUncertain: boolean;
 }
 
-/** Reads the state of a stack. */
+/** Reads a stack's state, and decrypts the provider settings if necessary. */
 export async function readState(backend: Backend): Promise<State> {
   const state = await backend.state();
   const resources = objectsAt(state, "deployment", "resources");
-  const found = providersIn(resources);
-  const isEncrypted = JSON.stringify(found).includes('"ciphertext"');
-  const shown = isEncrypted ? await backend.state("--show-secrets") : state;
-  const open = providersIn(objectsAt(shown, "deployment", "resources"));
-  const providers = open.map((provider) => ({
-    reference: referenceOf(provider),
+  const encrypted = listUsedProviders(resources);
+  const isEncrypted = JSON.stringify(encrypted).includes('"ciphertext"');
+  const decrypted = isEncrypted ? await backend.state("--show-secrets") : state;
+  const providersInUse = listUsedProviders(objectsAt(decrypted, "deployment", "resources"));
+  const providers = providersInUse.map((provider) => ({
+    reference: getProviderReference(provider),
     isDefault: /::default[^:]*$/.test(textAt(provider, "urn") ?? ""),
     settings: settingsBy((name) => plain(valueAt(provider, "inputs", name))),
   }));
@@ -39,37 +39,42 @@ export async function readState(backend: Backend): Promise<State> {
   return { resources, providers, isInterrupted: pending.length > 0, isUncertain };
 }
 
-/** Jobs run once and have new names each time, so nothing needs one whose creation was interrupted. */
+/**
+ * Returns true for the pending creation of a Job. It is safe to drop, because Jobs run once and get a new name each
+ * time.
+ */
 function isInterruptedJob(operation: JsonObject): boolean {
   const type = textAt(operation, "resource", "type");
   return operation["type"] === "creating" && type === "kubernetes:batch/v1:Job";
 }
 
 /**
- * Takes the Jobs that an interrupted command was creating out of the state, where they would cause a warning at each later
- * command. With other interrupted operations beside them, all stay for Pulumi. Returns how many Jobs left.
+ * Removes pending Job creations from the state, where they would cause a warning on every later command. Does nothing
+ * if other operations are pending too. Returns the number of removed operations.
  */
 export async function forgetInterruptedJobs(backend: Backend): Promise<number> {
   const state = await backend.state();
   const pending = objectsAt(state, "deployment", "pending_operations");
-  // An import drops all interrupted operations, and Pulumi's word about others is needed.
+  // An import drops all pending operations, but Pulumi must still warn about the others.
   if (pending.length === 0 || !pending.every(isInterruptedJob)) return 0;
   await backend.importState(state);
   return pending.length;
 }
 
-function providersIn(resources: readonly JsonObject[]): JsonObject[] {
+function listUsedProviders(resources: readonly JsonObject[]): JsonObject[] {
   const used = new Set(resources.map((resource) => resource["provider"]));
   return resources.filter(
-    (one) => one["type"] === "pulumi:providers:kubernetes" && used.has(referenceOf(one)),
+    (resource) =>
+      resource["type"] === "pulumi:providers:kubernetes" &&
+      used.has(getProviderReference(resource)),
   );
 }
 
-function referenceOf(provider: JsonObject): string {
+function getProviderReference(provider: JsonObject): string {
   return `${textAt(provider, "urn") ?? ""}::${textAt(provider, "id") ?? ""}`;
 }
 
-/** A setting as text; a secret is recorded as its JSON text. */
+/** Returns a non-empty string from the state, unwrapping a decrypted secret, whose plaintext is JSON-encoded. */
 export function plain(value: Json | undefined): string | undefined {
   const secret = textAt(value, "plaintext");
   const text = secret === undefined ? value : (JSON.parse(secret) as Json);

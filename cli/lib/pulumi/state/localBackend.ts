@@ -7,105 +7,111 @@ import { warn } from "../../terminal/output";
 import { isConfirmed } from "../../terminal/prompt";
 import type { Place } from "../cli/runner";
 
-const problem = "Pulumi isn't logged in to a backend";
+const notLoggedIn = "Pulumi isn't logged in to a backend";
 
-/** Advice for a computer where Pulumi has no backend. */
-export const loginAdvice = `${problem}; run ${commandName} pulumi login, or ${commandName} up --local-state.`;
+/** The error message for a workstation on which Pulumi has no backend. */
+export const loginAdvice = `${notLoggedIn}. Run ${commandName} pulumi login, or ${commandName} up --local-state.`;
 
-/** Folder in which a project keeps its own state. */
-export function stateFolder({ folder }: Place): string {
-  return join(folder, ".pulumi");
+/** Returns the directory of the project's local backend. */
+export function stateFolder({ folder: cwd }: Place): string {
+  return join(cwd, ".pulumi");
 }
 
-/** The place with the variables that name the project's own state. */
-function localPlace({ folder, env }: Place): Place {
-  const file = passphraseFile(env);
-  const isKept = !hasPassphrase(env) && existsSync(file);
-  const passphrase = isKept ? { PULUMI_CONFIG_PASSPHRASE_FILE: file } : {};
-  return { folder, env: { ...env, PULUMI_BACKEND_URL: `file://${folder}`, ...passphrase } };
+/** Adds the environment variables that select the project's local backend. */
+function useLocalBackend({ folder: cwd, env }: Place): Place {
+  const file = getPassphraseFile(env);
+  const usesGenerated = !hasPassphrase(env) && existsSync(file);
+  const passphrase = usesGenerated ? { PULUMI_CONFIG_PASSPHRASE_FILE: file } : {};
+  return { folder: cwd, env: { ...env, PULUMI_BACKEND_URL: `file://${cwd}`, ...passphrase } };
 }
 
-/** The place, and that of the project's own state if there is one. */
-export function statePlaces(place: Place): Place[] {
-  return existsSync(stateFolder(place)) ? [place, localPlace(place)] : [place];
+/**
+ * Returns the options for each backend that may hold a stack: the current login, then the local backend if it exists.
+ */
+export function statePlaces(execOptions: Place): Place[] {
+  return existsSync(stateFolder(execOptions))
+    ? [execOptions, useLocalBackend(execOptions)]
+    : [execOptions];
 }
 
-/** True if a place has the project's own state. */
-export function isOwnState({ folder, env }: Place): boolean {
-  return env["PULUMI_BACKEND_URL"] === `file://${folder}`;
+/** Returns true if the options select the project's local backend. */
+export function isOwnState({ folder: cwd, env }: Place): boolean {
+  return env["PULUMI_BACKEND_URL"] === `file://${cwd}`;
 }
 
-/** Explains why Pulumi will ask for a passphrase, if the generated one for the project's own state is lost. */
-export function missingPassphrase({ folder, env }: Place): string | undefined {
-  if (!isOwnState({ folder, env }) || hasPassphrase(env)) return undefined;
-  const file = passphraseFile(env);
+/** Returns a message that explains why Pulumi will prompt, if the local backend's generated passphrase is missing. */
+export function missingPassphrase({ folder: cwd, env }: Place): string | undefined {
+  if (!isOwnState({ folder: cwd, env }) || hasPassphrase(env)) return undefined;
+  const file = getPassphraseFile(env);
   return (
-    `The passphrase of the state in ${stateFolder({ folder, env })} isn't in ${file}, so Pulumi asks for it. ` +
-    `Copy the file back, or give the passphrase in PULUMI_CONFIG_PASSPHRASE. If it is lost, run ${commandName} up --new-passphrase.`
+    `The passphrase for the state in ${stateFolder({ folder: cwd, env })} isn't in ${file}, so Pulumi will prompt for it. ` +
+    `Restore the file, or set PULUMI_CONFIG_PASSPHRASE. If the passphrase is lost, run ${commandName} up --new-passphrase.`
   );
 }
 
 /**
- * Makes the folder of the project's own state, and a passphrase unless the user has one. It asks first, unless an
- * option says so.
+ * Creates the project's local backend, and generates a passphrase unless one is set. Prompts first, unless
+ * `isApproved`.
  */
-export async function makeLocalState(place: Place, isWished: boolean): Promise<Place> {
-  const [state, file] = [stateFolder(place), passphraseFile(place.env)];
-  if (!isWished) await ask(`the state in ${state}, and a passphrase for its secrets in ${file}`);
-  const found = withPassphrase(place);
+export async function makeLocalState(execOptions: Place, isApproved: boolean): Promise<Place> {
+  const [state, file] = [stateFolder(execOptions), getPassphraseFile(execOptions.env)];
+  if (!isApproved) {
+    await confirmLocalBackend(`the state in ${state}, and a passphrase for its secrets in ${file}`);
+  }
+  const local = withPassphrase(execOptions);
   mkdirSync(state, { mode: 0o700 });
-  return found;
+  return local;
 }
 
-/** The place of the project's own state, with a passphrase that is made if there is none. */
-export function withPassphrase(place: Place): Place {
-  const file = passphraseFile(place.env);
-  if (!hasPassphrase(place.env) && !existsSync(file)) makePassphrase(file);
-  return localPlace(place);
+/** Selects the project's local backend, and generates a passphrase if there is none. */
+export function withPassphrase(execOptions: Place): Place {
+  const file = getPassphraseFile(execOptions.env);
+  if (!hasPassphrase(execOptions.env) && !existsSync(file)) generatePassphrase(file);
+  return useLocalBackend(execOptions);
 }
 
-/** The place with the passphrase that was made for the project's own states, and not the one in the variables. */
-export function withKeptPassphrase({ folder, env }: Place): Place | undefined {
-  const file = passphraseFile(env);
+/** Replaces the passphrase in the environment with the generated one. Returns undefined unless both exist. */
+export function withKeptPassphrase({ folder: cwd, env }: Place): Place | undefined {
+  const file = getPassphraseFile(env);
   if (!hasPassphrase(env) || !existsSync(file)) return undefined;
   const { PULUMI_CONFIG_PASSPHRASE: _, ...others } = env;
-  return { folder, env: { ...others, PULUMI_CONFIG_PASSPHRASE_FILE: file } };
+  return { folder: cwd, env: { ...others, PULUMI_CONFIG_PASSPHRASE_FILE: file } };
 }
 
-function passphraseFile(env: NodeJS.ProcessEnv): string {
-  const configuration = env["XDG_CONFIG_HOME"] ?? join(env["HOME"] ?? homedir(), ".config");
-  return join(configuration, "opennebula-kubernetes", "passphrase");
+function getPassphraseFile(env: NodeJS.ProcessEnv): string {
+  const configHome = env["XDG_CONFIG_HOME"] ?? join(env["HOME"] ?? homedir(), ".config");
+  return join(configHome, "opennebula-kubernetes", "passphrase");
 }
 
-/** True if a passphrase is set. Pulumi takes an empty one for valid, but not an empty name of a file. */
+/** Returns true if a passphrase is set. Pulumi accepts an empty passphrase, but not an empty file name. */
 export function hasPassphrase(env: NodeJS.ProcessEnv): boolean {
   return (
     env["PULUMI_CONFIG_PASSPHRASE"] !== undefined || Boolean(env["PULUMI_CONFIG_PASSPHRASE_FILE"])
   );
 }
 
-async function ask(choice: string): Promise<void> {
+async function confirmLocalBackend(choice: string): Promise<void> {
   if (!process.stdin.isTTY) {
     throw new Error(
-      `${problem}; run ${commandName} pulumi login, or ${commandName} up --local-state to keep ${choice}.`,
+      `${notLoggedIn}. Run ${commandName} pulumi login, or ${commandName} up --local-state to keep ${choice}.`,
     );
   }
-  if (!(await isConfirmed(`${problem}. Keep ${choice}?`))) {
+  if (!(await isConfirmed(`${notLoggedIn}. Keep ${choice}?`))) {
     throw new Error(`Run ${commandName} pulumi login, then try again.`);
   }
 }
 
-function makePassphrase(file: string): void {
+function generatePassphrase(file: string): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  const opened = openSync(file, "wx", 0o600);
+  const descriptor = openSync(file, "wx", 0o600);
   try {
-    writeSync(opened, randomBytes(32).toString("base64url"));
+    writeSync(descriptor, randomBytes(32).toString("base64url"));
   } catch (error) {
-    // On a full disk, an empty file would stay, and Pulumi would take it for an empty passphrase.
+    // On a full disk, an empty file would remain, which Pulumi would read as an empty passphrase.
     rmSync(file);
     throw error;
   } finally {
-    closeSync(opened);
+    closeSync(descriptor);
   }
-  warn(`A passphrase was made in ${file}: the state needs it, so keep a copy.\n`);
+  warn(`Generated a passphrase in ${file}. Back it up: the state can't be decrypted without it.\n`);
 }

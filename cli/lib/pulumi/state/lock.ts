@@ -4,7 +4,7 @@ import { join, sep } from "node:path";
 import { commandName } from "../../args/parse";
 import { jsonIn, textAt, valueAt } from "../../util/json";
 
-/** A process that has locked a stack's state, as Pulumi notes it. */
+/** The process that holds a lock on a stack's state, as recorded by Pulumi. */
 export interface Lock {
   readonly host: string;
   readonly pid: number;
@@ -12,61 +12,62 @@ export interface Lock {
   readonly time: string;
 }
 
-/** The locks of a stack whose state is in a folder, at this URL. Several projects may share it. */
+/** Reads a stack's locks from the file backend at `url`, which several projects may share. */
 export function locksAt(url: string | undefined, stack: string, project?: string): Lock[] {
-  const [, folder] = /^file:\/\/(\/.*)$/.exec(url ?? "") ?? [];
-  const locks = join(folder ?? "", ".pulumi", "locks");
-  if (folder === undefined || !existsSync(locks)) return [];
+  const [, directory] = /^file:\/\/(\/.*)$/.exec(url ?? "") ?? [];
+  const locks = join(directory ?? "", ".pulumi", "locks");
+  if (directory === undefined || !existsSync(locks)) return [];
   return readdirSync(locks, { recursive: true })
     .map(String)
     .filter((file) => {
-      const [name = "", of, by] = file.split(sep).reverse();
-      const isIts = project === undefined || by === undefined || by === project;
-      return name.endsWith(".json") && of === stack && isIts;
+      const [name = "", lockStack, lockProject] = file.split(sep).reverse();
+      const matchesProject =
+        project === undefined || lockProject === undefined || lockProject === project;
+      return name.endsWith(".json") && lockStack === stack && matchesProject;
     })
     .map((file) => {
       const lock = jsonIn(readFileSync(join(locks, file), "utf8"));
       const [host = "", user = "", time = ""] = ["hostname", "username", "timestamp"].map((key) =>
         textAt(lock, key),
       );
-      // Not to the nanosecond.
+      // Drop the fractional seconds.
       return { host, user, time: time.replace(/\.\d+/, ""), pid: Number(valueAt(lock, "pid")) };
     });
 }
 
-/** The locks that Pulumi names where it refuses a command. */
+/** Parses the locks from Pulumi's "stack is currently locked" error. */
 export function locksIn(output: string): Lock[] {
-  const all = output.matchAll(/: created by (\S*)@(\S*) \(pid (\d+)\) at (\S+)/g);
-  return [...all].map(([, user = "", host = "", pid, time = ""]) => {
+  const matches = output.matchAll(/: created by (\S*)@(\S*) \(pid (\d+)\) at (\S+)/g);
+  return [...matches].map(([, user = "", host = "", pid, time = ""]) => {
     return { user, host, time, pid: Number(pid) };
   });
 }
 
-/** True if the process may still be at work. Of another machine, nobody knows here. */
+/** Returns true if the lock holder may still be running. A process on another host can't be checked. */
 export function mayRun({ host, pid }: Lock): boolean {
   if (host !== hostname()) return true;
   try {
     process.kill(pid, 0);
   } catch (error) {
-    // Another user's process may not be asked.
+    // EPERM means that the process exists and belongs to another user.
     return error instanceof Error && "code" in error && error.code !== "ESRCH";
   }
-  // Another program may have got the number since.
+  // The PID may have been reused by another program.
   const name = `/proc/${String(pid)}/comm`;
   return !existsSync(name) || readFileSync(name, "utf8").startsWith("pulumi");
 }
 
-/** Who has locked a stack, and what to do; undefined if nobody has. */
+/** Returns a message that names the lock holder and what to do, or undefined if there is no lock. */
 export function lockText(locks: readonly Lock[]): string | undefined {
   const lock = locks.find(mayRun) ?? locks[0];
   if (lock === undefined) return undefined;
   const { host, pid, user, time } = lock;
-  const process_ = `process ${String(pid)} of ${user}`;
+  const holder = `process ${String(pid)} of ${user}`;
   const release = `${commandName} pulumi cancel`;
   if (!mayRun(lock)) {
-    return `The last command on this stack was killed, and its lock has stayed: ${process_} on ${host} began at ${time}, and has ended. Unless another machine has that name too, run \`${release}\`, and then this again.`;
+    return `The stack has a stale lock: ${holder} on ${host} locked it at ${time} and is no longer running. Unless another host has the same name, run \`${release}\` and try again.`;
   }
   return host === hostname()
-    ? `Another command works on this stack: ${process_} on this machine, since ${time}. Wait until it has ended.`
-    : `Another command works on this stack: ${process_} on ${host}, since ${time}. Wait until it has ended; only if it was killed there, run \`${release}\`.`;
+    ? `The stack is locked by ${holder} on this host, since ${time}. Wait for that command to finish.`
+    : `The stack is locked by ${holder} on ${host}, since ${time}. Wait for that command to finish. Only if it was killed, run \`${release}\`.`;
 }

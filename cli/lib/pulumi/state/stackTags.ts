@@ -1,100 +1,102 @@
 import type { Result } from "../cli/runner";
 import type { Backend } from "./backend";
 
-/** Number of sentences in all plans of a stack, and of those that came true. */
+/** The number of plan items in all of a stack's updates, and how many of them matched the update. */
 export interface PlanRecord {
   readonly announced: number;
   readonly right: number;
 }
 
-// The record is in the backend with the state, so that everybody who deploys the stack shares it.
-const tag = "opennebula-kubernetes:plans";
+// Stack tags are stored in the backend, so all users of the stack share them.
+const totalsTag = "opennebula-kubernetes:plans";
 
-/** Reads the sum from the stack's tags; undefined before the first one. */
+/** Reads the plan accuracy totals. Returns undefined if no update has recorded them yet. */
 export async function readRecord(backend: Backend): Promise<PlanRecord | undefined> {
-  const { code, stdout } = await backend.ask(["stack", "tag", "get", tag]);
-  const [, right, announced] = /^(\d+)\/(\d+)$/m.exec(stdout.trim()) ?? [];
-  if (code !== 0 || announced === undefined) return undefined;
-  return { right: Number(right), announced: Number(announced) };
+  const { code, stdout } = await backend.ask(["stack", "tag", "get", totalsTag]);
+  const [, matched, planned] = /^(\d+)\/(\d+)$/m.exec(stdout.trim()) ?? [];
+  if (code !== 0 || planned === undefined) return undefined;
+  return { right: Number(matched), announced: Number(planned) };
 }
 
-// Tried on a copy by one person, and deployed by another, perhaps.
+// Stored in a tag because `twin` and `up` may be run by different users.
 const forecastTag = "opennebula-kubernetes:outages";
 
-/** Seconds for which the API was away on copies of front-ends, by the front-ends' names. */
+/** API downtime in seconds, by front-end name. */
 export type Forecasts = Readonly<Record<string, number>>;
 
-/** Notes them for the next update. */
+/** Stores the downtimes that `twin` measured, for the next update. */
 export async function writeForecasts(backend: Backend, forecasts: Forecasts): Promise<void> {
-  await backend.ask(["stack", "tag", "set", forecastTag, textOf(forecasts)]);
+  await backend.ask(["stack", "tag", "set", forecastTag, formatDowntimes(forecasts)]);
 }
 
-function textOf(forecasts: Forecasts): string {
+function formatDowntimes(forecasts: Forecasts): string {
   return Object.entries(forecasts)
     .map(([name, seconds]) => `${name}=${Math.round(seconds)}`)
     .join(" ");
 }
 
-function forecastsIn({ code, stdout }: Result): Forecasts {
+function parseDowntimes({ code, stdout }: Result): Forecasts {
   if (code !== 0) return {};
   const found = [...stdout.matchAll(/(?<=^|\s)([a-z0-9-]+)=(\d+)(?=\s|$)/g)];
   return Object.fromEntries(found.map(([, name = "", seconds]) => [name, Number(seconds)]));
 }
 
-/** Reads them, and forgets them: they are for one update. */
+/** Reads and removes the downtimes that `twin` measured, because they apply to one update only. */
 export async function takeForecasts(backend: Backend): Promise<Forecasts> {
-  const found = forecastsIn(await backend.ask(["stack", "tag", "get", forecastTag]));
+  const found = parseDowntimes(await backend.ask(["stack", "tag", "get", forecastTag]));
   if (Object.keys(found).length > 0) await backend.ask(["stack", "tag", "rm", forecastTag]);
   return found;
 }
 
-// How long a restart takes depends on the cluster, so the next plan says what the last one took.
+// Restart time depends on the cluster, so plans quote the last measurement.
 const restartTag = "opennebula-kubernetes:restarts";
 
-/** Seconds that the last restarts of front-ends took, by their names. */
+/** Reads the duration of each front-end's last restart. */
 export async function readRestarts(backend: Backend): Promise<Forecasts> {
-  return forecastsIn(await backend.ask(["stack", "tag", "get", restartTag]));
+  return parseDowntimes(await backend.ask(["stack", "tag", "get", restartTag]));
 }
 
-/** Notes them for later plans, beside those of other front-ends. */
+/** Stores restart durations for later plans, keeping those of other front-ends. */
 export async function noteRestarts(backend: Backend, seconds: Forecasts): Promise<void> {
   if (Object.keys(seconds).length === 0) return;
-  const text = textOf({ ...(await readRestarts(backend)), ...seconds });
+  const text = formatDowntimes({ ...(await readRestarts(backend)), ...seconds });
   await backend.ask(["stack", "tag", "set", restartTag, text]);
 }
 
-/** Adds an update's sentences to the sum. */
+/** Adds the plan items of one update to the totals. */
 export async function addToRecord(
   backend: Backend,
-  { announced, right }: PlanRecord,
+  { announced: planned, right: matched }: PlanRecord,
 ): Promise<void> {
-  const former = (await readRecord(backend)) ?? { announced: 0, right: 0 };
-  const sum = `${former.right + right}/${former.announced + announced}`;
-  await backend.ask(["stack", "tag", "set", tag, sum]);
+  const previous = (await readRecord(backend)) ?? { announced: 0, right: 0 };
+  const sum = `${previous.right + matched}/${previous.announced + planned}`;
+  await backend.ask(["stack", "tag", "set", totalsTag, sum]);
 }
 
-// An update writes the new arguments of a front-end first. The next one no longer sees what an interrupted one has changed.
-const openTag = "opennebula-kubernetes:unfinished";
-/** The longest value of a tag, in bytes. */
-const longestTag = 256;
+// An update records a front-end's new inputs first. After an interruption, the state no longer shows which of them
+// changed.
+const unfinishedTag = "opennebula-kubernetes:unfinished";
+const maxTagBytes = 256;
 
-/** Arguments that an update changes, such as "labels.team", by the front-ends' names. */
+/** Changed input paths, such as "labels.team", by front-end name. */
 export type ChangedArguments = Readonly<Record<string, readonly string[]>>;
 
-/** Notes what an update is about to change. */
+/** Stores the inputs that an update is about to change, as many as fit in a tag. */
 export async function noteOpen(backend: Backend, changed: ChangedArguments): Promise<void> {
-  const words = Object.entries(changed).flatMap(([name, paths]) =>
+  const entries = Object.entries(changed).flatMap(([name, paths]) =>
     paths.map((path) => `${name}=${path}`),
   );
-  const fits = words.filter(
-    (_, at) => Buffer.byteLength(words.slice(0, at + 1).join(" ")) <= longestTag,
+  const fits = entries.filter(
+    (_, index) => Buffer.byteLength(entries.slice(0, index + 1).join(" ")) <= maxTagBytes,
   );
-  if (fits.length > 0) await backend.succeed(["stack", "tag", "set", openTag, fits.join(" ")]);
+  if (fits.length > 0) {
+    await backend.succeed(["stack", "tag", "set", unfinishedTag, fits.join(" ")]);
+  }
 }
 
-/** What interrupted updates have changed since the last one that ended well. */
+/** Reads the inputs that interrupted updates have changed since the last successful update. */
 export async function readOpen(backend: Backend): Promise<ChangedArguments> {
-  const { code, stdout } = await backend.ask(["stack", "tag", "get", openTag]);
+  const { code, stdout } = await backend.ask(["stack", "tag", "get", unfinishedTag]);
   const found: Record<string, string[]> = {};
   for (const [, name = "", path = ""] of stdout.matchAll(/(?<=^|\s)([^\s=]+)=(\S+)/g)) {
     (found[name] ??= []).push(path);
@@ -102,32 +104,32 @@ export async function readOpen(backend: Backend): Promise<ChangedArguments> {
   return code === 0 ? found : {};
 }
 
-/** Forgets that, since an update has ended well. */
+/** Removes the record of unfinished changes after a successful update. */
 export async function forgetOpen(backend: Backend): Promise<void> {
-  await backend.ask(["stack", "tag", "rm", openTag]);
+  await backend.ask(["stack", "tag", "rm", unfinishedTag]);
 }
 
-// Where kubectl's settings choose the cluster, the state doesn't name it.
+// If the kubeconfig's current context selects the cluster, the state doesn't identify it.
 const clusterTag = "opennebula-kubernetes:cluster";
 
-/** A cluster by the number that only it has, and by its address, for people. */
+/** A cluster's unique ID, and its API server URL for messages. */
 export interface KnownCluster {
   readonly number: string;
   readonly server: string;
 }
 
-/** Notes where a stack is deployed. */
+/** Stores the cluster that the stack is deployed to. */
 export async function noteCluster(
   backend: Backend,
-  { number, server }: KnownCluster,
+  { number: id, server }: KnownCluster,
 ): Promise<void> {
-  const text = `${number} ${server}`.slice(0, longestTag);
+  const text = `${id} ${server}`.slice(0, maxTagBytes);
   await backend.succeed(["stack", "tag", "set", clusterTag, text]);
 }
 
-/** Where a stack was deployed last; undefined if only an earlier release has done that. */
+/** Reads the cluster that the stack was last deployed to. Returns undefined if only older releases have deployed it. */
 export async function readCluster(backend: Backend): Promise<KnownCluster | undefined> {
   const { code, stdout } = await backend.ask(["stack", "tag", "get", clusterTag]);
-  const [, number = "", server = ""] = /^(\S+) (\S+)$/m.exec(stdout.trim()) ?? [];
-  return code === 0 && number !== "" ? { number, server } : undefined;
+  const [, id = "", server = ""] = /^(\S+) (\S+)$/m.exec(stdout.trim()) ?? [];
+  return code === 0 && id !== "" ? { number: id, server } : undefined;
 }

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { parted } from "../../../../../cli/commands/one/args";
 
-describe("the command line of one", () => {
-  for (const [own, command, more] of [
+describe("splitArguments", () => {
+  for (const [own, command, separator] of [
     ["", "onehost list"],
     ["--stack live", "onehost list -l ID --stack x"],
     ["-s live --front-end one", "onevm show 1"],
@@ -10,10 +10,10 @@ describe("the command line of one", () => {
     ["", "onehook create", "--"],
     ["--help", ""],
   ] as const) {
-    it(`leaves "${command}" as it was typed behind "${own}"`, () => {
-      const line = [own, more ?? "", command].join(" ");
-      const words = parted(line.split(" ").filter((word) => word !== ""));
-      expect([words.own.join(" "), words.command.join(" ")]).to.deep.equal([own, command]);
+    it(`passes "${command}" through unchanged after the options "${own}"`, () => {
+      const line = [own, separator ?? "", command].join(" ");
+      const parts = parted(line.split(" ").filter((arg) => arg !== ""));
+      expect([parts.own.join(" "), parts.command.join(" ")]).to.deep.equal([own, command]);
     });
   }
 });

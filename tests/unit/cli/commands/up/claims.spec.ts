@@ -6,25 +6,25 @@ import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { checkDataRemoval } from "../../../../../components/updateGuards/dataRemoval";
 
 const type = "kubernetes:core/v1:PersistentVolumeClaimPatch";
-const claimOf = (phase: string, spec: JsonObject = {}): JsonObject => ({
+const buildPvc = (phase: string, spec: JsonObject = {}): JsonObject => ({
   apiVersion: "v1",
   kind: "PersistentVolumeClaim",
   metadata: { name: "one-datastores", namespace: "one" },
   spec: { storageClassName: "slow", ...spec },
   status: { phase },
 });
-const stepFor = (operation: Operation): Step => {
+const buildStep = (operation: Operation): Step => {
   const name = "one-datastores";
-  const side = { key: "a", name, type, inputs: claimOf("Pending"), aliases: [] };
-  const sides = operation === "delete" ? { before: side } : { after: side };
-  const about = { key: "a", name, type, kind: "PersistentVolumeClaim" };
-  return { ...about, operation, changes: [], replacedBy: [], ...sides };
+  const resource = { key: "a", name, type, inputs: buildPvc("Pending"), aliases: [] };
+  const states = operation === "delete" ? { before: resource } : { after: resource };
+  const identity = { key: "a", name, type, kind: "PersistentVolumeClaim" };
+  return { ...identity, operation, changes: [], replacedBy: [], ...states };
 };
 
-describe("a claim that never got a volume", () => {
+describe("unbound PVCs", () => {
   const removed: string[] = [];
-  const clusterWith = (claim: JsonObject): Pick<Api, "find" | "remove"> => ({
-    find: () => Promise.resolve(claim),
+  const createApi = (pvc: JsonObject): Pick<Api, "find" | "remove"> => ({
+    find: () => Promise.resolve(pvc),
     remove: ({ name }) => {
       removed.push(name);
       return Promise.resolve();
@@ -41,33 +41,33 @@ describe("a claim that never got a volume", () => {
         parent: "",
         provider: "",
         outputs: {},
-        inputs: claimOf("Pending"),
+        inputs: buildPvc("Pending"),
       },
     },
   ];
 
-  it("is known as such, and deleted where it leaves the program", async () => {
-    const api = clusterWith(claimOf("Pending"));
+  it("lists an unbound PVC, and deletes it only if the update removes it", async () => {
+    const api = createApi(buildPvc("Pending"));
     expect(await listUnboundClaims(api, deletions)).to.deep.equal(["one-datastores"]);
-    await removeUnused(api, [stepFor("update")]);
+    await removeUnused(api, [buildStep("update")]);
     expect(removed).to.deep.equal([]);
-    await removeUnused(api, [stepFor("delete")]);
+    await removeUnused(api, [buildStep("delete")]);
     expect(removed.splice(0)).to.deep.equal(["one-datastores"]);
   });
 
-  it("isn't one that has got its volume since", async () => {
-    const api = clusterWith(claimOf("Bound", { volumeName: "pvc-1" }));
+  it("skips a PVC that has been bound since the preview", async () => {
+    const api = createApi(buildPvc("Bound", { volumeName: "pvc-1" }));
     expect(await listUnboundClaims(api, deletions)).to.deep.equal([]);
-    await removeUnused(api, [stepFor("delete")]);
+    await removeUnused(api, [buildStep("delete")]);
     expect(removed).to.deep.equal([]);
   });
 
-  it("may be taken back after an update that failed", () => {
+  it("lets the data removal guard accept the removal of an unbound PVC", () => {
     const oldInputs = { storage: { datastores: { storageClass: "slow" } } };
     const inputs = { name: "one", oldInputs, newInputs: {}, oldOutputs: {} };
     expect(() => {
       checkDataRemoval(inputs);
-    }).to.throw("could delete the volume with images and disks");
+    }).to.throw("storage.datastores.existingClaim");
     checkDataRemoval({ ...inputs, unboundClaims: ["one-datastores"] });
   });
 });

@@ -14,82 +14,82 @@ const name = "opennebula:7.4.0-1a2b3c";
 const frontEnd = (version: string): JsonObject =>
   frontEndOf({}, "one", { "app.kubernetes.io/version": version });
 
-describe("up, before Pulumi begins", () => {
+describe("preparing an update", () => {
   const cluster = clusterForEach();
 
-  /** What it runs, and of what it warns. The front-end's own check answers with `found`. */
-  async function ready(
+  /** Returns the commands that ran, and the warnings. `getReport` supplies the result of the front-end's `check`. */
+  async function prepare(
     stack: ReturnType<typeof stackOf>,
     context = "live",
-    found: () => unknown = () => ({}),
+    getReport: () => unknown = () => ({}),
   ): Promise<string[]> {
     const { env, calls } = recordedCommands();
     const run = (_: Address, __: string, ___: readonly string[], { stdout }: Streams) => {
-      stdout.write(JSON.stringify(found()));
+      stdout.write(JSON.stringify(getReport()));
       return Promise.resolve(0);
     };
     const api = Object.assign(await cluster.api(), { run });
     const login = { kubeconfig: {}, context, server: cluster.address };
-    const said: string[] = [];
-    const say = (text: string) => void said.push(text);
-    const place = { folder: new Operation().folder, env };
+    const output: string[] = [];
+    const log = (text: string) => void output.push(text);
+    const execOptions = { folder: new Operation().folder, env };
     const target = { api, login, name: "", version: "" };
-    const subject = { request: readRequest("up", []), cluster: target };
-    await sayDangers(subject, stack, say);
-    await provideImages(subject, stack, { place, say });
-    return [...calls(), ...said.filter((text) => text.startsWith("Warning"))];
+    const upContext = { request: readRequest("up", []), cluster: target };
+    await sayDangers(upContext, stack, log);
+    await provideImages(upContext, stack, { place: execOptions, say: log });
+    return [...calls(), ...output.filter((text) => text.startsWith("Warning"))];
   }
 
-  describe("the image of a stack that names no registry", () => {
-    const provided = (context: string, status: JsonObject, push = false): Promise<string[]> => {
+  describe("loadLocalImages", () => {
+    const loadImages = (context: string, status: JsonObject, push = false): Promise<string[]> => {
       cluster.objects.splice(0, cluster.objects.length, objectOf("Node", "a", { status }));
-      return ready({ ...stackOf(), images: [buildOf(name, push)] }, context);
+      return prepare({ ...stackOf(), images: [buildOf(name, push)] }, context);
     };
 
-    it("is built, and handed to a cluster on this machine that lacks it", async () => {
-      const [inspect, build, load, ...others] = await provided("kind-lab", {});
+    it("builds the image and loads it into a local cluster that lacks it", async () => {
+      const [inspect, build, load, ...others] = await loadImages("kind-lab", {});
       expect(inspect).to.contain("docker image inspect");
       expect(build).to.contain(`docker build --tag ${name}`);
       expect(load).to.equal(`kind load docker-image ${name} --name lab`);
       expect(others).to.deep.equal([]);
     });
 
-    it("isn't handed over twice, nor where pods run on the engine that builds", async () => {
+    it("skips loading if the node has the image, shares the Docker engine, or pulls from a registry", async () => {
       const images = [{ names: [`docker.io/library/${name}`] }];
-      expect(await provided("kind-lab", { images })).to.deep.equal([]);
+      expect(await loadImages("kind-lab", { images })).to.deep.equal([]);
       const nodeInfo = { containerRuntimeVersion: "docker://28.3.0" };
-      const calls = await provided("docker-desktop", { nodeInfo });
+      const calls = await loadImages("docker-desktop", { nodeInfo });
       expect(calls.map((call) => call.split(" ").slice(0, 2).join(" "))).to.deep.equal([
         "docker image",
         "docker build",
       ]);
-      expect(await provided("kind-lab", {}, true)).to.deep.equal([]);
+      expect(await loadImages("kind-lab", {}, true)).to.deep.equal([]);
     });
 
-    it("needs a registry for any other cluster", async () => {
-      const said = await provided("live", {});
-      expect(said.at(-1)).to.contain("name a registry that both reach in `image.build.registry`");
+    it("asks for a registry if the cluster is remote", async () => {
+      const output = await loadImages("live", {});
+      expect(output.at(-1)).to.contain("`image.build.registry`");
     });
   });
 
-  describe("an upgrade of OpenNebula", () => {
+  describe("printWarnings", () => {
     const sentence = "web7 runs on kvm2 and on kvm5.";
     const findings = [
       { severity: "danger", sentence },
       { severity: "wrong", sentence: "shop3 runs." },
     ];
-    const upgrade = (running: string, found: () => unknown): Promise<string[]> => {
+    const upgrade = (running: string, getReport: () => unknown): Promise<string[]> => {
       cluster.objects.splice(0, cluster.objects.length, frontEnd(running));
-      return ready(stackOf(frontEnd("7.4.0")), "live", found);
+      return prepare(stackOf(frontEnd("7.4.0")), "live", getReport);
     };
 
-    it("names virtual machines that are in danger", async () => {
+    it("lists the VMs with critical findings before an OpenNebula upgrade", async () => {
       expect(await upgrade("7.2.0", () => ({ findings }))).to.deep.equal([
-        `Warning: ${sentence} npx opennebula-kubernetes check says what to do.`,
+        `Warning: ${sentence} For the remedy, run npx opennebula-kubernetes check.`,
       ]);
     });
 
-    it("asks nobody if the version stays, and goes on without an answer", async () => {
+    it("prints nothing if the version is unchanged or the check fails", async () => {
       expect(await upgrade("7.4.0", () => ({ findings }))).to.deep.equal([]);
       expect(await upgrade("7.2.0", () => "an older image")).to.deep.equal([]);
     });

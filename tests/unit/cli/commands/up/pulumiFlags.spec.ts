@@ -5,28 +5,31 @@ import {
   optionsForUpdate,
 } from "../../../../../cli/commands/up/pulumiFlags";
 
-const words = (line: string): string[] => line.split(" ").filter((word) => word !== "");
+const splitArgs = (line: string): string[] => line.split(" ").filter((arg) => arg !== "");
 
-describe("options that up passes on", () => {
+describe("flags forwarded to Pulumi", () => {
   for (const [line, display, preview, update] of [
-    ["--yes", "words", "", ""],
-    ["-y -p 4", "words", "--parallel 4", "--parallel 4"],
-    ["--refresh --target urn:a", "words", "--refresh --target urn:a", "--refresh --target urn:a"],
-    ["--diff -yr", "rows", "--diff --refresh", "--diff --refresh"],
-    ["-mjustify", "words", "--message=justify", "--message=justify"],
-    ["-m --json", "words", "--message=--json", "--message=--json"],
-    ["--output json", "pulumi", "--output json", "--output json"],
-    ["--json=0 --show-sames", "rows", "--json=0 --show-sames", "--json=0 --show-sames"],
-    ["--diff=false", "words", "--diff=false", "--diff=false"],
-    ["--event-log a --message b", "words", "--message b", "--event-log a --message b"],
-    ["--event-log=a --continue-on-error", "words", "", "--event-log=a --continue-on-error"],
-    ["--json --yes", "pulumi", "--json", "--json"],
+    ["--yes", "summary", "", ""],
+    ["-y -p 4", "summary", "--parallel 4", "--parallel 4"],
+    ["--refresh --target urn:a", "summary", "--refresh --target urn:a", "--refresh --target urn:a"],
+    ["--diff -yr", "details", "--diff --refresh", "--diff --refresh"],
+    ["-mjustify", "summary", "--message=justify", "--message=justify"],
+    ["-m --json", "summary", "--message=--json", "--message=--json"],
+    ["--output json", "native", "--output json", "--output json"],
+    ["--json=0 --show-sames", "details", "--json=0 --show-sames", "--json=0 --show-sames"],
+    ["--diff=false", "summary", "--diff=false", "--diff=false"],
+    ["--event-log a --message b", "summary", "--message b", "--event-log a --message b"],
+    ["--event-log=a --continue-on-error", "summary", "", "--event-log=a --continue-on-error"],
+    ["--json --yes", "native", "--json", "--json"],
   ] as const) {
-    it(`are split for "${line}", which ${display} show`, () => {
-      expect(displayFor(words(line), false)).to.equal(display);
-      expect(optionsForPreview(words(line))).to.deep.equal(words(preview));
-      const answered = ["--yes", "--skip-preview"];
-      expect(optionsForUpdate(words(line))).to.deep.equal([...words(update), ...answered]);
+    it(`splits "${line}" between preview and update, with the display mode ${display}`, () => {
+      expect(displayFor(splitArgs(line), false)).to.equal(display);
+      expect(optionsForPreview(splitArgs(line))).to.deep.equal(splitArgs(preview));
+      const confirmation = ["--yes", "--skip-preview"];
+      expect(optionsForUpdate(splitArgs(line))).to.deep.equal([
+        ...splitArgs(update),
+        ...confirmation,
+      ]);
     });
   }
 });

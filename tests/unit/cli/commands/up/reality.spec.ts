@@ -15,18 +15,22 @@ import { urnOf } from "../../../../support/engineEvents";
 import { projectFolder } from "../../../../support/projectFiles";
 
 const urn = urnOf({ type: componentType, name: "one" });
-const known = (uid: string, object: JsonObject, more: JsonObject = {}): JsonObject => ({
+const buildStateResource = (
+  uid: string,
+  object: JsonObject,
+  extra: JsonObject = {},
+): JsonObject => ({
   ...{ type: `kubernetes:core/v1:${kindOf(object)}`, id: uid, parent: urn },
-  ...{ inputs: object, outputs: { metadata: { uid } }, ...more },
+  ...{ inputs: object, outputs: { metadata: { uid } }, ...extra },
 });
-const live = (uid: string, object: JsonObject): JsonObject => ({
+const buildLiveObject = (uid: string, object: JsonObject): JsonObject => ({
   ...object,
   metadata: { ...(object["metadata"] as JsonObject), uid },
 });
-const [set, service] = [frontEndOf(), objectOf("Service", "one")];
+const [statefulSet, service] = [frontEndOf(), objectOf("Service", "one")];
 const component = { type: componentType, urn };
 
-describe("what moves on while nobody looks", () => {
+describe("changes made outside of the CLI", () => {
   const { operation, cluster } = operationOnCluster();
   const { pulumi } = operation;
 
@@ -34,104 +38,115 @@ describe("what moves on while nobody looks", () => {
     pulumi.ran.length = 0;
   });
 
-  function deployed(...resources: JsonObject[]): void {
+  function createStack(...resources: JsonObject[]): void {
     pulumi.backends["https://cloud"] = { dev: { resources: [component, ...resources] } };
   }
 
-  describe("a cluster with another front-end of the same name", () => {
+  describe("a different front-end with the same name", () => {
     beforeEach(() => {
-      deployed(known("1", set), known("2", service));
-      cluster.objects.push(live("3", set), live("4", service));
+      createStack(buildStateResource("1", statefulSet), buildStateResource("2", service));
+      cluster.objects.push(buildLiveObject("3", statefulSet), buildLiveObject("4", service));
     });
 
-    it("is neither changed nor emptied", async () => {
+    it("blocks up, preview and destroy", async () => {
       for (const line of ["up --yes", "up --yes --skip-preview", "preview", "destroy --yes"]) {
-        const { said } = await operation.run(line);
-        expect(said, line).to.contain('another front-end one than stack "dev" has made. Choose');
+        const { said: output } = await operation.run(line);
+        expect(output, line).to.contain(
+          'Front-end one in this cluster is not the one that stack "dev" created. Select',
+        );
       }
       expect(pulumi.ran).to.deep.equal([]);
     });
 
-    it("may be read into the state, as after a restore of the whole cluster", async () => {
-      expect((await operation.run("refresh")).said).to.contain("Warning: This cluster has another");
+    it("only causes a warning for refresh, which is needed after a restore of the whole cluster", async () => {
+      expect((await operation.run("refresh")).said).to.contain(
+        "Warning: Front-end one in this cluster is not",
+      );
       expect(pulumi.ran).to.deep.equal(["refresh --stack dev"]);
     });
 
-    it("is its own one where somebody has only made the pods' owner anew", async () => {
-      cluster.objects.splice(1, 1, live("2", service));
+    it("is accepted if only the StatefulSet was recreated", async () => {
+      cluster.objects.splice(1, 1, buildLiveObject("2", service));
       expect((await operation.run("destroy --yes")).code).to.equal(0);
     });
 
-    it("is that of the program's provider, if it has one", async () => {
+    it("is also detected in the cluster of an explicit provider", async () => {
       const provider = "urn:pulumi:dev::sample::pulumi:providers:kubernetes::mine";
-      const resources = [component, known("1", set, { provider: `${provider}::1` })];
+      const resources = [
+        component,
+        buildStateResource("1", statefulSet, { provider: `${provider}::1` }),
+      ];
       const kubeconfig = readFileSync(join(operation.folder, "kubeconfig"), "utf8");
       operation.writeKubeconfig("http://127.0.0.1:1", "other");
       const dev = { resources, providers: { mine: { kubeconfig } } };
       pulumi.backends["https://cloud"] = { dev };
-      expect((await operation.run("up --yes")).said).to.contain("another front-end one than");
+      expect((await operation.run("up --yes")).said).to.contain(
+        "Front-end one in this cluster is not",
+      );
     });
   });
 
-  it("is the address of the cluster, which the state then has, too", async () => {
+  it("updates the kubeconfig in the state if the cluster's address has changed", async () => {
     const kubeconfig = readFileSync(join(operation.folder, "kubeconfig"), "utf8");
     const named = kubeconfig.replace('"server":', '"tls-server-name":"one.example.net","server":');
-    const resources = [component, known("1", set)];
+    const resources = [component, buildStateResource("1", statefulSet)];
     const providers = { default_4: { kubeconfig: { plaintext: JSON.stringify(kubeconfig) } } };
     const config = { "kubernetes:kubeconfig": named };
     pulumi.backends["https://cloud"] = { dev: { resources, providers, config } };
-    cluster.objects.push(live("1", set));
-    expect((await operation.run("preview")).said).to.contain("`up` notes that first");
-    expect((await operation.run("up --yes")).said).to.contain("by its new address and certificate");
+    cluster.objects.push(buildLiveObject("1", statefulSet));
+    expect((await operation.run("preview")).said).to.contain("`preview` can't update the state");
+    expect((await operation.run("up --yes")).said).to.contain(
+      "Updated the cluster's address and certificate",
+    );
     const [provider] = objectsAt(pulumi.imported, "deployment", "resources");
     expect(textAt(provider, "inputs", "kubeconfig", "plaintext")).to.equal(JSON.stringify(named));
   });
 
-  it("is no other cluster where a kubeconfig is named by its path, from the program's folder", async () => {
+  it("accepts a kubeconfig path that is relative to the program's directory", async () => {
     const providers = { default_4: { kubeconfig: "kubeconfig" } };
     const config = { "kubernetes:kubeconfig": "../kubeconfig" };
-    const resources = [component, known("1", set)];
+    const resources = [component, buildStateResource("1", statefulSet)];
     pulumi.backends["https://cloud"] = { dev: { resources, providers, config } };
-    cluster.objects.push(live("1", set));
+    cluster.objects.push(buildLiveObject("1", statefulSet));
     expect((await operation.run("up --yes")).code).to.equal(0);
   });
 
-  describe("`destroy`", () => {
-    const claim = known("2", objectOf("PersistentVolumeClaim", "data-one-0"));
-    const namespace = known("5", objectOf("Namespace", "one"));
-    const wanting = (retain: boolean): RehearsedStack => ({
+  describe("destroy", () => {
+    const pvc = buildStateResource("2", objectOf("PersistentVolumeClaim", "data-one-0"));
+    const namespace = buildStateResource("5", objectOf("Namespace", "one"));
+    const buildDesiredState = (retain: boolean): RehearsedStack => ({
       ...stackOf(),
       frontEnds: { one: { storage: { retain } } },
     });
 
-    it("deletes no data that the program wants to keep since the last `up`", async () => {
-      deployed(claim);
-      const { code, text } = await operation.look(destroy, wanting(true), "--yes");
+    it("rejects deleting data whose retention was enabled after the last up", async () => {
+      createStack(pvc);
+      const { code, text } = await operation.look(destroy, buildDesiredState(true), "--yes");
       expect([code, pulumi.ran]).to.deep.equal([2, []]);
-      expect(text).to.contain(
-        "the last `up` was before that: data-one-0 would go. Run `up` first.",
-      );
-      expect((await operation.look(destroy, wanting(false), "--yes")).code).to.equal(0);
+      expect(text).to.contain("would delete data-one-0. Run `up` first.");
+      expect((await operation.look(destroy, buildDesiredState(false), "--yes")).code).to.equal(0);
       expect((await operation.look(destroy, new Error("no program"), "--yes")).code).to.equal(0);
     });
 
-    it("takes nothing for lost that the state of a real front-end only reads, or keeps", async () => {
+    it("accepts a real state whose volumes and namespace are retained or only read", async () => {
       const text = readFileSync(join(projectFolder, "tests", "recorded-state.json"), "utf8");
-      const recorded = objectsAt(JSON.parse(text) as JsonObject, "deployment", "resources");
+      const stateResources = objectsAt(JSON.parse(text) as JsonObject, "deployment", "resources");
       const pods = [objectOf("Pod", "others")];
       const api = { list: () => Promise.resolve(pods) };
-      const declared = () => Promise.resolve(undefined);
-      expect(await unwantedLoss(api, { recorded, declared })).to.equal(undefined);
+      const getDesiredState = () => Promise.resolve(undefined);
+      expect(
+        await unwantedLoss(api, { recorded: stateResources, declared: getDesiredState }),
+      ).to.equal(undefined);
     });
 
-    it("deletes no namespace in which others have begun to work", async () => {
-      deployed(claim, namespace);
+    it("rejects deleting a namespace that contains other workloads", async () => {
+      createStack(pvc, namespace);
       const own = objectOf("Pod", "one-0", {
         metadata: { labels: { "app.kubernetes.io/instance": "one" } },
       });
       cluster.objects.push(own, objectOf("PersistentVolumeClaim", "data-one-0"));
-      expect((await operation.look(destroy, wanting(false), "--yes")).code).to.equal(0);
-      // The second one is the volume of a front-end "one-two" whose pods are away.
+      expect((await operation.look(destroy, buildDesiredState(false), "--yes")).code).to.equal(0);
+      // The second PVC belongs to a front-end "one-two" that has no pods.
       for (const [kind, name] of [
         ["PersistentVolumeClaim", "wiki"],
         ["PersistentVolumeClaim", "data-one-two-0"],
@@ -139,22 +154,24 @@ describe("what moves on while nobody looks", () => {
       ] as const) {
         cluster.objects.push(objectOf(kind, name));
         for (const line of ["--yes", `--yes --target ${urn} --target-dependents`]) {
-          const { code, text } = await operation.look(destroy, wanting(false), line);
+          const { code, text } = await operation.look(destroy, buildDesiredState(false), line);
           expect(code).to.equal(2);
-          expect(text).to.contain(`${kind} ${name} of others`);
+          expect(text).to.contain(`other workloads (${kind} ${name})`);
         }
         cluster.objects.pop();
       }
-      expect((await operation.look(destroy, wanting(true), "--yes --target a")).code).to.equal(0);
+      expect(
+        (await operation.look(destroy, buildDesiredState(true), "--yes --target a")).code,
+      ).to.equal(0);
     });
   });
 
-  it("is the cluster since an `up` was killed, which is then read anew", async () => {
-    const pendingOf = (type: string): JsonObject => ({ type: "creating", resource: { type } });
-    const dev = { pending: [pendingOf("kubernetes:batch/v1:Job")] };
+  it("adds --refresh after an interrupted up, unless only a Job was pending", async () => {
+    const buildPending = (type: string): JsonObject => ({ type: "creating", resource: { type } });
+    const dev = { pending: [buildPending("kubernetes:batch/v1:Job")] };
     pulumi.backends["https://cloud"] = { dev };
     await operation.run("up --yes");
-    dev.pending.push(pendingOf("kubernetes:apps/v1:StatefulSet"));
+    dev.pending.push(buildPending("kubernetes:apps/v1:StatefulSet"));
     await operation.run("up --yes");
     await operation.run("preview --refresh=false");
     expect(pulumi.ran.filter((line) => line.startsWith("preview"))).to.deep.equal([
@@ -164,25 +181,25 @@ describe("what moves on while nobody looks", () => {
     ]);
   });
 
-  it("is a stack that a colleague has deployed since its plan was made", async () => {
-    const one = { urn: "a", id: "1", modified: "2026-12-01T10:00:00Z" };
-    const dev = { resources: [one] };
+  it("previews again if another user has deployed the stack since the preview", async () => {
+    const original = { urn: "a", id: "1", modified: "2026-12-01T10:00:00Z" };
+    const dev = { resources: [original] };
     pulumi.backends["https://cloud"] = { dev };
-    const place = { folder: operation.folder, env: operation.env };
-    const backend = new Backend(pulumi, "dev", place);
-    const subject = { backend, recorded: [one] };
-    expect(await deployedSince(subject)).to.equal(undefined);
-    const now = { ...one, modified: "2026-12-01T11:00:00Z" };
-    dev.resources.splice(0, 1, now);
-    expect((await deployedSince(subject))?.recorded).to.deep.equal([now]);
+    const execOptions = { folder: operation.folder, env: operation.env };
+    const backend = new Backend(pulumi, "dev", execOptions);
+    const upContext = { backend, recorded: [original] };
+    expect(await deployedSince(upContext)).to.equal(undefined);
+    const updated = { ...original, modified: "2026-12-01T11:00:00Z" };
+    dev.resources.splice(0, 1, updated);
+    expect((await deployedSince(upContext))?.recorded).to.deep.equal([updated]);
     const observe = pulumi.observe.bind(pulumi);
-    pulumi.observe = (...given) => {
+    pulumi.observe = (...args) => {
       Object.assign(pulumi, { observe });
-      dev.resources.splice(0, 1, one);
-      return observe(...given);
+      dev.resources.splice(0, 1, original);
+      return observe(...args);
     };
-    const { said } = await operation.run("up --yes");
-    expect(said).to.contain("Somebody has deployed this stack meanwhile. It is compared again.");
+    const { said: output } = await operation.run("up --yes");
+    expect(output).to.contain("The stack was updated by another process. Previewing again.");
     expect(pulumi.ran.map((line) => line.split(" ")[0])).to.deep.equal([
       "preview",
       "preview",
@@ -190,24 +207,24 @@ describe("what moves on while nobody looks", () => {
     ]);
   });
 
-  describe("the file of a new stack, while a preview goes on,", () => {
+  describe("the configuration file of a temporary stack", () => {
     const [run, observe] = [pulumi.run.bind(pulumi), pulumi.observe.bind(pulumi)];
     const text = "config:\n  sample:a: 1 # mine\n";
     const file = (): string => readFileSync(join(operation.folder, "Pulumi.new.yaml"), "utf8");
 
-    /** Previews the stack, and does something meanwhile. */
-    async function preview(meanwhile: () => void): Promise<void> {
+    /** Previews the stack, and calls `duringPreview` while Pulumi runs. */
+    async function preview(duringPreview: () => void): Promise<void> {
       pulumi.backends["https://cloud"] = {};
       operation.write("Pulumi.new.yaml", text);
-      pulumi.run = (words, place) => {
-        if (words.includes("--create")) {
+      pulumi.run = (args, execOptions) => {
+        if (args.includes("--create")) {
           operation.write("Pulumi.new.yaml", `${text}encryptionsalt: a\n`);
         }
-        return run(words, place);
+        return run(args, execOptions);
       };
-      pulumi.observe = (...given) => {
-        meanwhile();
-        return observe(...given);
+      pulumi.observe = (...args) => {
+        duringPreview();
+        return observe(...args);
       };
       try {
         expect((await operation.run("preview --stack new")).code).to.equal(0);
@@ -216,17 +233,17 @@ describe("what moves on while nobody looks", () => {
       }
     }
 
-    it("is as it was afterwards", async () => {
+    it("is restored after the preview", async () => {
       await preview(() => undefined);
       expect(file()).to.equal(text);
     });
 
-    it("keeps what somebody writes into it", async () => {
+    it("keeps edits that were made during the preview", async () => {
       await preview(() => operation.write("Pulumi.new.yaml", "config: {}\nencryptionsalt: a\n"));
       expect(file()).to.equal("config: {}\n");
     });
 
-    it("belongs to a colleague who deploys the stack", async () => {
+    it("is left alone if another user deploys the stack during the preview", async () => {
       await preview(() => {
         Object.assign(pulumi.backends["https://cloud"]?.["new"] ?? {}, { resources: [{}] });
       });

@@ -2,17 +2,22 @@ import { expect } from "chai";
 import { marked, settingPlaceholder } from "../../../../../cli/lib/evaluate/resources/secrets";
 import { providerOf } from "../../../../../cli/lib/pulumi/desiredState";
 
-describe("the cluster of a stack that Pulumi doesn't know yet", () => {
+describe("getDefaultProviderSettings", () => {
   for (const [title, defaultProvider, hasEnvironment, expected] of [
-    ["is that of its file", { context: "one" }, false, { context: "one" }],
-    ["may be a secret in the clear", { context: marked("one") }, false, { context: "one" }],
+    ["reads the stack configuration", { context: "one" }, false, { context: "one" }],
+    ["unwraps a plaintext secret", { context: marked("one") }, false, { context: "one" }],
     [
-      "isn't known if it is encrypted",
+      "reports an encrypted setting as encrypted",
       { kubeconfig: marked(settingPlaceholder("k")) },
       false,
       { isEncrypted: true },
     ],
-    ["isn't known if an environment may have it", { context: "one" }, true, { isEncrypted: true }],
+    [
+      "reports settings that an ESC environment may override as encrypted",
+      { context: "one" },
+      true,
+      { isEncrypted: true },
+    ],
   ] as const) {
     it(title, () => {
       expect(providerOf({ defaultProvider, hasEnvironment })).to.include(expected);

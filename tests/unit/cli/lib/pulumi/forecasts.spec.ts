@@ -3,8 +3,8 @@ import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { takeForecasts, writeForecasts } from "../../../../../cli/lib/pulumi/state/stackTags";
 import { PulumiStub } from "../../../../support/pulumiStub";
 
-describe("forecasts of outages", () => {
-  it("are for the next update alone", async () => {
+describe("takeForecasts", () => {
+  it("returns the stored downtimes, rounded, and only once", async () => {
     const pulumi = new PulumiStub();
     pulumi.backends["https://cloud"] = { live: {} };
     const backend = new Backend(pulumi, "live", { folder: "/", env: {} });

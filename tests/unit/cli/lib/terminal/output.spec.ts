@@ -6,8 +6,8 @@ import { expect } from "chai";
 import { inOneLine, shortened, visible } from "../../../../../cli/lib/terminal/output";
 import { projectFolder } from "../../../../support/projectFiles";
 
-describe("text from outside", () => {
-  it("does nothing to a terminal", () => {
+describe("sanitizing untrusted text", () => {
+  it("escapes control characters and strips colors", () => {
     expect(visible("a\u009B2Jb\u001B]0;x\u0007\u202Ec\rd\u2028")).to.equal(
       "a\\u009b2Jb\\u001b]0;x\\u0007\\u202ec\\u000dd\\u2028",
     );
@@ -16,12 +16,12 @@ describe("text from outside", () => {
     );
   });
 
-  it("stays what it is in JSON", () => {
+  it("preserves the meaning of JSON", () => {
     const value = { name: "\u009B\u202E\u001B[31m\n\\" };
     expect(JSON.parse(visible(JSON.stringify(value)))).to.deep.equal(value);
   });
 
-  it("keeps every letter of every language", () => {
+  it("preserves graphemes in all scripts, also when truncating", () => {
     const names = "Zürich e\u0301 名前 한국 👩‍💻 עברית\u200F نام\u200Cها 🏴󠁧󠁢󠁥󠁮󠁧󠁿";
     expect(visible(names)).to.equal(names);
     expect(shortened("e\u0301e\u0301👩‍💻👩‍💻", 3)).to.equal("e\u0301e\u0301…");
@@ -29,23 +29,23 @@ describe("text from outside", () => {
     expect(shortened("e\u0301e\u0301👩‍💻", 3)).to.equal("e\u0301e\u0301👩‍💻");
   });
 
-  it("is one line where it is a name", () => {
+  it("replaces line breaks with spaces", () => {
     expect(inOneLine("kvm1\r\nkvm2 (1): on\u2028\u0085x\n")).to.equal("kvm1 kvm2 (1): on x");
   });
 });
 
-describe("a command whose reader has gone", () => {
-  const run = (...words: string[]) =>
-    spawn(process.execPath, [join(projectFolder, "bin/cli/main.js"), ...words]);
+describe("exitOnOutputError", () => {
+  const run = (...args: string[]) =>
+    spawn(process.execPath, [join(projectFolder, "bin/cli/main.js"), ...args]);
 
-  it("ends like other programs, without a word", async () => {
+  it("exits silently with 141 if stdout is a broken pipe", async () => {
     const command = run("--help");
     command.stdout.destroy();
-    const [said] = await Promise.all([text(command.stderr), once(command, "close")]);
-    expect([said, command.exitCode]).to.deep.equal(["", 141]);
+    const [output] = await Promise.all([text(command.stderr), once(command, "close")]);
+    expect([output, command.exitCode]).to.deep.equal(["", 141]);
   });
 
-  it("does so for errors, too", async () => {
+  it("exits with 141 if stderr is a broken pipe", async () => {
     const command = run("unknown");
     command.stderr.destroy();
     expect(await once(command, "close")).to.deep.equal([141, null]);

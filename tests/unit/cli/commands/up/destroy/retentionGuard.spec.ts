@@ -5,31 +5,40 @@ import { componentType } from "../../../../../../components/util";
 import { objectOf } from "../../../../../support/declaredStack";
 import { urnOf } from "../../../../../support/engineEvents";
 
-const labelled = (instance: string): JsonObject => ({
+const buildMetadata = (instance: string): JsonObject => ({
   labels: { "app.kubernetes.io/instance": instance, "app.kubernetes.io/name": "opennebula" },
 });
 
-/** A front-end as a state has it. */
-function recordedAs(name: string): JsonObject[] {
-  const inputs = objectOf("StatefulSet", name, { metadata: labelled(name) });
+/** Returns the state resources of a front-end. */
+function buildStateResources(name: string): JsonObject[] {
+  const inputs = objectOf("StatefulSet", name, { metadata: buildMetadata(name) });
   const component = { type: componentType, urn: urnOf({ type: componentType, name }) };
   return [component, { type: "kubernetes:apps/v1:StatefulSet", inputs }];
 }
 
-describe("`destroy` of one of two front-ends", () => {
-  it("leaves a namespace in which the other one runs", async () => {
+describe("findUnintendedLoss", () => {
+  it("rejects deleting a namespace in which another front-end of the stack keeps running", async () => {
     const inputs = objectOf("Namespace", "one");
-    const going = [...recordedAs("one"), { type: "kubernetes:core/v1:Namespace", inputs }];
-    const recorded = [...going, ...recordedAs("two")];
+    const deleted = [
+      ...buildStateResources("one"),
+      { type: "kubernetes:core/v1:Namespace", inputs },
+    ];
+    const stateResources = [...deleted, ...buildStateResources("two")];
     const pods = ["one", "two"].map((name) =>
-      objectOf("Pod", `${name}-0`, { metadata: labelled(name) }),
+      objectOf("Pod", `${name}-0`, { metadata: buildMetadata(name) }),
     );
     const api = { list: () => Promise.resolve(pods) };
-    const declared = () => Promise.resolve(undefined);
-    const refusal = await unwantedLoss(api, { recorded, declared }, going);
-    expect(refusal ?? "")
+    const getDesiredState = () => Promise.resolve(undefined);
+    const rejection = await unwantedLoss(
+      api,
+      { recorded: stateResources, declared: getDesiredState },
+      deleted,
+    );
+    expect(rejection ?? "")
       .to.contain("Pod two-0")
       .and.not.to.contain("one-0");
-    expect(await unwantedLoss(api, { recorded, declared })).to.equal(undefined);
+    expect(
+      await unwantedLoss(api, { recorded: stateResources, declared: getDesiredState }),
+    ).to.equal(undefined);
   });
 });

@@ -7,39 +7,39 @@ import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 
 const labels = { "app.kubernetes.io/name": "opennebula", "app.kubernetes.io/instance": "one" };
-const set = { kind: "StatefulSet", metadata: { name: "one", namespace: "cloud", labels } };
+const statefulSet = { kind: "StatefulSet", metadata: { name: "one", namespace: "cloud", labels } };
 const hypervisorStates = [{ name: "kvm1" }, { name: "kvm2" }];
 const state: readonly JsonObject[] = [
   { type: componentType, outputs: { hypervisorStates } },
-  { inputs: set },
+  { inputs: statefulSet },
 ];
 
-/** What `destroy` says at its end if the front-end answers so; undefined if it doesn't. */
-async function left(answer: string | undefined, recorded = state): Promise<string> {
+/** Returns the instructions that `destroy` prints. An undefined `response` simulates an unreachable front-end. */
+async function scheduleStop(response: string | undefined, stateResources = state): Promise<string> {
   const exec = (): Promise<string> =>
-    answer === undefined ? Promise.reject(new Error("gone")) : Promise.resolve(answer);
-  return leaveHypervisors({ exec, list: () => Promise.resolve([]) }, recorded);
+    response === undefined ? Promise.reject(new Error("gone")) : Promise.resolve(response);
+  return leaveHypervisors({ exec, list: () => Promise.resolve([]) }, stateResources);
 }
 
-describe("OpenNebula's monitoring, when `destroy` deletes the front-end,", () => {
-  it("is ended by the front-end itself", async () => {
-    expect(await left("[]\n")).to.equal("");
-    expect(await left(undefined, [])).to.equal("");
+describe("stopping hypervisor monitoring on destroy", () => {
+  it("prints nothing if the front-end stops monitoring on all hosts", async () => {
+    expect(await scheduleStop("[]\n")).to.equal("");
+    expect(await scheduleStop(undefined, [])).to.equal("");
   });
 
-  it("is named where nobody can end it", async () => {
-    expect(await left('["kvm2"]\n')).to.match(
-      /may still run on kvm2\. .*pkill -f monitord-client`\.\n$/,
+  it("lists the hosts that need manual cleanup", async () => {
+    expect(await scheduleStop('["kvm2"]\n')).to.match(
+      /running on kvm2\. .*pkill -f monitord-client`/,
     );
-    for (const answer of [undefined, "", "no command"]) {
-      expect(await left(answer)).to.contain("may still run on kvm1 and kvm2.");
+    for (const response of [undefined, "", "no command"]) {
+      expect(await scheduleStop(response)).to.contain("running on kvm1 and kvm2.");
     }
   });
 
-  it("goes on after all if `destroy` was stopped", async () => {
+  it("cancels the scheduled stop if destroy fails", async () => {
     const calls: string[] = [];
-    const exec = (_pod: unknown, container: string, words: readonly string[]): Promise<string> => {
-      calls.push([container, ...words].join(" "));
+    const exec = (_pod: unknown, container: string, argv: readonly string[]): Promise<string> => {
+      calls.push([container, ...argv].join(" "));
       return Promise.resolve("");
     };
     const api = { exec, list: () => Promise.resolve([]) };

@@ -3,14 +3,17 @@ import { affectedBy } from "../../../../../../cli/commands/up/destroy/targets";
 import { type JsonObject, textAt } from "../../../../../../cli/lib/util/json";
 
 const stack = "urn:pulumi:dev::sample::";
-const one = (name: string, more: JsonObject = {}): JsonObject => ({ urn: stack + name, ...more });
+const buildResource = (name: string, extra: JsonObject = {}): JsonObject => ({
+  urn: stack + name,
+  ...extra,
+});
 
-describe("what `destroy` deletes", () => {
+describe("listDestroyTargets", () => {
   const resources = [
-    one("a:b:C::one"),
-    one("a:b:C$k:v1:Claim::data", { parent: `${stack}a:b:C::one`, protect: true }),
-    one("k:v1:Service::web", { dependencies: [`${stack}a:b:C$k:v1:Claim::data`] }),
-    one("k:v1:Service::other"),
+    buildResource("a:b:C::one"),
+    buildResource("a:b:C$k:v1:Claim::data", { parent: `${stack}a:b:C::one`, protect: true }),
+    buildResource("k:v1:Service::web", { dependencies: [`${stack}a:b:C$k:v1:Claim::data`] }),
+    buildResource("k:v1:Service::other"),
   ];
   for (const [options, names] of [
     [[], ["one", "data", "web", "other"]],
@@ -25,13 +28,13 @@ describe("what `destroy` deletes", () => {
       ["--exclude", "**::other"],
       ["one", "data", "web"],
     ],
-    // What stays keeps what it needs: a claim its namespace.
+    // An excluded resource keeps its dependencies, as a PVC keeps its namespace.
     [["--exclude", "**::web"], ["other"]],
     [["--exclude-protected"], ["web", "other"]],
     [["--target", "urn:none"], []],
   ] as const) {
-    it(`is ${names.join(", ") || "nothing"} with "${options.join(" ")}"`, () => {
-      const found = affectedBy({ options }, resources).map((each) => textAt(each, "urn"));
+    it(`returns ${names.join(", ") || "nothing"} for "${options.join(" ")}"`, () => {
+      const found = affectedBy({ options }, resources).map((resource) => textAt(resource, "urn"));
       expect(found.map((urn) => urn?.split("::").at(-1))).to.deep.equal(names);
     });
   }

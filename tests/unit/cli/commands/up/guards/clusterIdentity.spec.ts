@@ -16,7 +16,7 @@ const resources: JsonObject[] = [
   })),
 ];
 
-describe("a cluster that has nothing of the stack", () => {
+describe("cluster identity guard", () => {
   const { operation, cluster } = operationOnCluster();
   const { pulumi } = operation;
 
@@ -27,35 +27,37 @@ describe("a cluster that has nothing of the stack", () => {
   });
   afterEach(() => Reflect.deleteProperty(pulumi.tags, tag));
 
-  it("gets no second cloud, and ends no first one, where the stack is deployed to another", async () => {
+  it("rejects up, preview and destroy if the stack is deployed to another cluster", async () => {
     pulumi.tags[tag] = "there https://there:6443";
     for (const line of ["up --yes", "up --yes --refresh", "preview", "destroy --yes"]) {
-      const { said } = await operation.run(line);
-      expect(said, line).to.contain("is deployed to another cluster, https://there:6443, and");
+      const { said: output } = await operation.run(line);
+      expect(output, line).to.contain("is deployed to another cluster, https://there:6443, and");
     }
     expect(pulumi.ran).to.deep.equal([]);
-    expect((await operation.run("refresh")).said).to.contain("Go on only if that cluster is gone");
+    expect((await operation.run("refresh")).said).to.contain(
+      "Continue only if that cluster is permanently lost",
+    );
     expect((await operation.run("up --yes --refresh --new-cloud")).code).to.equal(0);
     expect(pulumi.tags[tag]).to.equal(`here ${cluster.address}`);
-    // Somebody has deleted everything there.
+    // The stack now belongs to this cluster, even though its objects are missing.
     expect((await operation.run("destroy --yes")).said).not.to.contain("Warning");
   });
 
-  it("leaves the stack selected, on which its advice then works", async () => {
+  it("selects the stack after a rejection, so that the suggested commands apply to it", async () => {
     pulumi.tags[tag] = "there https://there:6443";
     pulumi.selected = "live";
     const ask = pulumi.ask.bind(pulumi);
-    const asked: string[] = [];
-    pulumi.ask = (words, ...rest) => {
-      asked.push(words.join(" "));
-      return ask(words, ...rest);
+    const queries: string[] = [];
+    pulumi.ask = (args, ...rest) => {
+      queries.push(args.join(" "));
+      return ask(args, ...rest);
     };
     await operation.run("up --yes --stack dev");
     Object.assign(pulumi, { ask, selected: undefined });
-    expect(asked.at(-1)).to.equal("stack select --stack dev");
+    expect(queries.at(-1)).to.equal("stack select --stack dev");
   });
 
-  it("is named where nobody knows to which one the stack was deployed", async () => {
+  it("only warns if the stack's cluster was never recorded", async () => {
     expect((await operation.run("destroy --yes")).said).to.contain("If its front-end runs in an");
     cluster.objects.push({
       ...service,

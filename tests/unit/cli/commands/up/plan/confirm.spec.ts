@@ -2,19 +2,19 @@ import { Readable } from "node:stream";
 import { expect } from "chai";
 import { questionOf, typed, valuesIn } from "../../../../../../cli/commands/up/plan/confirm";
 
-describe("the question before an update", () => {
-  const plain = "Do this? (Y/n, f shows the fields) ";
+describe("buildConfirmation", () => {
+  const plain = "Proceed? (Y/n, f shows the fields) ";
   for (const [title, plan, text] of [
-    ["is short where nothing is lost", { isGrave: false, deleted: [] }, plain],
+    ["defaults to yes if nothing is deleted", { isGrave: false, deleted: [] }, plain],
     [
-      "names what is deleted, and takes Enter for no",
+      "lists deletions and defaults to no",
       { isGrave: false, deleted: ["Service one", "ConfigMap two"] },
-      "This deletes Service one and ConfigMap two.\nDo this? (y/N, f shows the fields) ",
+      "This deletes Service one and ConfigMap two.\nProceed? (y/N, f shows the fields) ",
     ],
     [
-      'points to lines with "!", and takes Enter for no',
+      "points to destructive items and defaults to no",
       { isGrave: true, deleted: [] },
-      'Read the lines with "!" first. Do this? (y/N, f shows the fields) ',
+      'Review the lines marked "!" first. Proceed? (y/N, f shows the fields) ',
     ],
   ] as const) {
     it(title, () => {
@@ -25,18 +25,18 @@ describe("the question before an update", () => {
   }
 });
 
-describe("the secrets that were encrypted with a lost passphrase", () => {
+describe("secret input", () => {
   const key =
     "-----BEGIN OPENSSH PRIVATE KEY-----\nb3Blbn\nNzaC1r\n-----END OPENSSH PRIVATE KEY-----";
   const kubeconfig = "apiVersion: v1\nclusters: []\n";
 
-  it("are taken whole where they have several lines", async () => {
+  it("reads multi-line keys and kubeconfigs from a pipe as one value each", async () => {
     const input = Readable.from([`word\n${key}\n${kubeconfig}\nlast\nmore\n`]);
     expect(await valuesIn(input, 4)).to.deep.equal(["word", key, kubeconfig, "last"]);
     expect(await valuesIn(Readable.from(["a\napiVersion: v1"]), 2)).to.have.length(2);
   });
 
-  it("are so in a terminal, too, where the rest of a key would go to the shell", async () => {
+  it("reads a pasted multi-line value from a terminal completely, so that none of it reaches the shell", async () => {
     for (const text of ["word", key, kubeconfig]) {
       const pasted = `${text}\n`.replaceAll("\n", "\r");
       expect(await typed(Readable.from([pasted.slice(0, 9), pasted.slice(9)]))).to.equal(text);

@@ -5,12 +5,12 @@ import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf } from "../../../../../support/declaredStack";
 
-describe("an object that the provider would write again", () => {
+describe("areStepsNoOps", () => {
   const cluster = clusterForEach();
-  const serviceOf = (port: number, more: JsonObject = {}): JsonObject =>
-    objectOf("Service", "one-headless", { spec: { ports: [{ port, ...more }] } });
+  const buildService = (port: number, extra: JsonObject = {}): JsonObject =>
+    objectOf("Service", "one-headless", { spec: { ports: [{ port, ...extra }] } });
 
-  const stepOf = (before: JsonObject, after: JsonObject): StepEventMetadata => {
+  const buildStep = (before: JsonObject, after: JsonObject): StepEventMetadata => {
     const type = "kubernetes:core/v1:Service";
     const rest = { type, urn: "", id: "", parent: "", provider: "", outputs: {} };
     return {
@@ -23,21 +23,21 @@ describe("an object that the provider would write again", () => {
     };
   };
 
-  const found = async (live: JsonObject, ...steps: StepEventMetadata[]): Promise<boolean> => {
+  const isNoOp = async (live: JsonObject, ...steps: StepEventMetadata[]): Promise<boolean> => {
     cluster.objects.splice(0, cluster.objects.length, live);
     return isThereAlready(await cluster.api(), steps);
   };
 
-  it("is no change if the cluster has all that is declared", async () => {
-    const same = stepOf(serviceOf(31124), serviceOf(31124));
-    expect(await found(serviceOf(31124, { protocol: "TCP" }), same)).to.equal(true);
-    expect(await found(serviceOf(4124), same)).to.equal(false);
+  it("returns true only if the live object has all desired fields", async () => {
+    const same = buildStep(buildService(31124), buildService(31124));
+    expect(await isNoOp(buildService(31124, { protocol: "TCP" }), same)).to.equal(true);
+    expect(await isNoOp(buildService(4124), same)).to.equal(false);
   });
 
-  it("counts beside another change", async () => {
-    const same = stepOf(serviceOf(31124), serviceOf(31124));
-    const other = stepOf(serviceOf(4124), serviceOf(31124));
-    expect(await found(serviceOf(31124), same, other)).to.equal(false);
-    expect(await found(serviceOf(31124))).to.equal(false);
+  it("returns false if another step is a real change, or if there are no steps", async () => {
+    const same = buildStep(buildService(31124), buildService(31124));
+    const other = buildStep(buildService(4124), buildService(31124));
+    expect(await isNoOp(buildService(31124), same, other)).to.equal(false);
+    expect(await isNoOp(buildService(31124))).to.equal(false);
   });
 });

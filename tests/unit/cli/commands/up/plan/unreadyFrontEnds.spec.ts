@@ -3,31 +3,34 @@ import { standstills } from "../../../../../../cli/commands/up/plan/unreadyFront
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
 
-describe("a front-end before an update", () => {
-  const recorded = [{ inputs: frontEndOf() }];
-  const podWith = (status: JsonObject) =>
+describe("describeUnreadyFrontEnds", () => {
+  const stateResources = [{ inputs: frontEndOf() }];
+  const buildPod = (status: JsonObject) =>
     objectOf("Pod", "one-0", {
       metadata: { labels: { "app.kubernetes.io/instance": "one" } },
       status,
     });
-  const said = (pods: ReturnType<typeof podWith>[], set?: JsonObject) =>
-    standstills({ list: () => Promise.resolve(pods), find: () => Promise.resolve(set) }, recorded);
+  const getMessages = (pods: ReturnType<typeof buildPod>[], statefulSet?: JsonObject) =>
+    standstills(
+      { list: () => Promise.resolve(pods), find: () => Promise.resolve(statefulSet) },
+      stateResources,
+    );
 
-  it("is named with the reason if it doesn't answer", async () => {
+  it("reports a front-end that isn't ready, with the reason", async () => {
     const state = { terminated: { exitCode: 1, message: "the disk is full" } };
     const initContainerStatuses = [{ name: "prepare", ready: false, state }];
-    const [text = ""] = await said([podWith({ initContainerStatuses })]);
-    expect(text).to.match(/^Front-end one doesn't answer now: prepare\b.*the disk is full/);
+    const [text = ""] = await getMessages([buildPod({ initContainerStatuses })]);
+    expect(text).to.match(/^Front-end one is not ready: prepare\b.*the disk is full/);
   });
 
-  it("is named if only the state has it", async () => {
-    const [text] = await said([]);
-    expect(text).to.contain("no longer in the cluster. `up --refresh` makes it again.");
+  it("reports a front-end that exists only in the state", async () => {
+    const [text] = await getMessages([]);
+    expect(text).to.contain("not in the cluster. Run `up --refresh`");
   });
 
-  it("isn't named if it answers, or if it has no pods", async () => {
-    expect(await said([], frontEndOf())).to.deep.equal([]);
+  it("ignores a front-end that is ready or has no pods", async () => {
+    expect(await getMessages([], frontEndOf())).to.deep.equal([]);
     const conditions = [{ type: "Ready", status: "True" }];
-    expect(await said([podWith({ conditions })])).to.deep.equal([]);
+    expect(await getMessages([buildPod({ conditions })])).to.deep.equal([]);
   });
 });

@@ -2,10 +2,10 @@ import { expect } from "chai";
 import { endIfStuck } from "../../../../../../cli/commands/up/progress/abortPreflightJob";
 import { clusterForEach } from "../../../../../support/apiStub";
 
-describe("the Job of a test whose pod can't start", () => {
+describe("abortIfStuck", () => {
   const cluster = clusterForEach();
   const job = { urn: "", parent: "", name: "one-trial-1", namespace: "one" };
-  const ended = async (message: string, component = "trial"): Promise<boolean> => {
+  const isAborted = async (message: string, component = "trial"): Promise<boolean> => {
     cluster.bodies.length = 0;
     const labels = { "app.kubernetes.io/component": component };
     const status = { containerStatuses: [{ state: { waiting: { message } } }] };
@@ -14,10 +14,10 @@ describe("the Job of a test whose pod can't start", () => {
     return cluster.bodies.some((body) => body.includes('"activeDeadlineSeconds":1'));
   };
 
-  it("is ended at once, unless the reason may pass", async () => {
-    expect(await ended('failed to pull image "a": not found')).to.equal(true);
-    expect(await ended('failed to pull image "a": i/o timeout')).to.equal(false);
-    expect(await ended("")).to.equal(false);
-    expect(await ended("not found", "start")).to.equal(false);
+  it("aborts the preflight Job only if its pod fails permanently", async () => {
+    expect(await isAborted('failed to pull image "a": not found')).to.equal(true);
+    expect(await isAborted('failed to pull image "a": i/o timeout')).to.equal(false);
+    expect(await isAborted("")).to.equal(false);
+    expect(await isAborted("not found", "start")).to.equal(false);
   });
 });

@@ -5,8 +5,8 @@ const urn =
   "urn:pulumi:dev::sample::opennebula-kubernetes:index:OpenNebula$kubernetes:batch/v1:Job::one-start";
 const failed = `resource "${urn}" was successfully created, but the Kubernetes API server reported that it failed to fully initialize or become live: `;
 
-describe("what the provider says while it waits", () => {
-  for (const [severity, message, note] of [
+describe("simplifyStatus", () => {
+  for (const [severity, message, expected] of [
     ["debug", "SuccessfulCreate: Created pod: one-start-x\n", ""],
     ["info", 'Waiting for Job "one/one-start" to succeed (Active: 1 | Succeeded: 0)\n', ""],
     ["info", "Found {.metadata.uid}\n", ""],
@@ -16,13 +16,13 @@ describe("what the provider says while it waits", () => {
       "start: the disk is full",
     ],
   ] as const) {
-    it(`is "${note}" of ${message.trim()}`, () => {
-      expect(readableNote(severity, message)).to.equal(note);
+    it(`returns "${expected}" for ${message.trim()}`, () => {
+      expect(readableNote(severity, message)).to.equal(expected);
     });
   }
 });
 
-describe("the reason of a failure", () => {
+describe("simplifyError", () => {
   for (const [title, text, reason] of [
     [
       "a Job that has failed",
@@ -33,35 +33,35 @@ describe("the reason of a failure", () => {
       "start: one-0 doesn't start: the disk is full",
     ],
     [
-      "an image that isn't there",
+      "a missing image",
       'before hook "one-needs-its-test-pod" failed: image.reference: "reg/one:x" can\'t run in this cluster: rpc error: code = NotFound desc = ' +
         'failed to pull and unpack image "reg/one:x": failed to resolve reference "reg/one:x": reg/one:x: not found. Nothing that runs was stopped.',
       'image.reference: "reg/one:x" can\'t run in this cluster: reg/one:x: not found. Nothing that runs was stopped.',
     ],
     [
-      "a webhook that refuses",
+      "an admission webhook's rejection",
       `resource "${urn}" was not successfully created by the Kubernetes API server: admission webhook "team.example.net" denied the request: no owner`,
       'admission webhook "team.example.net" denied the request: no owner',
     ],
     [
-      "nothing but the end of the time",
+      "a timeout without further details",
       `2 errors occurred:\n\t* the Kubernetes API server reported that "one/one" failed to fully initialize or become live: 'one' timed out waiting to be Ready\n` +
         "\t* [Pod one/one-0]: containers with unready status: [oned]\n",
       "'one' timed out waiting to be Ready",
     ],
-    ["words of a program", "hostname is wrong:\n  * one\n", "hostname is wrong:\n  * one"],
+    ["an error of the program", "hostname is wrong:\n  * one\n", "hostname is wrong:\n  * one"],
   ] as const) {
-    it(`is short for ${title}`, () => {
+    it(`extracts the reason from ${title}`, () => {
       expect(readableReason(text)).to.equal(reason);
     });
   }
 
-  it("never advises to forget a cloud whose cluster can't be reached", () => {
-    const said =
+  it("replaces the suggestion to delete unreachable resources from the state", () => {
+    const output =
       "failed to read resource state due to unreachable cluster. If the cluster was deleted, you can remove this resource " +
       'from Pulumi state by rerunning the operation with the PULUMI_K8S_DELETE_UNREACHABLE environment variable set to "true"';
-    expect(readableReason(said)).to.match(
-      /^the cluster can't be reached; log in, .* stays as it is\.$/,
+    expect(readableReason(output)).to.match(
+      /^the cluster is unreachable\. .* The state is unchanged\.$/,
     );
   });
 });

@@ -9,18 +9,18 @@ import { waitForOutcome } from "../../../../../../components/preflight/podResult
 const condition = waitForOutcome["pulumi.com/waitFor"].replace("jsonpath=", "");
 const pod = " +  kubernetes:core/v1:Pod one-trial creating (1s)";
 
-describe("rows of `up` without a terminal", () => {
-  for (const [title, row, shown] of [
-    ["awaited", `${condition} selected nothing`, "Waiting until the pod has ended"],
-    ["there", `Found ${condition}`, "The pod has ended"],
-    ["short", "Found {.metadata.uid}", "Found {.metadata.uid}"],
+describe("simplifyRow", () => {
+  for (const [title, row, expected] of [
+    ["a pending", `${condition} selected nothing`, "Waiting for the pod to finish"],
+    ["a fulfilled", `Found ${condition}`, "The pod has finished"],
+    ["an already short", "Found {.metadata.uid}", "Found {.metadata.uid}"],
   ] as const) {
-    it(`are short where a condition is ${title}`, () => {
-      expect(readableRow(`${pod} ${row}`)).to.equal(`${pod} ${shown}`);
+    it(`keeps the line short for ${title} wait condition`, () => {
+      expect(readableRow(`${pod} ${row}`)).to.equal(`${pod} ${expected}`);
     });
   }
 
-  it("are whole where Pulumi is to say more", () => {
+  it("is disabled by --debug and --verbose", () => {
     for (const option of ["--debug", "-d", "-v=3", "-v3", "--verbose=9"]) {
       expect(rowsFor(["up", option]), option).to.equal(undefined);
     }
@@ -28,23 +28,23 @@ describe("rows of `up` without a terminal", () => {
   });
 });
 
-describe("what a Job says beside Pulumi's rows", () => {
-  it("is in the title of the terminal as well, which gets its former one back", () => {
+describe("NativeProgress", () => {
+  it("shows Job logs in the window title, and restores the title afterwards", () => {
     let written = "";
-    const rows = new Rows({ isTTY: true, write: (text) => Boolean((written += String(text))) });
+    const progress = new Rows({ isTTY: true, write: (text) => Boolean((written += String(text))) });
     const job = {
       urn: "urn::dev::Job::one-hypervisors",
       parent: "urn:one",
       name: "a",
       namespace: "b",
     };
-    rows.tell(job, "preparing kvm1");
-    rows.tell(job, "preparing kvm2");
+    progress.tell(job, "preparing kvm1");
+    progress.tell(job, "preparing kvm2");
     const [first = "", second = ""] = ["kvm1", "kvm2"].map(
       (host) => `\u001B]2;one-hypervisors: preparing ${host}\u0007`,
     );
     expect(written).to.equal(`\u001B[22;2t${first}${second}`);
-    rows.end();
+    progress.end();
     expect(written.endsWith("\u001B[23;2t")).to.equal(true);
   });
 });

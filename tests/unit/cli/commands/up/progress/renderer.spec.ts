@@ -14,22 +14,22 @@ const secret = (name: string, op: Told["op"] = "create"): Told => {
   return { op, type: "kubernetes:core/v1:Secret", name };
 };
 
-describe("an update while it works", () => {
+describe("ProgressRenderer", () => {
   let time = 0;
-  let said: string[];
+  let output: string[];
   let written: string;
   let window: Terminal & { columns: number };
 
-  function viewOn(isTTY: boolean, columns = 80): View {
-    [time, said, written] = [0, [], ""];
+  function createRenderer(isTTY: boolean, columns = 80): View {
+    [time, output, written] = [0, [], ""];
     const write = (text: string | Uint8Array): boolean => Boolean((written += String(text)));
-    const say = (text: string): void => void said.push(text);
+    const log = (text: string): void => void output.push(text);
     window = { isTTY, write, columns };
-    return new View(say, "Works", new Set(), window, () => time);
+    return new View(log, "Updating", new Set(), window, () => time);
   }
 
-  /** What a terminal shows in the end. */
-  function screen(): string[] {
+  /** Replays the escape sequences, and returns the lines that remain visible. */
+  function getScreen(): string[] {
     const rows: string[] = [];
     for (const part of written.split(/(?<=\n|\[J)/)) {
       const [, up] = /\[(\d+)A.\[J$/.exec(part) ?? [];
@@ -39,22 +39,22 @@ describe("an update while it works", () => {
     return rows.filter((row) => row !== "");
   }
 
-  it("writes a line into a log for each thing that took long, and one for all that are alike", () => {
-    const view = viewOn(false);
-    for (const one of [secret("a"), secret("b"), secret("c", "same"), job, pods]) {
-      view.hear(begins(one));
+  it("logs each slow step on its own line, and batches fast steps", () => {
+    const renderer = createRenderer(false);
+    for (const step of [secret("a"), secret("b"), secret("c", "same"), job, pods]) {
+      renderer.hear(begins(step));
     }
     time = 2000;
-    for (const one of [secret("a"), secret("b"), secret("c", "same")]) view.hear(ends(one));
-    view.look();
-    for (const one of [secret("d"), role]) [begins(one), ends(one)].forEach(view.hear);
-    view.look();
+    for (const step of [secret("a"), secret("b"), secret("c", "same")]) renderer.hear(ends(step));
+    renderer.look();
+    for (const step of [secret("d"), role]) [begins(step), ends(step)].forEach(renderer.hear);
+    renderer.look();
     time = 18_000;
-    view.hear(ends(pods));
-    view.look();
-    view.hear(fails(job));
-    view.close();
-    expect(said).to.deep.equal([
+    renderer.hear(ends(pods));
+    renderer.look();
+    renderer.hear(fails(job));
+    renderer.close();
+    expect(output).to.deep.equal([
       "  created Secret a, b and d; Role r",
       "  updated StatefulSet one, 18 s",
       "  failed: Job one-start, 18 s",
@@ -62,113 +62,113 @@ describe("an update while it works", () => {
     expect(written).to.equal("");
   });
 
-  it("names no namespace twice, and the patches of other people", () => {
-    const view = viewOn(false);
+  it("hides the component's own Patch resources, but shows the user's", () => {
+    const renderer = createRenderer(false);
     const patch = { op: "create", type: "kubernetes:core/v1:NamespacePatch" } as const;
     const own = { ...patch, name: "one-namespace-exists", frontEnd: "one" };
     const other = { ...patch, name: "team" };
-    [begins(own), begins(other), ends(own), ends(other)].forEach(view.hear);
-    view.close();
-    expect(said).to.deep.equal(["  created Namespace team"]);
+    [begins(own), begins(other), ends(own), ends(other)].forEach(renderer.hear);
+    renderer.close();
+    expect(output).to.deep.equal(["  created Namespace team"]);
   });
 
-  it("says in a log each minute what it waits for, and what that says of itself", () => {
-    const view = viewOn(false);
-    view.hear(begins(job));
+  it("logs a heartbeat with the latest status every minute", () => {
+    const renderer = createRenderer(false);
+    renderer.hear(begins(job));
     for (time = 0; time <= 150_000; time += 1000) {
       if (time === 90_000) {
-        view.hear(says("info", "preparing kvm1", { urn: urnOf(job), ephemeral: true }));
+        renderer.hear(says("info", "preparing kvm1", { urn: urnOf(job), ephemeral: true }));
       }
-      view.look();
+      renderer.look();
     }
-    expect(said).to.deep.equal([
-      "  waits for Job one-start, 1 min",
-      "  waits for Job one-start, 2 min: preparing kvm1",
+    expect(output).to.deep.equal([
+      "  waiting for Job one-start, 1 min",
+      "  waiting for Job one-start, 2 min: preparing kvm1",
     ]);
   });
 
-  it("moves a few lines on a terminal, which are gone at the end", () => {
-    const view = viewOn(true, 34);
-    view.hear(begins(job));
-    view.hear(begins(pods));
+  it("redraws a live display on a terminal, and erases it at the end", () => {
+    const renderer = createRenderer(true, 34);
+    renderer.hear(begins(job));
+    renderer.hear(begins(pods));
     time = 61_000;
-    view.look();
-    expect(screen()).to.deep.equal([
-      "Works: 1 min 1 s",
+    renderer.look();
+    expect(getScreen()).to.deep.equal([
+      "Updating: 1 min 1 s",
       "  Job one-start, 1 min 1 s",
       "  StatefulSet one, 1 min 1 s",
     ]);
-    view.hear(ends(pods));
-    view.hear(says("info", "waiting for\nkvm1 and kvm2", { urn: urnOf(job), ephemeral: true }));
-    view.look();
-    expect(screen()).to.deep.equal([
-      "Works: 1 min 1 s, 1 done",
+    renderer.hear(ends(pods));
+    renderer.hear(says("info", "waiting for\nkvm1 and kvm2", { urn: urnOf(job), ephemeral: true }));
+    renderer.look();
+    expect(getScreen()).to.deep.equal([
+      "Updating: 1 min 1 s, 1 done",
       "  Job one-start, 1 min 1 s: wait…",
     ]);
-    view.close();
-    expect([screen(), said]).to.deep.equal([[], []]);
+    renderer.close();
+    expect([getScreen(), output]).to.deep.equal([[], []]);
   });
 
-  it("takes its lines away also from a window that has become narrower", () => {
-    const view = viewOn(true, 30);
-    view.hear(begins({ ...pods, name: "a-long-name" }));
-    view.look();
+  it("erases wrapped lines after the window has become narrower", () => {
+    const renderer = createRenderer(true, 30);
+    renderer.hear(begins({ ...pods, name: "a-long-name" }));
+    renderer.look();
     window.columns = 20;
-    view.close();
-    // "  StatefulSet a-long-name, 0…" fills two rows now.
+    renderer.close();
+    // "  StatefulSet a-long-name, 0…" now takes two rows.
     expect(written).to.match(/\r.\[3A.\[J$/);
   });
 
-  it("takes them away on a terminal that doesn't know its width", () => {
-    const view = viewOn(true, 0);
-    view.hear(begins(pods));
-    view.look();
-    view.close();
+  it("erases the live display on a terminal that reports no width", () => {
+    const renderer = createRenderer(true, 0);
+    renderer.hear(begins(pods));
+    renderer.look();
+    renderer.close();
     expect(written)
       .to.contain("StatefulSet one")
       .and.match(/\r.\[2A.\[J$/);
   });
 
-  it("gives the time of a replacement to its last step, which is no change of its own", () => {
-    const view = viewOn(false);
-    const former: Told = { ...pods, op: "delete-replaced" };
-    view.hear(begins(former));
+  it("shows the deletion of a replaced resource while it runs, but doesn't log it as a change", () => {
+    const renderer = createRenderer(false);
+    const old: Told = { ...pods, op: "delete-replaced" };
+    renderer.hear(begins(old));
     time = 60_000;
-    view.look();
-    view.hear(ends(former));
-    view.close();
-    expect(said).to.deep.equal(["  waits for former StatefulSet one, 1 min"]);
+    renderer.look();
+    renderer.hear(ends(old));
+    renderer.close();
+    expect(output).to.deep.equal(["  waiting for old StatefulSet one, 1 min"]);
   });
 
-  it("begins to wait anew for what is deleted at the end of a replacement", () => {
-    const view = viewOn(false);
-    view.hear(begins(job));
-    for (time = 0; time <= 70_000; time += 1000) view.look();
-    view.hear(ends(job));
-    view.hear(begins({ ...job, op: "delete-replaced" }));
-    view.look();
-    view.close();
-    expect(said).to.deep.equal([
-      "  waits for Job one-start, 1 min",
+  it("restarts the heartbeat interval for the last step of a replacement", () => {
+    const renderer = createRenderer(false);
+    renderer.hear(begins(job));
+    for (time = 0; time <= 70_000; time += 1000) renderer.look();
+    renderer.hear(ends(job));
+    renderer.hear(begins({ ...job, op: "delete-replaced" }));
+    renderer.look();
+    renderer.close();
+    expect(output).to.deep.equal([
+      "  waiting for Job one-start, 1 min",
       "  replaced Job one-start, 1 min 11 s",
     ]);
   });
 });
 
-describe("what an update has to say", () => {
-  const told = (...events: Parameters<View["hear"]>[0][]): string[] => {
-    const said: string[] = [];
+describe("DiagnosticPrinter", () => {
+  const getDiagnostics = (...events: Parameters<View["hear"]>[0][]): string[] => {
+    const output: string[] = [];
     const terminal = { isTTY: false, write: () => true };
-    const view = new View((text) => void said.push(text), "Works", new Set(), terminal);
-    events.forEach(view.hear);
-    return said;
+    const renderer = new View((text) => void output.push(text), "Updating", new Set(), terminal);
+    events.forEach(renderer.hear);
+    return output;
   };
 
-  it("is said once, with its resource, without colours and without what nobody needs", () => {
+  it("prints each diagnostic once with its resource, without colors or noise", () => {
     const urn = urnOf(pods);
     const warning = says("warning", "<{%fg 1%}>slow<{%reset%}>\n", { urn });
     expect(
-      told(
+      getDiagnostics(
         warning,
         warning,
         says("error", "update failed"),
@@ -179,13 +179,13 @@ describe("what an update has to say", () => {
     ).to.deep.equal(["Warning: StatefulSet one: slow"]);
   });
 
-  it("has what to do about a provider that is too old", () => {
+  it("adds the remedy to the warning about an outdated provider", () => {
     const text =
       "resource plugin kubernetes is expected to have version >=4.34.2, but has 4.25.0; the wrong version may be on your path";
-    const [said = ""] = told(says("warning", text));
-    expect(said).to.contain(
-      "Pulumi's provider kubernetes is version 4.25.0, and the program needs 4.34.2",
+    const [output = ""] = getDiagnostics(says("warning", text));
+    expect(output).to.contain(
+      "provider kubernetes is version 4.25.0, but the program requires 4.34.2",
     );
-    expect(said).to.contain("Run pulumi plugin install resource kubernetes 4.34.2");
+    expect(output).to.contain("Run pulumi plugin install resource kubernetes 4.34.2");
   });
 });

@@ -5,22 +5,23 @@ import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { scoreLines, scoreOf } from "../../../../../../cli/commands/up/report/planAccuracy";
 import { absenceLines, plainRestarts } from "../../../../../../cli/commands/up/report/summary";
 import type { Absence } from "../../../../../../cli/lib/frontend/downtimeMonitor";
+import { sentence } from "../../../../../../cli/lib/plan/planItem";
 import { componentType } from "../../../../../../components/util";
 import { begins } from "../../../../../support/engineEvents";
 import { made } from "../../../../../support/made";
 
-const front = { type: componentType, name: "one" };
+const component = { type: componentType, name: "one" };
 const pods = { type: "kubernetes:apps/v1:StatefulSet", name: "one", frontEnd: "one" };
 const zones = ["UTC", "CET"] as const;
 
-function told(events: readonly EngineEvent[]): Told {
-  const heard = new Told();
-  events.forEach(heard.hear);
-  return heard;
+function collectEvents(events: readonly EngineEvent[]): Told {
+  const collector = new Told();
+  events.forEach(collector.hear);
+  return collector;
 }
 
-/** What the engine does where the time zone changes. */
-function changeOf(op: OpType, planning = false): Told {
+/** Returns the engine events of a time zone change. */
+function buildTimeZoneChange(op: OpType, planning = false): Told {
   const [before, after] = zones.map((value) => {
     const env = [{ name: "TZ", value }];
     return {
@@ -28,99 +29,99 @@ function changeOf(op: OpType, planning = false): Told {
       spec: { template: { spec: { containers: [{ name: "oned", env }] } } },
     };
   });
-  const [old, now] = zones.map((timeZone) => ({ timeZone }));
-  return told([
-    begins({ ...front, op: "update", planning, inputs: [old, now] }),
+  const [old, next] = zones.map((timeZone) => ({ timeZone }));
+  return collectEvents([
+    begins({ ...component, op: "update", planning, inputs: [old, next] }),
     begins({ ...pods, op, planning, inputs: [before, op === "same" ? before : after] }),
   ]);
 }
 
-const plan = (op: OpType = "update"): Plan => planOf("sample", "dev", changeOf(op, true));
+const plan = (op: OpType = "update"): Plan =>
+  planOf("sample", "dev", buildTimeZoneChange(op, true));
 
-describe("the score of a plan", () => {
-  const score = (op: OpType, absence: Partial<Absence> = {}): ReturnType<typeof scoreOf> =>
-    scoreOf("sample", "dev", plan(), changeOf(op), [
-      { name: "one", restarted: true, seconds: 18, ...absence },
+describe("plan accuracy", () => {
+  const measure = (op: OpType, downtime: Partial<Absence> = {}): ReturnType<typeof scoreOf> =>
+    scoreOf("sample", "dev", plan(), buildTimeZoneChange(op), [
+      { name: "one", restarted: true, seconds: 18, ...downtime },
     ]);
 
-  it("is whole if the pod restarted as was said", () => {
-    const found = score("update");
-    expect(found).to.deep.equal({ announced: 1, wrong: [] });
-    expect(scoreLines(found)).to.deep.equal(["1 of 1 sentences of the plan came true."]);
+  it("counts a restart that happened as planned as a match", () => {
+    expect(scoreLines(measure("update"))).to.deep.equal([
+      "1 of 1 planned changes matched the update.",
+    ]);
   });
 
-  it("leaves the time of a plain restart for the next plan", () => {
-    const absences = [{ name: "one", restarted: true, seconds: 54 }];
-    expect(plainRestarts(absences, plan())).to.deep.equal({ one: 54 });
+  it("returns the downtime of a plain restart for the next plan", () => {
+    const downtimes = [{ name: "one", restarted: true, seconds: 54 }];
+    expect(plainRestarts(downtimes, plan())).to.deep.equal({ one: 54 });
     expect(plainRestarts([{ name: "one", restarted: false, seconds: 0 }], plan())).to.deep.equal(
       {},
     );
   });
 
-  it("is beside how long the API was away, and what was said of that", () => {
-    const absences = [{ name: "one", restarted: true, seconds: 18.2 }];
-    expect(absenceLines(absences, plan(), {})).to.deep.equal([
-      "The API of one was away for 18 s; the plan said about 20 s.",
+  it("reports the measured downtime next to the estimate and the forecast", () => {
+    const downtimes = [{ name: "one", restarted: true, seconds: 18.2 }];
+    expect(absenceLines(downtimes, plan(), {})).to.deep.equal([
+      "The API of one was unavailable for 18 s; the plan estimated about 20 s.",
     ]);
-    expect(absenceLines(absences, plan(), { one: 20 })[0]).to.match(
-      /`twin` had said 20 s, 10 % more\.$/,
+    expect(absenceLines(downtimes, plan(), { one: 20 })[0]).to.match(
+      /`twin` predicted 20 s, 10 % more\.$/,
     );
   });
 
-  for (const [title, happened, absence, reason] of [
-    ["the pod went on", "update", { restarted: false }, "But the pod kept running."],
-    ["it took longer", "update", { seconds: 90 }, "But it took 90 s."],
-    ["it was replaced", "replace", {}, "But something else happened to StatefulSet one."],
-    ["nothing happened", "same", {}, "But something else happened to StatefulSet one."],
+  for (const [title, happened, downtime, reason] of [
+    ["the pod wasn't restarted", "update", { restarted: false }, "The pod kept running."],
+    ["the restart was slow", "update", { seconds: 90 }, "took 90 s instead of about 20 s."],
+    ["the resource was replaced", "replace", {}, "The outcome differed for StatefulSet one."],
+    ["nothing happened", "same", {}, "The outcome differed for StatefulSet one."],
   ] as const) {
-    it(`names the sentence that was wrong, since ${title}`, () => {
-      const { announced, wrong } = score(happened, absence);
+    it(`reports a mismatch if ${title}`, () => {
+      const { announced, wrong } = measure(happened, downtime);
       expect([announced, wrong.length]).to.deep.equal([1, 1]);
       expect(wrong[0]).to.contain("because `timeZone` changes").and.contain(reason);
     });
   }
 
-  // A CronJob whose next image isn't known before an update may turn out to be the same.
-  for (const [what, more, wrong] of [
-    ["lets an object stay that only follows the pod", "", 0],
-    ["wants a change of each object that a sentence names", " So does one-showback.", 1],
+  // A CronJob whose next image is unknown in the preview may turn out to be unchanged.
+  for (const [title, code, mismatchCount] of [
+    ["tolerates an unchanged object that only follows the pod", "FrontEndRestart", 0],
+    ["requires a change of each object that an item lists", "ResourcesChanged", 1],
   ] as const) {
-    it(what, () => {
-      const { steps, chapters } = plan();
-      const [first] = steps;
-      const job = { ...made(first), key: "job", kind: "CronJob", name: "one-showback" };
-      const told = chapters.map((chapter) => {
-        const sentences = chapter.sentences.map((one) => {
-          return { ...one, text: one.text + more, about: [...one.about, job] };
-        });
-        return { ...chapter, sentences };
-      });
-      const planned = { steps: [...steps, job], chapters: told };
-      const absences = [{ name: "one", restarted: true, seconds: 18 }];
-      const score = scoreOf("sample", "dev", planned, changeOf("update"), absences);
-      expect(score.wrong).to.have.length(wrong);
+    it(title, () => {
+      const { steps } = plan();
+      const job = { ...made(steps[0]), key: "job", kind: "CronJob", name: "one-showback" };
+      const items = [sentence(code, "Something changes.", [...steps, job])];
+      const planned = { steps: [...steps, job], chapters: [{ frontEnd: "one", sentences: items }] };
+      const accuracy = scoreOf("sample", "dev", planned, buildTimeZoneChange("update"), []);
+      expect(accuracy.wrong).to.have.length(mismatchCount);
     });
   }
 
-  it("knows that a pod goes with its StatefulSet, in whatever words", () => {
+  it("treats a planned replacement of the StatefulSet as a planned restart", () => {
     const { steps } = plan("replace");
     const text = "The front-end moves from the namespace a to b.";
-    const sentences = [{ weight: "loss", grave: true, text, about: steps }] as const;
-    const planned = { steps, chapters: [{ frontEnd: "one", sentences }] };
-    const absences = [{ name: "one", restarted: true, seconds: 38 }];
-    const { wrong } = scoreOf("sample", "dev", planned, changeOf("replace"), absences);
+    const items = [sentence("FrontEndMoved", text, steps, true)];
+    const planned = { steps, chapters: [{ frontEnd: "one", sentences: items }] };
+    const downtimes = [{ name: "one", restarted: true, seconds: 38 }];
+    const { wrong } = scoreOf("sample", "dev", planned, buildTimeZoneChange("replace"), downtimes);
     expect(wrong).to.deep.equal([]);
   });
 
-  it("counts what no sentence announced: a restart, and a resource that changed", () => {
-    const nothing = planOf("sample", "dev", told([]));
-    const absences = [{ name: "one", restarted: true, seconds: 5 }];
-    const { announced, wrong } = scoreOf("sample", "dev", nothing, changeOf("update"), absences);
+  it("counts an unplanned restart and an unplanned resource change as mismatches", () => {
+    const emptyPlan = planOf("sample", "dev", collectEvents([]));
+    const downtimes = [{ name: "one", restarted: true, seconds: 5 }];
+    const { announced, wrong } = scoreOf(
+      "sample",
+      "dev",
+      emptyPlan,
+      buildTimeZoneChange("update"),
+      downtimes,
+    );
     expect(wrong)
       .to.have.length(announced)
       .and.to.include.members([
-        "The pod one-0 was started again, and no sentence said so.",
-        "StatefulSet one was changed, and no sentence said so.",
+        "Unplanned change: pod one-0 was restarted.",
+        "Unplanned change: StatefulSet one was changed.",
       ]);
   });
 });

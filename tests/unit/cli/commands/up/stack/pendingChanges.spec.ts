@@ -9,13 +9,13 @@ import { readOpen } from "../../../../../../cli/lib/pulumi/state/stackTags";
 import { PulumiStub } from "../../../../../support/pulumiStub";
 
 class SlowPulumi extends PulumiStub {
-  override async ask(args: readonly string[], place: Place, input?: string) {
+  override async ask(args: readonly string[], execOptions: Place, input?: string) {
     await setImmediate();
-    return super.ask(args, place, input);
+    return super.ask(args, execOptions, input);
   }
 }
 
-describe("the stack's tags around an update", () => {
+describe("trackPendingChanges", () => {
   const plan = { ...planOf("sample", "dev", new Told()), changed: { one: ["timeZone"] } };
 
   function createBackend(pulumi: PulumiStub): Backend {
@@ -23,7 +23,7 @@ describe("the stack's tags around an update", () => {
     return new Backend(pulumi, "dev", { folder: ".", env: {} });
   }
 
-  it("survive Pulumi Cloud, which writes back the tags that the update read at its start", async () => {
+  it("keeps its tag on Pulumi Cloud, which writes back the tags that the update read at its start", async () => {
     const pulumi = new SlowPulumi();
     const backend = createBackend(pulumi);
     await remembered({ backend, cluster: undefined }, plan, new Told(), async () => {
@@ -36,16 +36,18 @@ describe("the stack's tags around an update", () => {
     expect(await readOpen(backend)).to.deep.equal(plan.changed);
   });
 
-  it("cause a warning, and don't stop the update, if they can't be written", async () => {
+  it("warns and continues the update if the tags can't be written", async () => {
     const pulumi = new PulumiStub();
     pulumi.answer = { code: 255, stdout: "", stderr: "error: [403] forbidden" };
-    const subject = { backend: createBackend(pulumi), cluster: undefined };
+    const upContext = { backend: createBackend(pulumi), cluster: undefined };
     const write = process.stderr.write.bind(process.stderr);
     let warning = "";
     Object.assign(process.stderr, { write: (text: string) => (warning += text) !== "" });
     try {
-      const ended = await remembered(subject, plan, new Told(), () => Promise.resolve({ code: 0 }));
-      expect(ended).to.deep.equal({ code: 0 });
+      const result = await remembered(upContext, plan, new Told(), () =>
+        Promise.resolve({ code: 0 }),
+      );
+      expect(result).to.deep.equal({ code: 0 });
     } finally {
       Object.assign(process.stderr, { write });
     }

@@ -8,6 +8,7 @@ import {
 } from "../../../../../../cli/commands/up/stack/resetPassphrase";
 import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { formerName, isFormer } from "../../../../../../cli/lib/pulumi/state/archivedStack";
+import { expectRejection } from "../../../../../support/errors";
 import { Operation } from "../../../../../support/operation";
 
 const settings = `config:
@@ -26,10 +27,11 @@ const encrypted = [
 
 const values = ["key", "b", "token"];
 
-const reasonOf = (refused: Promise<unknown>): Promise<string> => refused.then(() => "", String);
+const getRejection = (rejection: Promise<unknown>): Promise<string> =>
+  rejection.then(() => "", String);
 
-it("keeps a second state of the same minute apart from the first", () => {
-  const [first, second] = [10, 11].map((at) => formerName("dev", new Date(at * 1000)));
+it("getArchiveName distinguishes two archives that are created in the same minute", () => {
+  const [first, second] = [10, 11].map((seconds) => formerName("dev", new Date(seconds * 1000)));
   expect(first).not.to.equal(second);
   for (const name of [first ?? "", "org/project/dev-before-202612241309"]) {
     expect(isFormer(name, "dev"), name).to.equal(true);
@@ -38,31 +40,31 @@ it("keeps a second state of the same minute apart from the first", () => {
 
 describe("up --new-passphrase", () => {
   let operation: Operation;
-  const said: string[] = [];
+  const output: string[] = [];
   const passphrase = (): string => join(operation.home, ".config/opennebula-kubernetes/passphrase");
   const file = (): string => readFileSync(join(operation.folder, "Pulumi.dev.yaml"), "utf8");
   const stacks = (): string[] => Object.keys(operation.pulumi.backends["https://cloud"] ?? {});
 
-  /** Begins the state of the stack "dev" anew. */
-  function renew(
+  /** Resets the passphrase of the stack "dev". */
+  function reset(
     env: NodeJS.ProcessEnv = {},
-    request: Partial<Request> = {},
-    answers = () => Promise.resolve(values),
+    overrides: Partial<Request> = {},
+    prompt = () => Promise.resolve(values),
   ): Promise<Place> {
-    const own = { folder: operation.folder, env: { ...operation.env, ...env } };
-    const wishes = { isAgreed: true, localState: false, ...request };
+    const base = { folder: operation.folder, env: { ...operation.env, ...env } };
+    const upOptions = { isAgreed: true, localState: false, ...overrides };
     const { pulumi } = operation;
-    const rehearse = (): Promise<never> => Promise.reject(new Error("this needs no rehearsal"));
-    const say = (text: string): void => void said.push(text);
+    const evaluate = (): Promise<never> => Promise.reject(new Error("unexpected evaluation"));
+    const log = (text: string): void => void output.push(text);
     return renewPassphrase(
-      { stack: "dev", own, request: wishes },
-      { pulumi, place: own, rehearse, say },
-      answers,
+      { stack: "dev", own: base, request: upOptions },
+      { pulumi, place: base, rehearse: evaluate, say: log },
+      prompt,
     );
   }
 
   beforeEach(() => {
-    said.length = 0;
+    output.length = 0;
     operation = new Operation();
     operation.writeKubeconfig("https://one.example.net:6443");
     operation.write("Pulumi.dev.yaml", `${settings}encryptionsalt: v1:lost\n`);
@@ -76,77 +78,81 @@ describe("up --new-passphrase", () => {
     expect(file()).to.equal(settings);
   }
 
-  it("begins the project's own state anew, with the secrets of the stack's file", async () => {
+  it("recreates the state in the local backend, and encrypts the configuration secrets again", async () => {
     operation.pulumi.login = undefined;
     mkdirSync(join(operation.folder, ".pulumi"));
     operation.pulumi.backends[`file://${operation.folder}`] = { dev: { isSealed: true } };
-    await renew();
+    await reset();
     expectSettings();
-    expect(said[0]).to.contain('["a.b"] and sample:token were encrypted with the lost passphrase.');
+    expect(output[0]).to.contain(
+      '["a.b"] and sample:token were encrypted with the lost passphrase.',
+    );
     expect(operation.pulumi.env["PULUMI_CONFIG_PASSPHRASE_FILE"]).to.equal(passphrase());
   });
 
-  it("does the same in another backend, with the user's passphrase, and keeps the old state", async () => {
-    await renew({ PULUMI_CONFIG_PASSPHRASE: "x" });
+  it("uses the user's passphrase in another backend, and archives the old state", async () => {
+    await reset({ PULUMI_CONFIG_PASSPHRASE: "x" });
     expectSettings();
     expect(existsSync(passphrase())).to.equal(false);
-    const [former = "", ...others] = stacks();
-    expect([former, others]).to.satisfy(() => isFormer(former, "dev") && others.join() === "dev");
-    expect(said.join("\n")).to.contain(`npx opennebula-kubernetes pulumi stack select ${former}`);
+    const [archive = "", ...others] = stacks();
+    expect([archive, others]).to.satisfy(() => isFormer(archive, "dev") && others.join() === "dev");
+    expect(output.join("\n")).to.contain(
+      `npx opennebula-kubernetes pulumi stack select ${archive}`,
+    );
   });
 
-  it("does the same for the file of a stack that isn't there, as after the loss of a cluster", async () => {
+  it("encrypts the secrets again if only the stack configuration file exists", async () => {
     operation.pulumi.backends["https://cloud"] = {};
-    await renew();
+    await reset();
     expectSettings();
   });
 
-  it("changes nothing before somebody has agreed, and typed each secret", async () => {
-    const unanswered = (): Promise<string[]> => Promise.reject(new Error("nothing was typed"));
-    for (const refused of [renew({}, { isAgreed: false }), renew({}, {}, unanswered)]) {
-      expect(await reasonOf(refused)).to.match(/add --yes|nothing was typed/);
-    }
+  it("changes nothing until the user has confirmed and entered every secret", async () => {
+    const cancelPrompt = (): Promise<string[]> => Promise.reject(new Error("nothing was typed"));
+    const error = await expectRejection(reset({}, { isAgreed: false }), "ConfirmationRequired");
+    expect(error.message).to.contain("add --yes");
+    expect(await getRejection(reset({}, {}, cancelPrompt))).to.contain("nothing was typed");
     expect(stacks()).to.deep.equal(["dev"]);
     expect(file()).to.contain("encryptionsalt: v1:lost");
     expect(operation.pulumi.ran).to.deep.equal([]);
   });
 
-  it("puts the old state back if no new one can be made", async () => {
+  it("restores the old state if the new stack can't be created", async () => {
     operation.pulumi.codes["stack"] = 255;
-    expect(await reasonOf(renew())).to.contain("is as it was");
+    await expectRejection(reset(), "StackResetFailed");
     expect(stacks()).to.include("dev").and.have.length(1);
     expect(file()).to.contain("encryptionsalt: v1:lost");
   });
 
-  it("leaves a state alone that can be read", async () => {
+  it("rejects a state that can be decrypted", async () => {
     operation.pulumi.backends["https://cloud"] = { dev: {} };
-    const refused = renew({ PULUMI_CONFIG_PASSPHRASE: "right" });
-    expect(await reasonOf(refused)).to.contain("Pulumi still reads the secrets of this");
+    const rejection = reset({ PULUMI_CONFIG_PASSPHRASE: "right" });
+    await expectRejection(rejection, "PassphraseNotLost");
     expect(stacks()).to.deep.equal(["dev"]);
   });
 
-  it("leaves a state alone whose passphrase is kept, while a variable has a wrong one", async () => {
+  it("rejects a state whose generated passphrase is only overridden by a wrong variable", async () => {
     const kept = operation.write("../.config/opennebula-kubernetes/passphrase", "right");
     operation.pulumi.backends["https://cloud"] = { dev: { isSealed: { file: kept } } };
-    const refused = renew({ PULUMI_CONFIG_PASSPHRASE: "wrong" });
-    expect(await reasonOf(refused)).to.contain(`isn't lost: ${kept} has it`);
+    const rejection = reset({ PULUMI_CONFIG_PASSPHRASE: "wrong" });
+    expect((await expectRejection(rejection, "PassphraseNotLost")).message).to.contain(kept);
     expect(stacks()).to.deep.equal(["dev"]);
   });
 
-  it("leaves a state alone that can't be read for another reason", async () => {
+  it("rejects a state that is unreadable for another reason", async () => {
     const fault = "invalid YAML file: yaml: line 2: did not find expected key";
     operation.pulumi.backends["https://cloud"] = { dev: { fault } };
-    const refused = renew({ PULUMI_CONFIG_PASSPHRASE: "right" });
-    expect(await reasonOf(refused)).to.contain(fault);
+    const rejection = reset({ PULUMI_CONFIG_PASSPHRASE: "right" });
+    expect(await getRejection(rejection)).to.contain(fault);
     expect(stacks()).to.deep.equal(["dev"]);
   });
 
-  it("is for no other command", async () => {
-    const { said } = await operation.run("preview --new-passphrase");
-    expect(said).to.contain("run npx opennebula-kubernetes up with it");
+  it("is rejected by commands other than up", async () => {
+    const { said: output } = await operation.run("preview --new-passphrase");
+    expect(output).to.contain("npx opennebula-kubernetes up --new-passphrase");
   });
 });
 
-it("a configuration without secrets has no encrypted paths", () => {
+it("listEncryptedPaths returns nothing for a configuration without secrets", () => {
   expect(encryptedPaths({ "sample:a": { secure: "v1:a", other: 1 }, "sample:b": [1] })).to.be.empty;
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { variablesIn } from "../../../../../../cli/lib/pulumi/cli/escEnvironment";
 
-describe("variables of ESC environments", () => {
-  it("are read from Pulumi's second table, with values of several lines", () => {
+describe("parseEscVariables", () => {
+  it("parses the second table of pulumi config, including multi-line values", () => {
     const output = `KEY                VALUE
 kubernetes:context  a
 
@@ -25,7 +25,7 @@ KUBECONFIG                 /tmp/other
     });
   });
 
-  it("are none without an environment", () => {
+  it("returns nothing for a stack without an ESC environment", () => {
     expect(variablesIn("KEY  VALUE\nname  one\n")).to.deep.equal({});
   });
 });

@@ -13,12 +13,12 @@ describe("Pulumi from the npm package", () => {
   const launcher = resolve("node_modules/pulumi/run.js");
   const version = "3.999.0";
 
-  // Like the engine, it finishes its current step after a signal.
+  // Like the engine, this script finishes its current step after a signal.
   const engine = `#!/bin/sh
     trap 'sleep 0.2; echo cancelled >ended; exit 8' INT TERM
     touch started; i=0; while [ $i -lt 400 ]; do sleep 0.05; i=$((i + 1)); done`;
 
-  /** The real launcher on PATH, linked from `directory`, with an engine where it would have downloaded one. */
+  /** Links the real launcher into `directory`, and puts a fake engine where the launcher would download one. */
   function install(directory = "node_modules/.bin") {
     mkdirSync(scratch.at(directory), { recursive: true });
     symlinkSync(launcher, scratch.at(directory, "pulumi"));
@@ -38,14 +38,14 @@ describe("Pulumi from the npm package", () => {
   /** Starts a command, and calls the signal handler that it has added to this process. */
   async function interrupt<T>(signal: NodeJS.Signals, start: () => Promise<T>): Promise<T> {
     const before = process.listeners(signal);
-    const ended = start();
+    const result = start();
     await waitFor("started");
     for (const handler of process.listeners(signal)) if (!before.includes(handler)) handler(signal);
-    return ended;
+    return result;
   }
 
   for (const directory of ["node_modules/.bin", "global/bin"]) {
-    it(`is the executable that the launcher in ${directory} starts`, async () => {
+    it(`resolves to the executable that the launcher in ${directory} starts`, async () => {
       const { file, env } = install(directory);
       scratch.write(`home/versions/${version}/bin/pulumi`, '#!/bin/sh\necho "$0 $PATH"');
       const child = spawn(scratch.at(directory, "pulumi"), { env });
@@ -66,27 +66,27 @@ describe("Pulumi from the npm package", () => {
   });
 
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
-    it(`cancels an update on ${signal}, and is waited for`, async () => {
-      const place = { folder: scratch.path, env: install().env };
+    it(`cancels an update on ${signal}, and waits for it to exit`, async () => {
+      const execOptions = { folder: scratch.path, env: install().env };
       const { code } = await interrupt(signal, () =>
-        pulumi.observe(["up"], place, { isHidden: true }),
+        pulumi.observe(["up"], execOptions, { isHidden: true }),
       );
       expect([code, readFileSync(scratch.at("ended"), "utf8")]).to.deep.equal([8, "cancelled\n"]);
     });
   }
 
   it("cancels a command in the foreground on SIGTERM", async () => {
-    const place = { folder: scratch.path, env: install().env };
-    expect(await interrupt("SIGTERM", () => pulumi.run(["destroy"], place))).to.equal(8);
+    const execOptions = { folder: scratch.path, env: install().env };
+    expect(await interrupt("SIGTERM", () => pulumi.run(["destroy"], execOptions))).to.equal(8);
   });
 
   it("gets the signal behind a wrapper script that doesn't forward it", async () => {
     const { file, env } = install("unused");
     const wrapper = scratch.write("bin/pulumi", `#!/bin/sh\ntrap : INT\n'${file}'\nexit`, 0o755);
     const PATH = `${dirname(wrapper)}:${scratch.at("tools")}`;
-    const place = { folder: scratch.path, env: { ...env, PATH } };
+    const execOptions = { folder: scratch.path, env: { ...env, PATH } };
     const { code } = await interrupt("SIGINT", () =>
-      pulumi.observe(["up"], place, { isHidden: true }),
+      pulumi.observe(["up"], execOptions, { isHidden: true }),
     );
     expect(code).to.equal(8);
   });

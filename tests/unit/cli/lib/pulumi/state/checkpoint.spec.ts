@@ -11,8 +11,8 @@ const others = [
   operation("deleting", "kubernetes:batch/v1:Job"),
 ];
 
-/** What is imported into a stack with these interrupted operations; undefined if nothing is. */
-async function imported(pending: Json, code = 0) {
+/** Clears the Jobs from a state with these pending operations. `written` is the imported state, if any. */
+async function clearJobs(pending: Json, code = 0) {
   const state = {
     version: 3,
     deployment: { resources: [{ id: "a" }], pending_operations: pending },
@@ -30,21 +30,21 @@ async function imported(pending: Json, code = 0) {
   return { count, written, state };
 }
 
-describe("Jobs that an interrupted up was creating", () => {
-  it("leave the state", async () => {
-    const { count, written, state } = await imported([job, job]);
+describe("clearInterruptedJobs", () => {
+  it("removes pending Job creations from the state", async () => {
+    const { count, written, state } = await clearJobs([job, job]);
     expect(count).to.equal(2);
     const deployment = { ...state.deployment, pending_operations: [] };
     expect(written).to.deep.equal({ ...state, deployment });
   });
 
-  it("stay beside other interrupted operations, which an import would drop too", async () => {
+  it("does nothing if other operations are pending, because an import would drop them too", async () => {
     for (const pending of [null, [], others, [job, ...others]]) {
-      expect(await imported(pending)).to.include({ count: 0, written: undefined });
+      expect(await clearJobs(pending)).to.include({ count: 0, written: undefined });
     }
   });
 
-  it("say why the state can't be written", async () => {
-    expect(await imported([job], 1).catch(String)).to.contain("locked");
+  it("reports why the state can't be imported", async () => {
+    expect(await clearJobs([job], 1).catch(String)).to.contain("locked");
   });
 });
