@@ -45,7 +45,7 @@ export async function answerTo(argv: readonly string[], context: Tools): Promise
   if (/^(--?version|-v|version)$/i.test(first)) {
     return { text: `${packageName} ${readPackageVersion()}\n`, code: 0 };
   }
-  if (isHelp(first)) return answerTo(args.length === 0 ? [] : [...args, "--help"], context);
+  if (isHelp(first)) return answerTo(args.every(isHelp) ? [] : [...args, "--help"], context);
   if (first.startsWith("-")) {
     throw new UsageError(
       "MissingCommand",

@@ -25,6 +25,7 @@ const helpLines = [
   ["version", "opennebula-kubernetes "],
   ["", "Usage: npx opennebula-kubernetes <command>"],
   ["?", "Usage: npx opennebula-kubernetes <command>"],
+  ["help --help", "Usage: npx opennebula-kubernetes <command>"],
   ["help up", "npx opennebula-kubernetes up --stack live"],
   ["--help status", statusExample],
   ["status help", statusExample],
