@@ -36,7 +36,7 @@ module Backup
       @snapshots.refuse_other(cloud)
       # restic finds the backup before only by a folder that always has the same name.
       found, result = Dir.chdir(folder) { @snapshots.add(["front-end,cloud-#{cloud},version-#{version},schema-#{schema}", *Writers.own].join(','), '.') }
-      raise Problem, "the backup can't be written to the repository #{@repository}: #{found.reason}" unless found.success?
+      raise Problem, "failed to write the backup to repository #{@repository}: #{found.reason}" unless found.success?
 
       prune = ENV['OPENNEBULA_BACKUP_PRUNE'] == 'yes' ? ['--prune'] : []
       result[:pruned] = Time.now.utc.iso8601 if @snapshots.forget('front-end', restored, *prune) && prune.any?
@@ -53,7 +53,7 @@ module Backup
         system('/bin/bash', "#{LIBRARY}/backup/send-images", @order['repository'], in: file, out: log)
         Restic::Answer.new('', File.read(log), Process.last_status)
       end
-      raise Problem, "images can't be written to the repository: #{found.reason}" unless found.success?
+      raise Problem, "failed to write the images to the repository: #{found.reason}" unless found.success?
 
       result = JSON.parse(found.err[/^RESULT (.+)$/, 1])
       unread, absent, restored = %w[unread absent restored].map { |key| result.delete(key) }
@@ -71,7 +71,7 @@ module Backup
       @snapshots.refuse_other(cloud, @order['cloud'])
       found, result = datastores.empty? ? [nil, { size: 0, added: 0 }] : @snapshots.add("datastores,cloud-#{cloud}", "--parent=#{former}", *datastores)
       raise Delay, found.reason if found&.locked?
-      raise Problem, "restic ended with code #{found.code}: #{found.reason}" if result.nil?
+      raise Problem, "restic exited with code #{found.code}: #{found.reason}" if result.nil?
 
       gaps = { unread: found ? Gaps.unread(found) : [], absent: Gaps.absent(File.read(ENV.fetch('IMAGES', File::NULL))) }
       puts "RESULT #{JSON.generate(time: time, **result, **gaps, restored: ENV['RESTORED'])}"
@@ -82,8 +82,8 @@ module Backup
       reading(lock) do
         @repository.must_open
         id = @snapshots.find(ENV.fetch('OPENNEBULA_RESTORE_SNAPSHOT', 'latest'))
-        @snapshots.restore(id, folder, "the snapshot #{id[0, 8]} can't be read", *paths.map { |path| "--include=#{path}" }, lock: lock)
-        raise Problem, "the snapshot #{id[0, 8]} isn't a backup of a front-end: it has no manifest." unless File.size?("#{folder}/manifest.json")
+        @snapshots.restore(id, folder, "failed to read snapshot #{id[0, 8]}", *paths.map { |path| "--include=#{path}" }, lock: lock)
+        raise Problem, "snapshot #{id[0, 8]} isn't a front-end backup: it has no manifest." unless File.size?("#{folder}/manifest.json")
 
         puts id
       end
@@ -100,11 +100,11 @@ module Backup
         id = @snapshots.images(time)
         next if id.empty?
 
-        size = @repository.must("the snapshot #{id[0, 8]} can't be read", 'stats', '--json', '--mode', 'restore-size', id, lock: false)
+        size = @repository.must("failed to read snapshot #{id[0, 8]}", 'stats', '--json', '--mode', 'restore-size', id, lock: false)
         need, room = size.json['total_size'], Command.must('df', '--output=avail', '-B1', folder).out.split.last.to_i
         next puts(id) if need <= room
 
-        raise Problem, "the backup has #{(need >> 20) + 1} MiB of images, and their volume has room for #{room >> 20} MiB: raise #{property}."
+        raise Problem, "the backup contains #{(need >> 20) + 1} MiB of images, but their volume only has space for #{room >> 20} MiB. Increase #{property}."
       end
     end
 
@@ -116,13 +116,13 @@ module Backup
       # To leave them out saves time. Linux limits a command's length.
       without = there.first(Restic::Repository::NAMES).map { |path| "--exclude=#{Snapshots.pattern(path)}" }
       reading do
-        @snapshots.restore(id, new, "images can't be restored, and the next start tries again", *without)
+        @snapshots.restore(id, new, "failed to restore the images (the next start retries)", *without)
         @snapshots.fill(id, new, there)
       end
       add(new, folder)
       FileUtils.rm_rf(new)
       Command.must('sync', '-f', folder)
-      Role.say("images are restored from snapshot #{id[0, 8]}#{"; those that were there stay as they are" unless there.empty?}")
+      Role.say("restored the images from snapshot #{id[0, 8]}#{"; existing images are unchanged" unless there.empty?}")
     end
 
     private
@@ -147,8 +147,8 @@ module Backup
 
       @snapshots.note(id, lacking) if id
       others = " and #{lacking.size - 1} others" if lacking.size > 1
-      raise Problem, "the backup of images isn't whole, since #{lacking.first}#{others} can't be read below /var/lib/one/datastores. All older backups stay. " \
-                     'Repair the volume, or delete the images that are lost'
+      raise Problem, "the image backup is incomplete: failed to read #{lacking.first}#{others} in /var/lib/one/datastores. All older backups are kept. " \
+                     'Repair the volume, or delete the lost images'
     end
 
     def use(store, patience = Restic::Repository::PATIENCE)

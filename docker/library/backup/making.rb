@@ -36,7 +36,7 @@ module Backup
     # Two Jobs of one front-end have the same password of their own, so they take turns.
     def in_turn
       IO.popen(['/bin/bash', "#{ENV.fetch('LIBRARY')}/backup/turn"], 'r+') do |turn|
-        raise Problem, "another backup has been making the repository #{@repository} for 5 minutes: look at its Job." unless turn.gets&.chomp == 'yours'
+        raise Problem, "another backup has been initializing repository #{@repository} for 5 minutes. Check its Job." unless turn.gets&.chomp == 'yours'
 
         yield
       end
@@ -56,13 +56,13 @@ module Backup
     end
 
     def init
-      Role.say("making the repository #{@repository}")
+      Role.say("initializing repository #{@repository}")
       made = @own.run('init')
-      raise Problem, "the repository #{@repository} can't be made: #{made.reason}" unless made.success? || made.err.include?(' already ')
+      raise Problem, "failed to initialize repository #{@repository}: #{made.reason}" unless made.success? || made.err.include?(' already ')
     end
 
     def share
-      @passwords.add(@own, "the common password can't be added to the repository #{@repository}")
+      @passwords.add(@own, "failed to add the shared password to repository #{@repository}")
       @passwords.keep_only_this
     end
   end

@@ -19,7 +19,7 @@ users() {
   local question="SELECT COUNT(*) FROM user_pool" found
   if uses_mysql; then
     found=$(tables_where "$(is_own) AND table_name <> 'opennebula_kubernetes_check'") ||
-      stop "the database can't be asked whether it has users, for the reason above."
+      stop "failed to check whether the database has users, for the reason above."
   elif [[ -s $PLACE/one.db ]]; then
     found=$(sqlite3 -bail "$PLACE/one.db" "SELECT name FROM sqlite_master WHERE type = 'table'") || { echo unknown && return; }
     found=${found:-empty}
@@ -55,8 +55,8 @@ keep_former() {
   found=$(users)
   [[ $found != none ]] || return 0
   folder=$PLACE/backups/before-restore-$(date -u +%Y%m%dT%H%M%SZ)
-  say "there is a database already: it is kept in /var/lib/one/backups/${folder##*/}"
-  (umask 077 && mkdir -p "$folder" && copy_former "$folder") || { rm -rf "$folder" && stop "the database can't be kept, for the reason above. It is as it was."; }
+  say "saving the existing database in /var/lib/one/backups/${folder##*/}"
+  (umask 077 && mkdir -p "$folder" && copy_former "$folder") || { rm -rf "$folder" && stop "failed to save the existing database, for the reason above. The database is unchanged."; }
   must_write "$BEFORE" <<<"$folder"
 }
 
@@ -98,8 +98,8 @@ take_back() {
   fi
   [[ ! -s $BEFORE || $KEPT/database -nt $BEGUN ]] || cmp -s "$MARK" "$BEGUN" || former=$PLACE/backups/$(basename "$(<"$BEFORE")")
   if [[ -n $former ]]; then
-    say "a restore was interrupted, and isn't wanted any more: what was there before it is put back"
-    put_back "$former" || stop "what was there before an interrupted restore can't be put back, for the reason above. It is in /var/lib/one/backups/${former##*/}."
+    say "rolling back an interrupted restore that is no longer requested"
+    put_back "$former" || stop "failed to roll back an interrupted restore, for the reason above. The previous data is in /var/lib/one/backups/${former##*/}."
   fi
   forget_begun
 }
@@ -107,9 +107,9 @@ take_back() {
 # check_kind: the backup's database must be of the same kind as this front-end's
 check_kind() {
   if uses_mysql; then
-    [[ -s $SET/database.sql ]] || stop "the backup is of SQLite, and this front-end has an external database: leave database out."
+    [[ -s $SET/database.sql ]] || stop "the backup contains a SQLite database, but this front-end uses an external database. Remove the database setting."
   else
-    [[ -s $SET/database.sqlite ]] || stop "the backup is of an external database, and this front-end has none: declare it in database."
+    [[ -s $SET/database.sqlite ]] || stop "the backup contains an external database, but this front-end uses SQLite. Configure the database setting."
   fi
 }
 
@@ -138,16 +138,16 @@ prepare_file() {
   local damage file=$SET/database.sqlite
   [[ -e $file ]] || return 0
   damage=$(sqlite3 -bail "$file" "PRAGMA quick_check(1)" 2>&1) || true
-  [[ $damage == ok ]] || stop "the backup's database is damaged ($(tail -n 1 <<<"$damage")): choose another snapshot. The present one is as it was."
+  [[ $damage == ok ]] || stop "the database in the backup is corrupt ($(tail -n 1 <<<"$damage")). Choose another snapshot. The current database is unchanged."
   { change_file "$file" outdated && mv -f "$file" "$SET/one.db"; } ||
-    stop "the fetched database can't be changed, for the reason above. The present one is as it was."
+    stop "failed to modify the downloaded database, for the reason above. The current database is unchanged."
 }
 
 # restore_database: what can fail changes nothing
 restore_database() {
   if uses_mysql; then
     load_dump "$SET/database.sql" outdated ||
-      stop "the backup's database can't be loaded, for the reason above. The present one is as it was, and no file was changed."
+      stop "failed to load the database from the backup, for the reason above. The current database and all files are unchanged."
   else
     prepare_file
     # SQLite would apply a journal of the former database to this one.
@@ -192,7 +192,7 @@ restore_files() {
   keep_former_key "$PLACE/.ssh"
   for folder in $(cd "$SET/home" && find . -mindepth 1 -maxdepth 1 -type d -printf '%f\n'); do
     rsync -a --ignore-times --exclude /one_endpoint --exclude /restored --exclude /datastores --exclude '/restoring*' --exclude /upgrading --exclude /moved "$@" "$SET/home/$folder/" "$PLACE/$folder/" ||
-      stop "the files of the backup can't be restored, for the reason above."
+      stop "failed to restore the files from the backup, for the reason above."
   done
 }
 

@@ -11,7 +11,7 @@ fetch_set() {
   rm -rf "$1"
   mkdir -p "$1"
   SNAPSHOT=$(repository "${READING:-fetch}" "$@")
-  check_set "$1" "${whole[@]}" || stop "the snapshot ${SNAPSHOT:0:8} has changed since it was made, for the reason above: choose another one."
+  check_set "$1" "${whole[@]}" || stop "snapshot ${SNAPSHOT:0:8} was modified after it was created, for the reason above. Choose another snapshot."
 }
 
 # fetch_wanted FOLDER REQUEST: the wanted backup, as `fetch_set` does it. If the newest one says that this restore was done before, the volume was lost
@@ -23,7 +23,7 @@ fetch_wanted() {
   # Each backup has the second one, so that there is something to check.
   newest=$(export OPENNEBULA_RESTORE_SNAPSHOT=latest && fetch_set "$1" /manifest.json /home/.one/one_auth "$answered" && echo "$SNAPSHOT") || true
   if [[ -n $newest && -e $1$answered && $(<"$1$answered") == "$2" ]]; then
-    say "this restore was done before, and the volume is new: it gets the newest backup, of $(jq -r .time "$1/manifest.json")"
+    say "this restore has already run, but the volume is new: restoring the latest backup, from $(jq -r .time "$1/manifest.json")"
     # shellcheck disable=SC2034
     AGAIN=yes OPENNEBULA_RESTORE_SNAPSHOT=$newest
   fi
@@ -36,5 +36,5 @@ refuse_newer() {
   theirs=$(jq -r .version "$1/manifest.json")
   own=$(<"$PRISTINE/remotes/VERSION")
   [[ $(printf '%s\n' "$theirs" "$own" | sort -V | tail -n 1) == "$own" ]] ||
-    stop "the backup is of OpenNebula $theirs, which is newer than this image's $own: set version to $theirs."
+    stop "the backup is from OpenNebula $theirs, which is newer than this image ($own). Set version to $theirs."
 }

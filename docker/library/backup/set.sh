@@ -7,22 +7,22 @@ load database/live identity/credentials
 refuse_unfinished() {
   local found=upgraded
   [[ -e $HOME/.opennebula-kubernetes/upgrading ]] || found=$(ask_live "SELECT 'moved' FROM information_schema.tables
-    WHERE table_schema = DATABASE() AND table_name = 'opennebula_kubernetes'") || stop "the database can't be asked whether it is whole, for the reason above."
-  [[ -z $found ]] || stop_for_now "the database is being $found: the next backup has all of it."
+    WHERE table_schema = DATABASE() AND table_name = 'opennebula_kubernetes'") || stop "failed to check whether the database is complete, for the reason above."
+  [[ -z $found ]] || stop_for_now "the database is being $found. The next backup will include the complete database."
 }
 
 # While oned goes on writing, the copy is consistent.
 copy_database() {
   if on_server; then
     refuse_unfinished
-    dump_live >"$SET/database.sql" || stop "the database can't be dumped, for the reason above."
+    dump_live >"$SET/database.sql" || stop "failed to dump the database, for the reason above."
     refuse_unfinished
     # Older backups would go for half a database.
-    tail -n 1 "$SET/database.sql" | grep -a '^-- Dump completed' >/dev/null || stop "the dump of the database has no end: try again."
+    tail -n 1 "$SET/database.sql" | grep -a '^-- Dump completed' >/dev/null || stop "the database dump is truncated. Try again."
   else
     [[ -s $HOME/one.db ]] || stop "$HOME/one.db is missing: there is nothing to back up before oned's first start."
-    ask_live "VACUUM INTO '$SET/database.sqlite'" || stop "the database can't be copied, for the reason above."
-    [[ -s $SET/database.sqlite ]] || stop "the copy of the database is empty: try again."
+    ask_live "VACUUM INTO '$SET/database.sqlite'" || stop "failed to copy the database, for the reason above."
+    [[ -s $SET/database.sqlite ]] || stop "the database copy is empty. Try again."
   fi
 }
 
@@ -35,7 +35,7 @@ copy_into() {
 copy_files() {
   local folder
   [[ -s $HOME/.one/one_key ]] ||
-    stop "$HOME/.one/one_key is missing, without which parts of the database can't be read: there is nothing to back up before oned's first start."
+    stop "$HOME/.one/one_key, which decrypts parts of the database, is missing: there is nothing to back up before oned's first start."
   # OpenNebula's servers keep files in a folder with their name.
   for folder in .one .ssh .opennebula-kubernetes vms $(cd "$LIBRARY/roles" && echo one*); do
     [[ ! -d $HOME/$folder ]] || copy_into "home/$folder" "$HOME/$folder"
@@ -50,7 +50,7 @@ copy_files() {
 write_manifest() {
   local schema checksums
   schema=$(ask_live "SELECT version FROM local_db_versioning ORDER BY oid DESC LIMIT 1") ||
-    stop "the database can't be asked for its schema, for the reason above."
+    stop "failed to query the database schema version, for the reason above."
   checksums=$(cd "$SET" && find . -type f -print0 | sort -z | xargs -0 sha256sum |
     jq -Rn '[inputs | capture("^(?<value>[0-9a-f]+)  [.]/(?<key>.*)$")] | from_entries')
   jq -n --arg version "$(<"$HOME/remotes/VERSION")" --arg schema "$schema" --arg cloud "$(cloud)" \

@@ -37,8 +37,8 @@ module Backup
     def refuse_other(cloud, found = self.cloud)
       return if ['', "cloud-#{cloud}"].include?(found)
 
-      raise Problem, "the repository #{@repository} has backups of another front-end under the name #{@host}: give this one a backup.host of its own. " \
-                     'Or if it is the same one, and began anew since its volume was lost, bring it back by `restore: { snapshot: latest, force: true }`.'
+      raise Problem, "repository #{@repository} contains backups of another front-end under the name #{@host}. Set a unique backup.host for this front-end. " \
+                     'If this is the same front-end, reinitialized after its volume was lost, recover it with `restore: { snapshot: latest, force: true }`.'
     end
 
     # Makes a backup. Returns restic's answer, and what the component shows.
@@ -46,7 +46,7 @@ module Backup
       found = @repository.run('backup', '--json', '--host', @host, '--tag', tags, *words)
       return found unless found.success? || found.code == Gaps::CODE
 
-      last = found.out.lines.last or raise Problem, 'restic has ended without a word about the backup: try again'
+      last = found.out.lines.last or raise Problem, 'restic exited without a backup summary. Try again'
       summary = JSON.parse(last)
       [found, { snapshot: summary['snapshot_id'][0, 8], size: summary['total_bytes_processed'], added: summary['data_added'] }]
     end
@@ -55,8 +55,8 @@ module Backup
     def having(id, files)
       return [] if id.empty? || files.empty?
 
-      found = @repository.must("the backup #{id[0, 8]} can't be read", 'ls', '--json', id, lock: false)
-      raise Problem, "the backup #{id[0, 8]} can't be read: restic names no file in it" if found.out.strip.empty?
+      found = @repository.must("failed to read backup #{id[0, 8]}", 'ls', '--json', id, lock: false)
+      raise Problem, "failed to read backup #{id[0, 8]}: restic lists no files in it" if found.out.strip.empty?
 
       paths = found.out.lines.to_set { |line| JSON.parse(line)['path'].to_s.delete_prefix('/') }
       files.select { |file| paths.include?(file) }
@@ -65,7 +65,7 @@ module Backup
     # Notes what a backup lacks.
     def note(id, files)
       tags = files.first(Restic::Repository::NAMES).flat_map { |file| ['--add', "#{LACKS}#{file}"] }
-      @repository.must("the backup #{id} lacks files, which can't be noted", 'tag', *tags, id)
+      @repository.must("backup #{id} is incomplete, and tagging it with the missing files failed", 'tag', *tags, id)
     end
 
     # Deletes old backups by the policy OPENNEBULA_BACKUP_RETENTION, and returns true if that is done. To free their space too reads much
@@ -74,13 +74,13 @@ module Backup
     def forget(tag, restored, *prune)
       policy = ENV.fetch('OPENNEBULA_BACKUP_RETENTION').split
       # The caller has made a whole one, which stays.
-      found = FinalStep.take('the backup is made, and the deletion of old ones', ours: -> { Writers.doubt(all(tag)) }, still_so: -> { ahead(tag) }, memory: -> { Reality.since(restored) },
+      found = FinalStep.take('the backup succeeded; deletion of old backups', ours: -> { Writers.doubt(all(tag)) }, still_so: -> { ahead(tag) }, memory: -> { Reality.since(restored) },
                                                                                   way_back: FinalStep::FINE) do
         @repository.run('forget', '--host', @host, '--tag', tag, '--group-by', 'host', *policy, *prune, patience: 15)
       end
-      raise Problem, "the backup is made, but old ones can't be deleted: #{found.reason}" unless found.opened?
+      raise Problem, "the backup succeeded, but deleting old backups failed: #{found.reason}" unless found.opened?
 
-      Role.say('the repository is locked: old backups are deleted with the next one') if found.locked?
+      Role.say('the repository is locked: the next backup will delete the old backups') if found.locked?
       found.success?
     end
 
@@ -92,7 +92,7 @@ module Backup
       return found.last['id'] if found.any?
 
       others = @repository.snapshots('--tag', 'front-end').last(10).map { |one| "#{one['short_id']} of #{one['hostname']} at #{one['time'][0, 19]}Z" }
-      raise Problem, "the repository #{@repository} has no snapshot '#{wanted}' of #{@host}, but these of any front-end: " \
+      raise Problem, "repository #{@repository} has no snapshot '#{wanted}' of #{@host}. Available snapshots of all front-ends: " \
                      "#{others.empty? ? 'none' : others.join(', ')}."
     end
 
@@ -106,7 +106,7 @@ module Backup
     def restore(id, folder, failure, *words, lock: false)
       found = nil
       (lock ? 1 : 2).times { found = @repository.run('restore', id, '--target', folder, *words, lock: lock) unless found&.success? }
-      raise Delay, "the snapshot #{id[0, 8]} can't be read now: #{found.reason}" if found.locked?
+      raise Delay, "snapshot #{id[0, 8]} is temporarily unreadable: #{found.reason}" if found.locked?
       raise Problem, "#{failure}: #{found.reason}" unless found.success?
     end
 
@@ -117,10 +117,10 @@ module Backup
       earlier = found.take_while { |one| one['id'] != id }.reverse
       lacking.each do |file|
         has = earlier.find do |one|
-          restore(one['id'], folder, "#{file} can't be restored", "--include=#{Snapshots.pattern(file)}") unless one['tags'].include?("#{LACKS}#{file}")
+          restore(one['id'], folder, "failed to restore #{file}", "--include=#{Snapshots.pattern(file)}") unless one['tags'].include?("#{LACKS}#{file}")
           File.exist?("#{folder}/#{file}")
         end
-        Role.say(has ? "#{file} is that of the backup #{has['id'][0, 8]}, since a later one lacks it" : "#{file} is missing: no backup has it")
+        Role.say(has ? "#{file} was restored from backup #{has['id'][0, 8]} because a later backup lacks it" : "#{file} is missing: no backup contains it")
       end
     end
 
@@ -131,7 +131,7 @@ module Backup
       found = all(tag).select { |one| future?(one) }.map { |one| one['id'][0, 8] }
       return if found.empty?
 
-      "the clock was wrong, or is: #{found.size} of them are from the future. Correct the clock, and then delete these with `restic forget #{found.first(20).join(' ')}`"
+      "the clock is or was wrong: #{found.size} of the backups are dated in the future. Correct the clock, then delete them with `restic forget #{found.first(20).join(' ')}`"
     end
 
     def future?(snapshot)

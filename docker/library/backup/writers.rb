@@ -23,8 +23,8 @@ module Backup
         own = Writers.own
         former = backups.select { |one| own && one['tags'].to_a.include?(own) }[-2] or return
         other = backups.drop(backups.index(former)).reverse.find { |one| one['tags'].to_a.any? { |tag| tag.start_with?(TAG) && tag != own } } or return
-        "the same front-end runs in another cluster too, and made a backup at #{Time.parse(other['time']).utc.strftime('%F %H:%M UTC')}. " \
-          'One of the two is out of date: stop it, such as by `kubectl scale`'
+        "the same front-end also runs in another Kubernetes cluster, where it created a backup at #{Time.parse(other['time']).utc.strftime('%F %H:%M UTC')}. " \
+          'Stop the outdated instance, for example with `kubectl scale`'
       end
     end
   end

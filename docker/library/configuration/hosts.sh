@@ -10,7 +10,7 @@ resolve() {
   if [[ -n $ip ]]; then
     echo "$ip $2"
   else
-    say "$1 can't be resolved: consoles of virtual machines on $2 won't open until the next enrolment."
+    say "failed to resolve $1. Consoles of VMs on $2 won't open until the next host enrollment."
   fi
 }
 

@@ -63,14 +63,14 @@ copy_own_remotes() {
   while IFS= read -r file; do
     target=$folder/$file mode=0640
     [[ ! -d $target ]] ||
-      stop "remotes: $file is a folder of OpenNebula $version; name a file in it, or another path."
+      stop "remotes: $file is a directory in OpenNebula $version. Specify a file in that directory, or another path."
     if [[ -e $target ]]; then
-      say "remotes: $file replaces the one of OpenNebula $version"
+      say "remotes: $file replaces the file from OpenNebula $version"
     else
-      say "remotes: $file is new, OpenNebula $version has none of that name"
+      say "remotes: $file is a new file that OpenNebula $version doesn't include"
     fi
     mkdir -p "${target%/*}" 2>/dev/null ||
-      stop "remotes: $file lies below a file of OpenNebula $version; choose another path."
+      stop "remotes: a parent of $file is a file in OpenNebula $version. Choose another path."
     ! is_executable "$OWN_REMOTES/$file" "$target" || mode=0750
     install -m "$mode" "$OWN_REMOTES/$file" "$target"
   done < <(own_files)

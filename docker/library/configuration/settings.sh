@@ -119,7 +119,7 @@ tproxy_settings() {
   entries=$(jq -ce 'if type != "array" then error("not a list") else . end
     | map(with_entries(select(.value != null and .value != []) | .key |= ":" + .))' \
     <<<"$OPENNEBULA_TPROXY" 2>/dev/null) ||
-    stop "OPENNEBULA_TPROXY isn't a JSON list of objects; write [{\"service_port\":5030,\"remote_addr\":\"198.51.100.7\",\"remote_port\":5030}]."
+    stop "OPENNEBULA_TPROXY isn't a JSON list of objects. Example: [{\"service_port\":5030,\"remote_addr\":\"198.51.100.7\",\"remote_port\":5030}]."
   [[ $entries == '[]' ]] || setting "$NETWORK_CONF" :tproxy json "$entries"
 }
 
@@ -180,6 +180,6 @@ write_monitor_keys() {
   key=$(secret "$MONITOR_KEY")
   mkdir -p "$1"
   openssl rsa -traditional -passin pass: <<<"$key" 2>/dev/null | write_secret "$1/private.pem" ||
-    stop "$MONITOR_KEY isn't an RSA private key without a passphrase: give one in PEM form, for example of openssl genrsa -traditional 2048."
+    stop "$MONITOR_KEY isn't an RSA private key without a passphrase. Provide a PEM key, for example from openssl genrsa -traditional 2048."
   openssl rsa -in "$1/private.pem" -RSAPublicKey_out -out "$1/public.pem" 2>/dev/null
 }

@@ -53,20 +53,20 @@ renew_live() {
 
 # renew_now NUMBERS: through oned, so that all replicas get the same
 renew_now() {
-  say "the database has become older than this volume, which knows of later objects: it counts as restored"
-  renewing "$1" | ruby --disable=gems "$LIBRARY/database/through_oned.rb" || say "the old database can't be changed, for the reason above; trying again"
+  say "the database has become older than this volume, which records newer objects: treating the database as restored"
+  renewing "$1" | ruby --disable=gems "$LIBRARY/database/through_oned.rb" || say "failed to update the outdated database, for the reason above; retrying"
 }
 
 # notice_older: has what looks after the cloud wait until it has compared the database with all hypervisors, and raises the numbers
 notice_older() {
   local found
   [[ -s $GIVEN ]] || return 0
-  found=$(numbers) || stop "the database can't be asked for the numbers of its objects, for the reason above."
+  found=$(numbers) || stop "failed to query the database for its object IDs, for the reason above."
   found=$(later_than "$found")
   [[ -n $found ]] || return 0
-  say "the database is older than this volume, which knows of later objects: it counts as restored"
-  found=$(renewing "$found") || stop "the database can't be asked for its age, for the reason above."
-  run_transaction <<<"BEGIN; $found COMMIT;" || stop "the old database can't be changed, for the reason above."
+  say "the database is older than this volume, which records newer objects: treating the database as restored"
+  found=$(renewing "$found") || stop "failed to query the age of the database, for the reason above."
+  run_transaction <<<"BEGIN; $found COMMIT;" || stop "failed to update the outdated database, for the reason above."
 }
 
 # renewing NUMBERS: statements for a database that lacks these. The numbers come last: by them, an interrupted change is noticed again.

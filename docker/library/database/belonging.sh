@@ -10,7 +10,7 @@ readonly OWNER=opennebula_kubernetes_cloud
 # check_volume_belongs: if the database has users, oned doesn't make the files that belong to them
 check_volume_belongs() {
   [[ -s $HOME/.one/one_key ]] ||
-    stop "the database has users, but $HOME/.one/one_key is missing, which encrypts parts of it: oned would silently make a new one. Put back the volume, or the file, that belongs to this database."
+    stop "the database has users, but its encryption key $HOME/.one/one_key is missing, and oned would silently generate a new key. Restore the volume or the key file that belongs to this database."
   restore_service_auths
 }
 
@@ -21,7 +21,7 @@ refuse_other_front_end() {
   else
     ! has_our_serveradmin || return 0
   fi
-  stop "the database $(place) is another front-end's: it isn't encrypted with the one_key of this volume. Name another database in database.name, or give this front-end the volume that belongs to that database."
+  stop "database $(place) belongs to another front-end: it isn't encrypted with this volume's one_key. Set database.name to another database, or attach the volume that belongs to this database."
 }
 
 # remember_database: notes the database on the volume, and its owner in the server's database
@@ -30,7 +30,7 @@ remember_database() {
   uses_mysql || return 0
   has_table "$OWNER" || ask <<<"CREATE TABLE IF NOT EXISTS \`$DB_NAME\`.$OWNER (cloud CHAR(16) PRIMARY KEY);
     INSERT IGNORE INTO \`$DB_NAME\`.$OWNER VALUES ('$(cloud)')" ||
-    say "the database can't be marked as this front-end's, for the reason above"
+    say "failed to mark this front-end as the owner of the database, for the reason above"
 }
 
 # refuse_left_database: an empty database is a new cloud only if the volume knows of no other database
@@ -39,14 +39,14 @@ refuse_left_database() {
   [[ ! -s $IN_USE ]] || before=$(<"$IN_USE")
   ! uses_mysql || users=$(file_users)
   if ((users > 0)); then
-    stop "the database $(place) is empty, and $FILE on the data volume has users, hosts and virtual machines: set database.migrateFrom to \"sqlite\" to move them there, leave database out to go on with SQLite, or move the file away to start a new cloud."
+    stop "database $(place) is empty, but $FILE on the data volume has users, hosts and VMs. Set database.migrateFrom to \"sqlite\" to migrate them, remove the database setting to keep using SQLite, or move the file away to start a new cloud."
   fi
   [[ -n $before ]] || return 0
   [[ $before != "$(place)" ]] ||
-    stop "the database $(place) is empty, and this front-end had users there: put it back, restore a backup, or delete $IN_USE to start a new cloud."
+    stop "database $(place) is empty, but this front-end previously had users in it. Recover the database, restore a backup, or delete $IN_USE to start a new cloud."
   uses_mysql ||
-    stop "the database of this front-end is $before, and there is no SQLite database on the volume: declare database again. $(way_back)"
-  stop "the database of this front-end is $before, and $(place) is empty: name the former one again, copy its content, or delete $IN_USE to start a new cloud."
+    stop "this front-end uses database $before, and the volume has no SQLite database. Configure the database setting again. $(way_back)"
+  stop "this front-end uses database $before, and $(place) is empty. Configure the previous database again, copy its contents, or delete $IN_USE to start a new cloud."
 }
 
 # way_back: advice for using SQLite again
@@ -54,7 +54,7 @@ way_back() {
   local kept
   kept=$(find "$HOME/backups" -name 'before-move-*.db' 2>/dev/null | sort | tail -n 1) || true
   if [[ -n $kept ]]; then
-    echo "To go back to SQLite as it was before the move, without what came after it, run: kubectl exec ${OPENNEBULA_POD:-$HOSTNAME} -c sshd -- cp $kept $FILE"
+    echo "To roll back to SQLite and lose all changes since the migration, run: kubectl exec ${OPENNEBULA_POD:-$HOSTNAME} -c sshd -- cp $kept $FILE"
   else
     echo "To start a new cloud, delete $IN_USE."
   fi

@@ -11,13 +11,13 @@ grantable() {
 
 # advice LOG: the server's error, and what to do
 advice() {
-  local error secret="the Secret of the database${OPENNEBULA_DB_SECRET:+, $OPENNEBULA_DB_SECRET}"
+  local error secret="the database Secret${OPENNEBULA_DB_SECRET:+, $OPENNEBULA_DB_SECRET}"
   error=$(cause "$1")
   case $error in
-  *1045* | *1698*) echo "$error: check username and password in $secret, and that the server lets this user in from the pods." ;;
-  *1044* | *1142* | *1227*) echo "$error: run GRANT ALL PRIVILEGES ON $(grantable).* TO that user on the server." ;;
+  *1045* | *1698*) echo "$error: check the username and password in $secret, and that the server allows this user to connect from the pods." ;;
+  *1044* | *1142* | *1227*) echo "$error: run GRANT ALL PRIVILEGES ON $(grantable).* TO this user on the database server." ;;
   *2002* | *2003* | *2005*) echo "$error: check database.host and database.port." ;;
-  *1040* | *1203*) echo "$error: oned needs 40 connections, and a few more; raise max_connections." ;;
+  *1040* | *1203*) echo "$error: oned needs slightly more than 40 connections. Increase max_connections." ;;
   *) echo "$error" ;;
   esac
 }
@@ -42,7 +42,7 @@ oned_uses_tls() {
 try_login() {
   oned_uses_tls || client mysql --skip-ssl --connect-timeout=10 <<<"SELECT 1" >"$TMPDIR/server.log" 2>&1 ||
     ! client mysql --connect-timeout=10 <<<"SELECT 1" >/dev/null 2>&1 ||
-    stop "database: $(place) lets this user in only with TLS ($(cause "$TMPDIR/server.log")), and OpenNebula has no setting that makes oned use it: take REQUIRE SSL from the user, or require_secure_transport from the server, and protect the network between them."
+    stop "database: $(place) requires TLS for this user ($(cause "$TMPDIR/server.log")), but OpenNebula has no setting that enables TLS in oned. Remove REQUIRE SSL from the user or require_secure_transport from the server, and secure the network between oned and the server."
 }
 
 # try_database: oned's first statement, and those of its daily work on a table that nothing else uses
@@ -80,8 +80,8 @@ refuse_second() {
   uses_mysql || return 0
   while found=$(other_front_end) && [[ -n $found ]]; do
     ((SECONDS - since < 60)) ||
-      stop_for_now "the database $(place) is in use by another front-end at $found, and two destroy it: stop that one first, or name another database in database.name."
-    say_once "waiting until the database $(place) isn't used at $found any more"
+      stop_for_now "database $(place) is in use by another front-end at $found, and sharing it would corrupt it. Stop the other front-end first, or set database.name to another database."
+    say_once "waiting for the client at $found to stop using database $(place)"
     pause 2
   done
 }
@@ -94,9 +94,9 @@ value_of() {
 # check_character_set DATABASE TABLE: oned doesn't start if the two differ, and loses letters in a smaller one than utf8mb4
 check_character_set() {
   if [[ -z $2 && $1 != utf8mb4 ]]; then
-    stop "database: $(place) has the character set $1, which loses letters: run ALTER DATABASE $DB_NAME CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci."
+    stop "database: $(place) uses character set $1, which can't store all characters. Run ALTER DATABASE $DB_NAME CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci."
   elif [[ -n $2 && $2 != "$1" ]]; then
-    stop "database: $(place) has the character set $1, but its tables have $2, with which oned doesn't start: run ALTER DATABASE $DB_NAME CHARACTER SET $2."
+    stop "database: $(place) uses character set $1, but its tables use $2, which prevents oned from starting. Run ALTER DATABASE $DB_NAME CHARACTER SET $2."
   fi
 }
 
@@ -104,7 +104,7 @@ check_character_set() {
 check_options() {
   local needed=$((20 + 40 * REPLICAS))
   (($1 >= needed)) ||
-    say "max_connections of the database's server is $1, and oned needs 40 in each replica: raise it to $needed or more"
+    say "max_connections is $1 on the database server, but oned needs 40 per replica. Increase it to at least $needed"
   [[ $2 == READ-COMMITTED ]] ||
-    say "the database's server has the transaction isolation $2, and OpenNebula asks for READ-COMMITTED"
+    say "the database server uses transaction isolation level $2, but OpenNebula recommends READ-COMMITTED"
 }

@@ -28,9 +28,9 @@ place() {
 
 check_connection() {
   [[ ${OPENNEBULA_DB_BACKEND:-} =~ ^(mysql)?$ ]] ||
-    stop "OPENNEBULA_DB_BACKEND is '$OPENNEBULA_DB_BACKEND': give mysql, or nothing for SQLite."
+    stop "OPENNEBULA_DB_BACKEND is '$OPENNEBULA_DB_BACKEND'. Set it to mysql, or leave it empty for SQLite."
   ! uses_mysql || [[ -n ${OPENNEBULA_DB_HOST:-} ]] ||
-    stop "OPENNEBULA_DB_HOST is empty: name the database's host."
+    stop "OPENNEBULA_DB_HOST is empty. Set it to the address of the database server."
 }
 
 wait_for_database() {
@@ -82,5 +82,5 @@ has_table() {
 # sql STATEMENTS: for the server or SQLite. Not for conditions, where a failure would count as an answer.
 sql() {
   if uses_mysql; then ask "$DB_NAME"; else sqlite3 -bail "$HOME/one.db"; fi <<<"$1" ||
-    stop "the database can't be asked about its users, for the reason above."
+    stop "failed to query the database for users, for the reason above."
 }

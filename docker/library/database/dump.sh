@@ -34,7 +34,7 @@ fitted_dump() {
   for each in $(collations "$1"); do
     is_unknown "$each" || continue
     other=$(known_instead "$each")
-    say "the server doesn't know the collation $each of the dump: tables get $other"
+    say "the server doesn't support the dump's collation $each: using $other instead"
     edits+=(-e "\\~$DEFINITION~s/(COLLATE[ =]+)$each\\b/\\1$other/g")
   done
   LC_ALL=C sed -E "${edits[@]}" -e '/^SET @@SESSION[.]SQL_LOG_BIN/d' \
@@ -77,7 +77,7 @@ is_opennebulas() {
   local found
   found=$(grep -vE '^(opennebula_.*)?$' <<<"$1") || return 0
   grep -xE '(old_)?(user_pool|pool_control|db_versioning)' <<<"$found" >/dev/null ||
-    { say "the database has tables of another program that are called like OpenNebula's: $(paste -sd ' ' <<<"$found")" && return 1; }
+    { say "the database has tables of another application with the same names as OpenNebula's: $(paste -sd ' ' <<<"$found")" && return 1; }
 }
 
 # load_dump DUMP [CHANGES]: replaces OpenNebula's tables by those of the dump, in one statement, once all of them are there. Until
@@ -85,7 +85,7 @@ is_opennebulas() {
 # beginning of their names, and the rest of them.
 load_dump() {
   local others former moves
-  has_end "$1" || { say "the dump $1 is missing, or has no end" && return 1; }
+  has_end "$1" || { say "the dump $1 is missing or truncated" && return 1; }
   former=$(tables_where "$(is_own)") && is_opennebulas "$former" && drop_tables "$(beginning_with "$LOADED_AS")" || return
   others=$(tables_where "NOT ($(is_own))") || return
   mapfile -t others <<<"$others"
@@ -109,7 +109,7 @@ exchange_tables() {
   former=$(tables_where "NOT $(beginning_with "$LOADED_AS") AND $(is_own)") || return
   moves=$([[ -z $former ]] || renamed "" "$REPLACED_AS" <<<"$former" && renamed "$LOADED_AS" "" <<<"$new")
   in_database <<<"RENAME TABLE $(paste -sd , <<<"$moves")" || return
-  drop_tables "$(beginning_with "$REPLACED_AS")" || say "the replaced tables $REPLACED_AS... can't be deleted, for the reason above"
+  drop_tables "$(beginning_with "$REPLACED_AS")" || say "failed to drop the replaced tables $REPLACED_AS..., for the reason above"
 }
 
 # renamed BEGINNING OTHER: the part of the statement that gives the tables on stdin another beginning

@@ -24,7 +24,7 @@ refuse_damaged() {
   if [[ -e $used && -s $file ]]; then
     damage=$(sqlite3 -bail -cmd ".timeout 60000" "$file" "PRAGMA quick_check(1)" 2>&1) || true
     [[ $damage == ok ]] ||
-      stop "the database is damaged: $(tail -n 1 <<<"$damage"). Restore a backup with restore.force: true."
+      stop "the database is corrupt: $(tail -n 1 <<<"$damage"). Restore a backup with restore.force: true."
   fi
   : >"$used"
 }
@@ -32,7 +32,7 @@ refuse_damaged() {
 check_file() {
   local damage
   damage=$(damage_of "$1")
-  [[ -z $damage ]] || abandon "SQLite finds $1 damaged: $damage"
+  [[ -z $damage ]] || abandon "SQLite reports that $1 is corrupt: $damage"
 }
 
 # damage_of FILE: nothing if the database is whole. Then all of it is in this file, and nothing in a journal.
@@ -40,5 +40,5 @@ damage_of() {
   local answer
   answer=$(sqlite3 -bail -cmd ".timeout 60000" "$1" "PRAGMA wal_checkpoint(TRUNCATE); PRAGMA integrity_check" 2>&1) || true
   # The first line is the checkpoint's.
-  [[ ${answer#*$'\n'} == ok ]] || { echo "${answer:-it says nothing}" | tail -n 1; }
+  [[ ${answer#*$'\n'} == ok ]] || { echo "${answer:-no output}" | tail -n 1; }
 }

@@ -23,7 +23,7 @@ own_apt() {
 fetch_migrators() {
   local folder=$TMPDIR/migrators code=0
   ! has_migrators || return 0
-  say "this image has no migrators: getting them from OpenNebula's repository"
+  say "this image has no database migrators: downloading them from the OpenNebula repository"
   {
     own_apt "$folder" update && own_apt "$folder" download "$MIGRATORS_PACKAGE" &&
       dpkg-deb -x "$folder/$MIGRATORS_PACKAGE"_*.deb "$folder/content" && mkdir -p "$MIGRATORS" &&

@@ -15,7 +15,7 @@ file_users() {
   [[ -s $FILE ]] || { echo 0 && return; }
   { [[ $(sqlite3 -bail "$FILE" "$count sqlite_master WHERE name = 'user_pool'") != 0 ]] || { echo 0 && return; }; } &&
     sqlite3 -bail "$FILE" "$count user_pool" && return
-  stop "the users in $FILE can't be counted, for the reason above: put back a whole file, or move it away to go on without it."
+  stop "failed to count the users in $FILE, for the reason above. Restore an intact file, or move the file away to continue without it."
 }
 
 move_from_file() {
@@ -29,7 +29,7 @@ move_from_file() {
   users=$(file_users)
   if ((users == 0)); then
     rm -f "$MOVED"
-    say "migrateFrom has nothing to do: there is no SQLite database on the data volume"
+    say "skipping migrateFrom: there is no SQLite database on the data volume"
     return
   fi
   if ! is_moved; then
@@ -63,7 +63,7 @@ refuse_part() {
   fi
   ! is_incomplete || users=$(file_users)
   ((users == 0)) ||
-    stop "the database $(place) has only a part of what is in $FILE, since the move was interrupted: set database.migrateFrom to \"sqlite\" to move it all, or leave database out to go on with SQLite."
+    stop "database $(place) contains only part of $FILE because the migration was interrupted. Set database.migrateFrom to \"sqlite\" to migrate everything, or remove the database setting to keep using SQLite."
 }
 
 # refuse_filled_server: only tables without a user may be replaced
@@ -74,9 +74,9 @@ refuse_filled_server() {
   [[ -n $found ]] || return 0
   if grep -qx user_pool <<<"$found"; then
     [[ $(ask <<<"SELECT COUNT(*) FROM \`$DB_NAME\`.user_pool") != 0 ]] || return 0
-    stop "database.migrateFrom: the database $(place) has users already, and so has $FILE: empty that database (DROP DATABASE $DB_NAME; CREATE DATABASE $DB_NAME CHARACTER SET utf8mb4;) to move the file there, or move the file away to go on with what is there."
+    stop "database.migrateFrom: both database $(place) and $FILE already have users. To migrate the file, empty the database (DROP DATABASE $DB_NAME; CREATE DATABASE $DB_NAME CHARACTER SET utf8mb4;). To keep the database, move the file away."
   fi
-  stop "database.migrateFrom: the database $(place) has tables that aren't OpenNebula's ($(head -n 3 <<<"$found" | paste -sd ' ')): name another one in database.name, or empty it."
+  stop "database.migrateFrom: database $(place) has tables that don't belong to OpenNebula ($(head -n 3 <<<"$found" | paste -sd ' ')). Set database.name to another database, or empty this database."
 }
 
 # The server gets the tables of this image's version.
@@ -85,15 +85,15 @@ upgrade_file_first() (
   case $(schema --sqlite "$FILE") in
   current) ;;
   old) upgrade ;;
-  *) stop "database.migrateFrom: $FILE can't be moved as it is: $(cause "$TMPDIR/onedb.log")" ;;
+  *) stop "database.migrateFrom: $FILE can't be migrated in its current state: $(cause "$TMPDIR/onedb.log")" ;;
   esac
 )
 
 move_rows() {
   local damage table
-  say "moving the database from $FILE to $(place)"
+  say "migrating the database from $FILE to $(place)"
   damage=$(damage_of "$FILE")
-  [[ -z $damage ]] || abandon_move "SQLite finds $FILE damaged: $damage"
+  [[ -z $damage ]] || abandon_move "SQLite reports that $FILE is corrupt: $damage"
   (umask 077 && mkdir -p "$SCRATCH")
   make_tables
   while read -r table; do
@@ -102,7 +102,7 @@ move_rows() {
     compare_rows "$table"
   done < <(file_tables)
   rm -rf "$SCRATCH"
-  [[ $(schema) == current ]] || abandon_move "onedb version says of the new database: $(cause "$TMPDIR/onedb.log")"
+  [[ $(schema) == current ]] || abandon_move "onedb version reports for the new database: $(cause "$TMPDIR/onedb.log")"
 }
 
 # make_tables: oned makes them, after those of an earlier start are deleted
@@ -110,12 +110,12 @@ make_tables() {
   {
     echo "CREATE TABLE IF NOT EXISTS opennebula_kubernetes (made BOOLEAN PRIMARY KEY); SET FOREIGN_KEY_CHECKS = 0;"
     own_tables | sed "s/.*/DROP TABLE \`&\`;/"
-  } | client mysql "$DB_NAME" 2>"$TMPDIR/move.log" || abandon_move "it can't be emptied: $(cause "$TMPDIR/move.log")"
-  /usr/bin/oned -i >"$TMPDIR/move.log" 2>&1 </dev/null || abandon_move "oned -i can't make its tables: $(cause "$TMPDIR/move.log")"
+  } | client mysql "$DB_NAME" 2>"$TMPDIR/move.log" || abandon_move "failed to empty the target database: $(cause "$TMPDIR/move.log")"
+  /usr/bin/oned -i >"$TMPDIR/move.log" 2>&1 </dev/null || abandon_move "oned -i failed to create the tables: $(cause "$TMPDIR/move.log")"
 }
 
 abandon_move() {
-  stop "moving the database from $FILE to $(place) failed: ${1%.}. The file is as it was: fix the cause and let the pod start again, or leave database out to go on with SQLite."
+  stop "failed to migrate the database from $FILE to $(place): ${1%.}. The file is unchanged. Fix the cause and let the pod restart, or remove the database setting to keep using SQLite."
 }
 
 # keep_file: in the backups, where nothing deletes it
@@ -128,5 +128,5 @@ keep_file() {
   rm -f "$FILE"-{journal,wal,shm}
   sync "$HOME" "$HOME/backups"
   rm -f "$MOVED"
-  say "the database is moved to $(place); the former file is $kept"
+  say "migrated the database to $(place); the previous file is $kept"
 }

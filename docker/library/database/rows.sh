@@ -17,7 +17,7 @@ make_missing_table() {
   ! tables "$DB_NAME" | grep -x "$1" >/dev/null || return 0
   if ! { definition=$(sqlite3 -bail "$FILE" "SELECT sql FROM sqlite_master WHERE type = 'table' AND name = '$1'") &&
     client mysql "$DB_NAME" <<<"$definition"; } 2>"$TMPDIR/move.log"; then
-    abandon_move "the table $1 can't be made: $(cause "$TMPDIR/move.log")"
+    abandon_move "failed to create table $1: $(cause "$TMPDIR/move.log")"
   fi
 }
 
@@ -69,7 +69,7 @@ copy_rows() {
       echo "SQLite has stopped;"
     echo "COMMIT;"
   } | client mysql --max-allowed-packet=1G "$DB_NAME" >"$TMPDIR/move.log" 2>&1 ||
-    abandon_move "the table $1 doesn't take the rows: $(cause "$TMPDIR/move.log")"
+    abandon_move "failed to insert the rows into table $1: $(cause "$TMPDIR/move.log")"
 }
 
 # compare_rows TABLE
@@ -84,12 +84,12 @@ compare_rows() {
   done <<<"$found"
   if ! own=$(sqlite3 -bail "$FILE" "SELECT $(joined " || ',' || " "${here[@]}") FROM \`$1\`" | summary) ||
     ! theirs=$(ask --quick "$DB_NAME" <<<"SELECT CONCAT_WS(',', $(joined ', ' "${there[@]}")) FROM \`$1\`" | summary); then
-    abandon_move "the rows of $1 can't be compared, for the reason above"
+    abandon_move "failed to compare the rows of $1, for the reason above"
   fi
   number=${own%% *}
   [[ $number == "${theirs%% *}" ]] || abandon_move "the server has ${theirs%% *} of the $number rows of $1"
-  [[ $own == "$theirs" ]] || abandon_move "rows of $1 differ on the server: perhaps the database's character set can't hold them"
-  say "$1: $number rows, the same on both sides"
+  [[ $own == "$theirs" ]] || abandon_move "rows of $1 differ on the server, possibly because the database's character set can't store them"
+  say "$1: verified $number identical rows"
 }
 
 # summary: number and checksum of lines in any order, since servers sort text in their own way

@@ -60,6 +60,6 @@ first_boot() {
 
 # forget_half_made_users: if one of the two exists, oned doesn't make the other
 forget_half_made_users() {
-  say "the first start was interrupted before it had made its users: it starts again"
+  say "the first start was interrupted before it created the initial users: initializing again"
   sql "DELETE FROM user_pool; DELETE FROM user_quotas; DELETE FROM pool_control WHERE tablename = 'user_pool'"
 }

@@ -42,8 +42,8 @@ make_database() {
 # dump_server FILE: without the time, so that two dumps of the same database are equal
 dump_server() {
   client mysqldump --single-transaction --quick --no-tablespaces --hex-blob --skip-dump-date "$DB_NAME" \
-    >"$1" 2>"$TMPDIR/upgrade.log" || abandon "the database can't be dumped: $(cause "$TMPDIR/upgrade.log")"
-  has_end "$1" || abandon "the dump of the database has no end"
+    >"$1" 2>"$TMPDIR/upgrade.log" || abandon "failed to dump the database: $(cause "$TMPDIR/upgrade.log")"
+  has_end "$1" || abandon "the database dump is truncated"
 }
 
 upgrade_server() {
@@ -53,12 +53,12 @@ upgrade_server() {
   drop_copies
   if make_database "$SECOND" 2>"$TMPDIR/upgrade.log" && make_database "$FORMER" 2>"$TMPDIR/upgrade.log"; then
     client mysql "$SECOND" <"$DUMP" 2>"$TMPDIR/upgrade.log" ||
-      abandon "the dump can't be read into the database $SECOND: $(cause "$TMPDIR/upgrade.log")"
+      abandon "failed to load the dump into database $SECOND: $(cause "$TMPDIR/upgrade.log")"
     migrate_database "$SECOND"
     begin_change
-    exchange 2>"$TMPDIR/upgrade.log" || abandon "the upgraded tables can't replace the live ones: $(cause "$TMPDIR/upgrade.log")"
+    exchange 2>"$TMPDIR/upgrade.log" || abandon "failed to replace the live tables with the upgraded tables: $(cause "$TMPDIR/upgrade.log")"
   else
-    say "no second database can be made ($(cause "$TMPDIR/upgrade.log")): the live one is upgraded, and gets its dump back if that fails"
+    say "failed to create a staging database ($(cause "$TMPDIR/upgrade.log")): upgrading the live database in place, with a rollback to its dump on failure"
     begin_change
     migrate_database "$DB_NAME"
   fi
@@ -83,7 +83,7 @@ moved() {
 }
 
 begin_change() {
-  changed "" | in_database || abandon "the live database can't be marked"
+  changed "" | in_database || abandon "failed to mark the live database"
   { printf '%s\n' "$(place)" "$DUMP" && tables "$DB_NAME"; } | write_secret "$CHANGING"
   sync "$CHANGING"
 }
@@ -118,13 +118,13 @@ restore_dump() {
   [[ $place == "$(place)" ]] || return 0
   # Earlier releases made no such table.
   if [[ " ${before[*]} " == *" $CHANGED "* ]] && ! has_table "$CHANGED"; then
-    say "the upgrade of the database was interrupted, and another one was put back since: it stays as it is"
+    say "the database upgrade was interrupted, but another database has been restored since: leaving it unchanged"
     rm -f "$CHANGING"
     return
   fi
-  say "the upgrade of the database was interrupted: restoring $kept"
+  say "the database upgrade was interrupted: restoring $kept"
   { load_dump "$kept" changed && drop_made "${before[@]}"; } ||
-    stop "the upgrade of the database was interrupted, and its dump can't be restored, for the reason above. The tables are as the upgrade has left them: put back $kept, or restore a backup with restore.force: true."
+    stop "the database upgrade was interrupted, and restoring the dump failed, for the reason above. The tables are partially upgraded. Load $kept manually, or restore a backup with restore.force: true."
   end_change
 }
 

@@ -24,23 +24,23 @@ upgrade() {
   ! uses_mysql || kind=sql
   read -r FROM TO < <(version_step)
   [[ $FROM =~ ^[0-9.]+$ && $TO =~ ^[0-9.]+$ ]] ||
-    stop "\`onedb version\` doesn't name the versions that the database has and needs: $(cause "$TMPDIR/onedb.log")"
+    stop "\`onedb version\` didn't report the current and required database versions: $(cause "$TMPDIR/onedb.log")"
   say "the database is of OpenNebula $FROM, and this image's is $TO: upgrading it"
   fetch_migrators ||
-    stop "the database is of OpenNebula $FROM, and the migrators for $TO can't be fetched from OpenNebula's repository ($(apt_cause "$TMPDIR/apt.log")). The database is as it was. Let the pod reach the repository, or use an image that you build yourself (image.build), which has them."
+    stop "the database is from OpenNebula $FROM, and downloading the migrators for $TO from the OpenNebula repository failed ($(apt_cause "$TMPDIR/apt.log")). The database is as it was. Allow egress from the pod to the repository, or build a custom image (image.build), which includes the migrators."
   DUMP=$DUMPS/before-upgrade-$FROM-to-$TO.$kind
   (umask 077 && mkdir -p "$SCRATCH" "$DUMPS")
   if uses_mysql; then upgrade_server; else upgrade_file; fi
   rm -rf "$SCRATCH"
-  say "the database is upgraded from $FROM to $TO; its former state is in $DUMP"
+  say "the database is upgraded from $FROM to $TO; the previous version is saved in $DUMP"
 }
 
 # abandon REASON: with the database as it was
 abandon() {
   local reason=$1 hint=
-  [[ ! $reason =~ 'No space left'|'is full' ]] || hint=" The data volume is full: raise storage.size."
+  [[ ! $reason =~ 'No space left'|'is full' ]] || hint=" The data volume is full. Increase storage.size."
   clear_upgrade || true
-  stop "the upgrade of the database from $FROM to $TO failed: ${reason%.}. The database is as it was.$hint Set version back to $FROM, or fix the cause and let the pod start again."
+  stop "the upgrade of the database from $FROM to $TO failed: ${reason%.}. The database is as it was.$hint Set version back to $FROM, or fix the cause and let the pod restart."
 }
 
 # migrate OPTION...: upgrades and checks the database that onedb's options name
@@ -48,12 +48,12 @@ migrate() {
   local code=0
   onedb upgrade -v --no-backup "$@" </dev/null 2>&1 | tee "$TMPDIR/upgrade.log" >&2 || code=$?
   ((code == 0)) || abandon "onedb upgrade: $(onedb_cause "$TMPDIR/upgrade.log" "$code")"
-  [[ $(schema "$@") == current ]] || abandon "onedb upgrade has succeeded, but onedb version says: $(cause "$TMPDIR/onedb.log")"
+  [[ $(schema "$@") == current ]] || abandon "onedb upgrade succeeded, but onedb version reports: $(cause "$TMPDIR/onedb.log")"
   # By default, fsck would make a dump of the copy.
   onedb fsck --force --backup /dev/null "$@" </dev/null 2>&1 | tee "$TMPDIR/upgrade.log" >&2 || code=$?
   case $code in
   0) ;;
-  1) say "onedb fsck has repaired errors in the upgraded database, which are listed above" ;;
+  1) say "onedb fsck repaired the errors listed above in the upgraded database" ;;
   *) abandon "onedb fsck: $(onedb_cause "$TMPDIR/upgrade.log" "$code")" ;;
   esac
 }
@@ -61,7 +61,7 @@ migrate() {
 # onedb_cause LOG CODE: the cause is above a trace, or after "ERROR:". Newer Rubies quote the line of the code below it, indented.
 onedb_cause() {
   local found
-  (($2 <= 128 || $2 == 255)) || { echo "it was killed by signal $(($2 - 128)), perhaps for lack of memory" && return; }
+  (($2 <= 128 || $2 == 255)) || { echo "killed by signal $(($2 - 128)), possibly out of memory" && return; }
   found=$(awk '/^[^ ]+:[0-9]+:in / { print last; exit } /^ERROR:/ { inside = 1 } inside && !NF { exit }
     inside { printf "%s ", $0 } /^[^[:space:]]/ { last = $0 }' "$1" | sed 's/^ERROR: //; s/ *$//')
   [[ -n $found ]] || found=$(cause "$1")
@@ -71,13 +71,13 @@ onedb_cause() {
 # keep FILE: as the dump of this step. A former one is kept too if the database has changed since.
 keep() {
   if cmp -s "$1" "$DUMP"; then
-    say "$DUMP is a copy of the present database already"
+    say "$DUMP is already a copy of the current database"
     return
   fi
   [[ ! -e $DUMP ]] || mv -f "$DUMP" "${DUMP%.*}-$(date -u -r "$DUMP" +%Y%m%dT%H%M%SZ).${DUMP##*.}"
   copy "$1" "$DUMP.new"
   mv -f "$DUMP.new" "$DUMP"
-  say "the present database is copied to $DUMP"
+  say "copied the current database to $DUMP"
 }
 
 # copy FROM TO: complete, or not at all

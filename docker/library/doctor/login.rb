@@ -34,7 +34,7 @@ module Doctor
     def attempt
       Timeout.timeout(10) { failure }
     rescue Timeout::Error
-      ['connection', 'no answer within 10 s']
+      ['connection', 'no response within 10 s']
     rescue StandardError => e
       [e.message.match?(/certificate|hostname/i) ? 'certificate' : 'connection', e.message]
     end

@@ -9,12 +9,12 @@ readonly PERIOD=${OPENNEBULA_CERTIFICATE_SECONDS:-10}
 problem_of_certificate() {
   local file public
   for file in "$CERTIFICATE" "$KEY"; do
-    [[ -r $file ]] || { echo "$file can't be read: mount the Secret there, readable for user or group 9869." && return; }
+    [[ -r $file ]] || { echo "$file isn't readable. Mount the Secret at that path, readable by user or group 9869." && return; }
   done
   public=$(openssl x509 -in "$CERTIFICATE" -noout -pubkey 2>/dev/null) ||
-    { echo "$CERTIFICATE holds no certificate in PEM: put one into tls.crt of the Secret." && return; }
+    { echo "$CERTIFICATE contains no PEM certificate. Put a certificate in tls.crt of the Secret." && return; }
   [[ $public == "$(openssl pkey -in "$KEY" -pubout 2>/dev/null </dev/null)" ]] ||
-    echo "$KEY isn't the key of $CERTIFICATE, or has a passphrase: put both of one pair into the Secret."
+    echo "$KEY doesn't match $CERTIFICATE, or has a passphrase. Put a matching certificate and key in the Secret."
 }
 
 # checksum_of_certificate: changes with the files. One may be missing while somebody renews the Secret.
@@ -48,9 +48,9 @@ follow_certificate() {
     if [[ -n $problem ]]; then
       say "the new certificate can't be used: $problem"
     elif replace_certificate; then
-      say "the certificate is replaced: $(describe_certificate)"
+      say "reloaded the certificate: $(describe_certificate)"
     else
-      say "HAProxy refuses the new certificate; trying again in $PERIOD s"
+      say "HAProxy rejected the new certificate; retrying in $PERIOD s"
       former=
     fi
   done

@@ -8,9 +8,9 @@ follow_master() {
   local id code=0
   id=$(own_zone)
   [[ $id == 0 || ! $(<"$HOME/$ZONE_FILE") == *master ]] ||
-    stop "this front-end is zone $id of a federation that it has left: to join one, begin a new front-end, or set federation.mode to \"master\"."
+    stop "this front-end is zone $id of a federation that it has left. To join a federation, deploy a new front-end. Otherwise set federation.mode to \"master\"."
   if [[ $id == 0 ]]; then
-    ! is_member || leave_to_all "the zone joins a federation"
+    ! is_member || leave_to_all "the zone is joining a federation"
     join_federation "$@"
     return
   fi
@@ -18,10 +18,10 @@ follow_master() {
   case $code in
   0) [[ ${OPENNEBULA_SOLO:-} != yes ]] || renew_tables "$id" ;;
   3)
-    ! is_member || leave_to_all "the master's log doesn't go on from this database"
+    ! is_member || leave_to_all "the master's log doesn't continue from this database"
     renew_tables "$id" yes
     ;;
-  *) say "the master of the federation can't be followed now, for the reason above: this zone goes on with the users that it has" ;;
+  *) say "failed to sync with the federation master, for the reason above. This zone continues with its current users" ;;
   esac
 }
 
@@ -47,9 +47,9 @@ renew_tables() {
   fi
   put_tables
   write_secret "$HOME/$ZONE_FILE" <<<"$1 $(own_schema)"
-  say "the master's users are copied anew"
+  say "copied the users from the master again"
   lost=$(grep -vxFf <(ask_live "$users") <<<"$before" | paste -sd ' ') || true
-  [[ -z $lost ]] || say "the master lacks users that this zone had: $lost. Make them there again, or restore a later backup of the master"
+  [[ -z $lost ]] || say "the master is missing users that this zone had: $lost. Recreate them on the master, or restore a later backup of the master"
 }
 
 # go_alone: a master that runs without `federation` doesn't log for other zones what is shared, so its log can't go on where it ended
@@ -67,17 +67,17 @@ lead() {
   local id schema role='' leaves=''
   read -r id schema role < <(cat "$HOME/$ZONE_FILE" 2>/dev/null) || true
   [[ -n $id && $role != master ]] || return 0
-  ! is_member || leave_to_all "the zone begins to lead"
+  ! is_member || leave_to_all "the zone is becoming the federation master"
   [[ $role == alone ]] ||
     leaves="UPDATE zone_pool SET body = REPLACE(REPLACE(body, 'https://', 'http://'), 'http://', 'http://localhost:1/left/') WHERE oid <> $id;"
   local record="INSERT INTO logdb (log_index, term, sqlcmd, timestamp, fed_index, applied)
     SELECT log_index + 1, term, sqlcmd, timestamp, log_index + 1, '1' FROM logdb ORDER BY log_index DESC LIMIT 1;"
   run_transaction <<<"BEGIN; UPDATE logdb SET fed_index = 18446744073709551615 WHERE fed_index <> 18446744073709551615;
-    $leaves $record $record COMMIT;" || stop "the zone can't begin to lead, for the reason above."
+    $leaves $record $record COMMIT;" || stop "failed to promote the zone to master, for the reason above."
   write_secret "$HOME/$ZONE_FILE" <<<"$id $schema master"
   if [[ -n $leaves ]]; then
-    say "zone $id has left its master, and keeps the users that it has"
+    say "zone $id has left its master and keeps its current users"
   else
-    say "this master was without \`federation\`: restart the pods of other zones, so that they copy what has changed"
+    say "this master ran without \`federation\`. Restart the pods of the other zones so that they copy the changes"
   fi
 }

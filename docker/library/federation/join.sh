@@ -17,7 +17,7 @@ list_place() {
 # count WHAT FROM: "WHAT (NUMBER)", or nothing for 0
 count() {
   local number
-  number=$(ask_live "SELECT COUNT(*) FROM $2") || stop "the database can't be asked for its content, for the reason above."
+  number=$(ask_live "SELECT COUNT(*) FROM $2") || stop "failed to query the database contents, for the reason above."
   ((number == 0)) || echo "$1 ($number)"
 }
 
@@ -32,11 +32,11 @@ refuse_losses() {
     count services "document_pool WHERE $others"
   )
   [[ -z $found ]] ||
-    stop "federation: users of this front-end own $(paste -sd , <<<"$found" | sed 's/,/, /g'), and the master's users with the same IDs would get them: give all of them to oneadmin first, such as by \`onevm chown ID oneadmin oneadmin\`."
+    stop "federation: users of this front-end own $(paste -sd , <<<"$found" | sed 's/,/, /g'), which would pass to the master's users with the same IDs. Transfer all of them to oneadmin first, for example with \`onevm chown ID oneadmin oneadmin\`."
   [[ ${OPENNEBULA_JOIN_FORCE:-} != yes ]] || return 0
   found=$(count users "user_pool WHERE oid > 1" && count groups "group_pool WHERE oid > 1")
   [[ -z $found ]] ||
-    stop "federation: this front-end has $(paste -sd , <<<"$found" | sed 's/,/, /g') of its own, which the master's replace: make them there, and set federation.force to true."
+    stop "federation: this front-end has local $(paste -sd , <<<"$found" | sed 's/,/, /g'), which those of the master would replace. Create them on the master, then set federation.force to true."
 }
 
 # keep_tables: the database as it was before it got the master's
@@ -46,13 +46,13 @@ keep_tables() {
   if on_server; then kept+=.sql; else kept+=.db; fi
   mkdir -p "$HOME/backups"
   (umask 077 && if on_server; then dump_live >"$kept"; else cp "$HOME/one.db" "$kept"; fi) ||
-    stop "the database can't be kept, for the reason above."
-  say "the former database is kept in $kept"
+    stop "failed to save the existing database, for the reason above."
+  say "saved the previous database in $kept"
 }
 
 # make_first_tables: oned makes them, and the objects that each zone has, as a front-end of its own
 make_first_tables() {
-  say "making the tables that a zone begins with"
+  say "creating the initial tables of the zone"
   # A federation takes only a database that has them.
   without_mode=MASTER while_solo true
 }
@@ -76,7 +76,7 @@ join_federation() {
   read -r _ id <"$TMPDIR/shared.sql"
   for name in "${SERVICE_AUTHS[@]}"; do write_secret "$HOME/.one/$name" <"$next"; done
   write_secret "$HOME/$ZONE_FILE" <<<"$id $(own_schema)"
-  say "this front-end is zone $id now, with the master's users"
+  say "this front-end is now zone $id and has the master's users"
 }
 
 # ask_master COMMAND...: fails with 1 if the master refuses, and with 75 if it may do so later
@@ -90,14 +90,14 @@ fetch_tables() {
   ask_master "$1" "$(kind_of_database)" "$(own_schema)" "${@:2}" >"$TMPDIR/shared.sql" || code=$?
   case $code in
   0) ;;
-  75) stop_for_now "the master of the federation, $OPENNEBULA_MASTER_ONED, doesn't send its users, for the reason above." ;;
-  *) stop "the master of the federation, $OPENNEBULA_MASTER_ONED, refuses this zone, for the reason above." ;;
+  75) stop_for_now "the federation master $OPENNEBULA_MASTER_ONED didn't send its users, for the reason above." ;;
+  *) stop "the federation master $OPENNEBULA_MASTER_ONED rejected this zone, for the reason above." ;;
   esac
 }
 
 # put_tables: into the database
 put_tables() {
-  run_transaction <"$TMPDIR/shared.sql" || stop "the master's tables can't be put into the database, for the reason above."
+  run_transaction <"$TMPDIR/shared.sql" || stop "failed to load the master's tables into the database, for the reason above."
 }
 
 kind_of_database() {

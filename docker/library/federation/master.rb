@@ -32,7 +32,7 @@ module Federation
     # there are several.
     def follow(kind, name, id, index, endpoint = nil, *servers)
       Array(other_kind(kind)).each { |problem| warn "master: #{problem}" }
-      raise Refused, "it has no zone #{name} with the ID #{id}" unless id_of('zone_pool', name) == id.to_i
+      raise Refused, "zone #{name} with ID #{id} doesn't exist" unless id_of('zone_pool', name) == id.to_i
 
       show_own_address
       update(id.to_i, endpoint, servers) if endpoint
@@ -53,7 +53,7 @@ module Federation
       own = rows('SELECT version FROM db_versioning ORDER BY oid DESC LIMIT 1').first['version']
       return if own == schema
 
-      raise Silent, "its database is of OpenNebula #{own}, and this one of #{schema}: all zones need the same version, the master first"
+      raise Silent, "the master's database is from OpenNebula #{own}, but this zone's is from #{schema}. All zones need the same version; upgrade the master first"
     end
 
     # Problem if the master's database is of another kind, or nil. Zones get the master's SQL, in which SQLite and MariaDB
@@ -63,8 +63,8 @@ module Federation
       return if own.nil? || own == kind
 
       names = { 'sqlite' => 'SQLite', 'mysql' => 'MariaDB or MySQL' }
-      "its database is #{names.fetch(own, own)}, and this one #{names[kind]}: an apostrophe in a shared name would stop this zone. " \
-        'Declare `database` for both front-ends or for none'
+      "the master uses #{names.fetch(own, own)}, but this zone uses #{names[kind]}, so an apostrophe in a shared name would stop this zone. " \
+        'Set `database` on both front-ends or on neither'
     end
 
     def id_of(table, name)
@@ -75,8 +75,8 @@ module Federation
       found = document('one.zone.info', id).at_xpath('/ZONE/TEMPLATE/ENDPOINT').text
       return if found == endpoint
 
-      raise Refused, "there is a zone #{name} already, at #{found}: give another name in federation.zone, or run " \
-                     "`onezone delete #{name}` there if that front-end is gone"
+      raise Refused, "zone #{name} already exists at #{found}. Set federation.zone to another name, or run " \
+                     "`onezone delete #{name}` on the master if that front-end no longer exists"
     end
 
     # Such accounts log in with the hash of their password.

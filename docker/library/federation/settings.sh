@@ -13,7 +13,7 @@ federation_settings() {
     setting "$ONED_CONF" FEDERATION/MASTER_ONED quoted "$OPENNEBULA_MASTER_ONED"
   elif [[ -z ${OPENNEBULA_FEDERATION:-} ]]; then
     [[ $id == 0 ]] ||
-      stop "this front-end is zone $id of a federation, and \`federation\` is left out: put it back, or have the zone leave by federation.mode \"master\"."
+      stop "this front-end is zone $id of a federation, but \`federation\` isn't set. Restore the setting, or leave the federation by setting federation.mode to \"master\"."
     return 0
   fi
   setting "$ONED_CONF" FEDERATION/MODE quoted "$mode"
@@ -26,7 +26,7 @@ federation_settings() {
 adopt_zone() {
   is_slave && ! grep -q '^ *MODE *= *"SLAVE"' "$ONED_CONF" || return 0
   federation_settings "$HOME" | as_lines >"$TMPDIR/lines"
-  patch "$TMPDIR/lines" / || stop "the configuration can't be changed for the federation: $(cause "$TMPDIR/onecfg.log")"
+  patch "$TMPDIR/lines" / || stop "failed to apply the federation configuration: $(cause "$TMPDIR/onecfg.log")"
   rm -f "$HOME/.opennebula-kubernetes/serveradmin.next"
 }
 

@@ -21,7 +21,7 @@ module Federation
         last = @master.rows(LAST).first
         contents = NAMES.to_h { |name| [name, @master.rows("SELECT * FROM #{name}")] }
         # Its database may be put back or replaced just now, and without users no oned starts.
-        raise Oned::Silent, 'it has no users now' if contents['user_pool'].none?
+        raise Oned::Silent, 'the master currently reports no users' if contents['user_pool'].none?
 
         counters = @master.rows("SELECT * FROM pool_control WHERE tablename IN ('#{NAMES.join("', '")}')")
         sleep 1

@@ -5,12 +5,12 @@ readonly CREDENTIALS=/etc/opennebula/credentials
 
 # secret FILE: its content, without the newline that editors add
 secret() {
-  [[ -r $1 ]] || stop "$1 can't be read: mount the Secret there, readable for user or group 9869."
+  [[ -r $1 ]] || stop "$1 isn't readable. Mount the Secret at that path, readable by user or group 9869."
   local value
   value=$(<"$1")
-  [[ -n $value ]] || stop "$1 is empty: put a value into the Secret."
+  [[ -n $value ]] || stop "$1 is empty. Set a value in the Secret."
   [[ $value != placeholder-for-* ]] ||
-    stop "$1 is the placeholder of a rehearsal: put a real value into the Secret."
+    stop "$1 is a placeholder from rendered manifests. Set a real value in the Secret."
   printf '%s' "$value"
 }
 
@@ -19,7 +19,7 @@ declared_password() {
   password=$(secret "$CREDENTIALS/oneadmin-password")
   size=$(printf %s "$password" | wc -c)
   [[ ! $password =~ [[:space:]] && $size -le 256 ]] ||
-    stop "$CREDENTIALS/oneadmin-password: OpenNebula takes no spaces and at most 256 bytes; choose another password."
+    stop "$CREDENTIALS/oneadmin-password: OpenNebula allows at most 256 bytes and no spaces. Choose another password."
   printf '%s' "$password"
 }
 
@@ -47,7 +47,7 @@ write_secret() (
 
 # must_write FILE: the same for what the next steps rely on: if it fails, the role ends
 must_write() {
-  write_secret "$1" || stop "$1 can't be written, for the reason above."
+  write_secret "$1" || stop "failed to write $1, for the reason above."
 }
 
 # keep_former_key FOLDER: before another SSH key takes the place of oneadmin's. Hypervisors that are off know only this one, and the role enrol

@@ -33,7 +33,7 @@ replace_password() {
   if uses_mysql; then text="CONVERT(body USING utf8mb4)" bytes="CONVERT(X'RECORD' USING utf8mb4)"; fi
   record=$(sql "SELECT HEX($text) FROM user_pool WHERE oid = $1")
   record=$(ruby "$LIBRARY/identity/password.rb" "$3" "$4" "$2" <<<"$record") ||
-    stop "the account of user $1 in the database can't be read, for the reason above: restore a backup of the database."
+    stop "failed to read user $1 from the database, for the reason above. Restore a database backup."
   if [[ $record == foreign || $record == neither ]]; then
     echo "$record"
   else
@@ -47,8 +47,8 @@ set_declared_password() {
   local answer next=$HOME/.opennebula-kubernetes/oneadmin.next
   write_secret "$TMPDIR/declared_auth" <<<"oneadmin:$(declared_password)"
   [[ $1 == empty ]] || declared_password | has_password 0 || {
-    ! is_member || leave_to_all "the declared password of oneadmin is new"
-    say "the declared password of oneadmin is new: changing it in the database"
+    ! is_member || leave_to_all "the configured oneadmin password has changed"
+    say "the configured oneadmin password has changed: updating the database"
     # A start that was killed has changed the database, and not the file.
     [[ ! -s $next ]] || ! password_in "$next" | has_password 0 || write_secret "$AUTH" <"$next"
     write_secret "$next" <"$TMPDIR/declared_auth"
@@ -56,7 +56,7 @@ set_declared_password() {
     # Somebody has changed it in OpenNebula, or has put back a database from before its last change.
     [[ $answer != neither ]] || ! has_our_serveradmin || answer=$(replace_password 0 core "$TMPDIR/declared_auth" any)
     [[ $answer != neither ]] ||
-      stop "neither the declared password of oneadmin nor the one kept in $AUTH is the database's: declare the password it has, or write oneadmin:<password> into that file."
+      stop "neither the configured oneadmin password nor the password in $AUTH matches the database. Configure the current password, or write oneadmin:<password> to that file."
   }
   cmp -s "$TMPDIR/declared_auth" "$AUTH" || write_secret "$AUTH" <"$TMPDIR/declared_auth"
   rm -f "$next"

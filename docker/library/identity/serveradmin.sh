@@ -22,9 +22,9 @@ renew_serveradmin() {
   [[ -s $kept && $(<"$kept") == serveradmin:* ]] && ! has_our_serveradmin || return 0
   # A start that was killed has changed the database, and not the files.
   [[ ! -s $next ]] || ! password_in "$next" | has_password 1 || return 0
-  ! is_member || leave_to_all "the database has an earlier password of serveradmin"
+  ! is_member || leave_to_all "the database has an outdated serveradmin password"
   [[ $(replace_password 1 server_cipher "$kept" any) != changed ]] ||
-    say "the database had an earlier password of serveradmin: it gets that of its daemons"
+    say "the database had an outdated serveradmin password: setting the password that the services use"
 }
 
 # change_serveradmin: in the database, then in the files
@@ -32,13 +32,13 @@ change_serveradmin() {
   local kept=$HOME/.opennebula-kubernetes next name answer
   next=$kept/serveradmin.next
   [[ -s $next ]] || return 0
-  ! is_member || leave_to_all "serveradmin gets another password"
+  ! is_member || leave_to_all "the serveradmin password is being rotated"
   if ! password_in "$next" | has_password 1; then
-    say "serveradmin gets another password"
+    say "rotating the serveradmin password"
     answer=$(replace_password 1 server_cipher "$next" "$HOME/.one/sunstone_auth")
     [[ $answer == changed ]] ||
-      stop "serveradmin has another password or another driver than $HOME/.one/sunstone_auth says, and can't be changed: write serveradmin:<password> there, or leave keyRotation.serveradminGeneration out and delete $next."
-    password_in "$next" | has_password 1 || stop "the new password of serveradmin isn't in the database: let the pod start again."
+      stop "can't rotate the serveradmin password: the password or auth driver doesn't match $HOME/.one/sunstone_auth. Write serveradmin:<password> to that file, or remove keyRotation.serveradminGeneration and delete $next."
+    password_in "$next" | has_password 1 || stop "the new serveradmin password isn't in the database. Let the pod restart."
   fi
   for name in "${SERVICE_AUTHS[@]}"; do
     [[ ! -e $HOME/.one/$name ]] || write_secret "$HOME/.one/$name" <"$next"
@@ -55,7 +55,7 @@ restore_service_auths() {
     [[ ! -s $HOME/.one/$name ]] || found=$HOME/.one/$name
   done
   [[ -n $found ]] ||
-    stop "$HOME/.one has none of the files with the login of FireEdge, OneFlow and OneGate, and the database has users already: put back the volume that belongs to this database."
+    stop "the database has users, but $HOME/.one has none of the credential files for FireEdge, OneFlow and OneGate. Reattach the volume that belongs to this database."
   for name in "${SERVICE_AUTHS[@]}"; do
     [[ -s $HOME/.one/$name ]] || write_secret "$HOME/.one/$name" <"$found"
   done

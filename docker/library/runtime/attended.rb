@@ -47,7 +47,7 @@ class Attended
     until @refusal
       text << (part = stream.readpartial(PART))
       @heard, @read = now, @read + part.bytesize
-      @refusal = "its answer is longer than #{@bytes >> 20} MB" if @read > @bytes
+      @refusal = "the output exceeds #{@bytes >> 20} MB" if @read > @bytes
       rest = tell(rest << part)
     end
   rescue EOFError
@@ -80,8 +80,8 @@ class Attended
 
   def late
     return if @seconds.nil?
-    return "no answer for #{@seconds} s#{" after \"#{@last}\"" if @last}" if now - @heard > @seconds
+    return "no response for #{@seconds} s#{" after \"#{@last}\"" if @last}" if now - @heard > @seconds
 
-    "its answer goes on for more than #{@seconds * Limits::PATIENCE} s" if now - @began > @seconds * Limits::PATIENCE
+    "the command is still producing output after #{@seconds * Limits::PATIENCE} s" if now - @began > @seconds * Limits::PATIENCE
   end
 end

@@ -55,7 +55,7 @@ module Cause
 
     def of_restic(lines)
       fatal = first(lines, RESTIC) || lines.grep(ENDED).first or return
-      fatal = lines.filter_map { |line| line[TRIED, 1] }.last || lines.grep(FULL).first || 'its server gives no answer' if ENDED.match?(fatal)
+      fatal = lines.filter_map { |line| line[TRIED, 1] }.last || lines.grep(FULL).first || 'the repository server is not responding' if ENDED.match?(fatal)
       Advice.on(fatal, Advice::STORES) || fatal
     end
 

@@ -33,7 +33,7 @@ last_result() {
     return
   fi
   ask_cluster GET "$(result_path)" | jq -r --arg key "$RESULT" '.data[$key] // "{}"' ||
-    stop "the ConfigMap $OPENNEBULA_RESULT_CONFIGMAP can't be read, for the reason above."
+    stop "failed to read ConfigMap $OPENNEBULA_RESULT_CONFIGMAP, for the reason above."
 }
 
 # write_result JSON: into the ConfigMap, where the component reads it
@@ -44,7 +44,7 @@ write_result() {
   fi
   jq -cn --arg name "$OPENNEBULA_RESULT_CONFIGMAP" --arg key "$RESULT" --arg result "$1" \
     '{apiVersion: "v1", kind: "ConfigMap", metadata: {name: $name}, data: {($key): $result}}' | apply "$(result_path)" ||
-    stop "the result can't be written into the ConfigMap $OPENNEBULA_RESULT_CONFIGMAP, for the reason above: the service account needs the verb patch on it."
+    stop "failed to write the result to ConfigMap $OPENNEBULA_RESULT_CONFIGMAP, for the reason above. The ServiceAccount needs the patch permission on it."
 }
 
 # write_events: events of the front-end's StatefulSet, one for each line {type, reason, message} on stdin. Nothing

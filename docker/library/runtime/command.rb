@@ -106,6 +106,6 @@ class Command
   def reason
     # It is at the end, and a long answer may have millions of lines.
     text = [@out, @err].map { |part| part.byteslice(-[part.bytesize, Limits::LOG].min..).scrub }.join("\n")
-    Advice.on(text) || Cause.of(text) || "ended with #{@status.exitstatus || @status.termsig} and no message"
+    Advice.on(text) || Cause.of(text) || "exited with #{@status.exitstatus || @status.termsig} and no message"
   end
 end

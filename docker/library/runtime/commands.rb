@@ -58,9 +58,9 @@ class Commands
   end
 
   def call(name = nil, *given)
-    declared = self.class.declared[name] or raise Problem, "'#{[name, *given].join(' ')}' isn't one of these:\n#{self.class.usage}"
+    declared = self.class.declared[name] or raise Problem, "unknown command '#{[name, *given].join(' ')}'. Usage:\n#{self.class.usage}"
     words, options = declared.parse(given)
-    raise Problem, "`#{name}` doesn't take these words:\n#{self.class.usage}" unless declared.sizes.cover?(words.size)
+    raise Problem, "invalid arguments for `#{name}`. Usage:\n#{self.class.usage}" unless declared.sizes.cover?(words.size)
 
     carry_out(name, words, options)
   rescue OptionParser::ParseError => e

@@ -20,7 +20,7 @@ start() {
 # start_server: OpenNebula's server with the name of the role
 start_server() {
   [[ -e /usr/lib/one/$ROLE/$ROLE-server.rb ]] ||
-    stop "the image lacks its package: build it with --build-arg OPENNEBULA_ROLES=$ROLE."
+    stop "the image doesn't include the package for this service. Build the image with --build-arg OPENNEBULA_ROLES=$ROLE."
   log_to_output "$ROLE.log"
   wait_for_auth_file "${ROLE}_auth"
   # In development, Sinatra refuses every host name but localhost.
@@ -52,12 +52,12 @@ daemon() {
 check() {
   local ended=
   may_run || return 0
-  [[ ! -s $TMPDIR/ended ]] || ended="it has $(<"$TMPDIR/ended")"
+  [[ ! -s $TMPDIR/ended ]] || ended="the process $(<"$TMPDIR/ended")"
   if [[ -n $ended && ! -e $TMPDIR/running ]]; then
     echo "$ROLE is down: $ended"
     return 1
   fi
-  answers "$1" || { echo "$ROLE doesn't answer on port $1${ended:+; $ended}" && return 1; }
+  answers "$1" || { echo "$ROLE isn't responding on port $1${ended:+; $ended}" && return 1; }
 }
 
 may_run() {
@@ -80,16 +80,16 @@ keep_running() {
     since=$SECONDS
     run_child
     if ! may_run; then
-      say "this pod no longer leads: the role waits until it does again"
+      say "this pod is no longer the leader: the service is paused until the pod is reelected"
       continue
     fi
     is_restarted_here || exit "$code"
     ((SECONDS - since < STEADY_SECONDS)) || delay=1
     count="$((++times)) times, last"
     ((times > 1)) || count=once,
-    text="ended $count at $(date -u +%Y-%m-%dT%H:%M:%SZ) with code $code: $(cause "$TMPDIR/errors")"
+    text="exited $count at $(date -u +%Y-%m-%dT%H:%M:%SZ) with code $code: $(cause "$TMPDIR/errors")"
     echo "$text" >"$TMPDIR/ended"
-    say "$text; it starts again in $delay s"
+    say "$text; restarting in $delay s"
     sleep "$delay" &
     wait $! || true
     delay=$((delay * 2 < LONGEST_DELAY ? delay * 2 : LONGEST_DELAY))

@@ -6,6 +6,6 @@ module Declared
   def read(text)
     new(JSON.parse(text))
   rescue JSON::ParserError, KeyError => e
-    raise Problem, "the settings on stdin can't be read: #{e.message}"
+    raise Problem, "failed to read the settings from stdin: #{e.message}"
   end
 end

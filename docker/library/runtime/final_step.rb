@@ -13,7 +13,7 @@ module FinalStep
   def self.take(step, ours:, still_so:, memory:, way_back:)
     [ours, still_so, memory, way_back].each do |question|
       reason = question.call
-      raise Refused, "#{step}: not done, since #{reason}" if reason
+      raise Refused, "#{step}: skipped because #{reason}" if reason
     end
     yield
   end

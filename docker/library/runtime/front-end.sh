@@ -10,7 +10,7 @@ readonly WAIT_SECONDS=${OPENNEBULA_WAIT_SECONDS:-240}
 # write_identity: ssh reads keys only from files, and a private key only with a newline at its end
 write_identity() {
   local host_key file
-  [[ -n ${OPENNEBULA_FRONT_END:-} ]] || stop "OPENNEBULA_FRONT_END is empty: name the front-end's host."
+  [[ -n ${OPENNEBULA_FRONT_END:-} ]] || stop "OPENNEBULA_FRONT_END is empty. Set it to the front-end's hostname."
   { secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$TMPDIR/key"
   host_key=$(secret "$FRONT_END_HOST_KEY")
   write_secret "$TMPDIR/known_hosts" <<<"front-end $host_key"
@@ -37,8 +37,8 @@ reach_front_end() {
   write_identity
   until front_end true </dev/null 2>"$TMPDIR/ssh.log"; do
     ((SECONDS - start < WAIT_SECONDS)) ||
-      stop "oneadmin can't log in to $OPENNEBULA_FRONT_END by SSH: $(cause "$TMPDIR/ssh.log") See the log of its container sshd, and whether it has restarted since its Secrets changed."
-    say "waiting until oneadmin can log in to $OPENNEBULA_FRONT_END by SSH"
+      stop "oneadmin can't log in to $OPENNEBULA_FRONT_END over SSH: $(cause "$TMPDIR/ssh.log") Check the log of the front-end's sshd container, and whether it has restarted since its Secrets changed."
+    say "waiting until oneadmin can log in to $OPENNEBULA_FRONT_END over SSH"
     sleep 5
   done
 }
@@ -53,7 +53,7 @@ insist() {
     "$@" || code=$?
     # With 255, ssh has lost the connection.
     ((code == 255 && attempt < times)) || return "$code"
-    say "the connection to the front-end broke: trying again"
+    say "lost the connection to the front-end; retrying"
     sleep 5
   done
 }

@@ -26,7 +26,7 @@ end_hanging() {
     if hook_driver_runs; then ran=yes since=$SECONDS; fi
     # As one of several servers, it may still vote, with its driver of hooks, and take no call.
     if [[ -n $ran ]] && ((SECONDS - since > LONGEST_END || SECONDS - step > LONGEST_STEP)); then
-      say "a driver didn't start in time, and oned hangs: it starts again; if this goes on, give the node more processors or less work"
+      say "a driver didn't start in time, and oned is hanging: restarting oned. If this persists, add CPUs to the node or reduce its load"
       pkill -KILL -x oned || true
       return
     fi

@@ -56,7 +56,7 @@ end
 
 # Prints the answer. A busy API server is asked again, for half a minute.
 def ask(method, path, body, type, tries = 5)
-  puts Kubernetes.new.call(method, path, body, type, seconds: 30) || abort("#{method} #{path}: there is no such object")
+  puts Kubernetes.new.call(method, path, body, type, seconds: 30) || abort("#{method} #{path}: not found")
 rescue Kubernetes::Busy => e
   abort e.message if tries.zero?
   sleep 2**(5 - tries)

@@ -35,7 +35,7 @@ class Oned
     started = now
     good, text = post(request(method, values)).match(ANSWER)&.captures
     @seconds[method] = now - started
-    raise Silent, "#{method}: no answer of oned" if good.nil?
+    raise Silent, "#{method}: no response from oned" if good.nil?
 
     text = CGI.unescapeHTML(text)
     raise Refused, "#{method}: #{text}" unless good == '1'

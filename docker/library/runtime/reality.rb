@@ -18,7 +18,7 @@ module Reality
       time = mark.to_i
       return unless time.positive?
 
-      "the database is from #{Time.at(time).utc.strftime('%F %H:%M UTC')} and hasn't been compared with all hypervisors since its restore"
+      "the database was restored to its state of #{Time.at(time).utc.strftime('%F %H:%M UTC')} and hasn't been checked against all hosts yet"
     end
 
     # A comparison with all hypervisors has ended.

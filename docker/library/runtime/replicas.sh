@@ -22,6 +22,6 @@ is_member() {
 
 # leave_to_all WHY: the databases of all pods have to change at once
 leave_to_all() {
-  say "$1: it changes in the databases of all pods"
+  say "$1: updating the databases of all replicas"
   exit "$CHANGES_ALL"
 }

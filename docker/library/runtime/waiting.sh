@@ -17,7 +17,7 @@ wait_for() {
   "$@" && return
   say "waiting for $what"
   until "$@"; do
-    ((SECONDS - start < WAIT_SECONDS)) || stop_for_now "gave up after $WAIT_SECONDS s of waiting for $what."
+    ((SECONDS - start < WAIT_SECONDS)) || stop_for_now "timed out after $WAIT_SECONDS s waiting for $what."
     sleep 0.5
   done
 }
@@ -30,7 +30,7 @@ port_open() {
 # wait_for_auth_file NAME: the login of a daemon, which changes before oned starts if serveradmin gets another password
 wait_for_auth_file() {
   wait_for "$HOME/.one/$1, which oned writes on its first start" test -s "$HOME/.one/$1"
-  wait_for "the new password of serveradmin, which the role oned sets" test ! -e "$HOME/.opennebula-kubernetes/serveradmin.next"
+  wait_for "the new serveradmin password, which the oned container sets" test ! -e "$HOME/.opennebula-kubernetes/serveradmin.next"
 }
 
 oned_answers() {
@@ -38,5 +38,5 @@ oned_answers() {
 }
 
 wait_for_oned() {
-  wait_for "oned to answer on port $ONED_PORT" port_open 127.0.0.1 "$ONED_PORT"
+  wait_for "oned to respond on port $ONED_PORT" port_open 127.0.0.1 "$ONED_PORT"
 }

@@ -20,13 +20,13 @@ module Start
     # A sentence if another try can't help. What ended before BEGUN may be corrected, so it counts when it happens again.
     def failure(begun)
       found = containers.find { |each| is?('failed', each) && (ended(each)['finishedAt'] || begun) >= begun }
-      found && "#{@name} doesn't start: #{reason(found)}"
+      found && "#{@name} failed to start: #{reason(found)}"
     end
 
     # A sentence if another try seldom helps.
     def obstacle
       waiting = containers.find { |each| is?('stuck', each) }&.dig('state', 'waiting')
-      waiting && "#{@name} doesn't start: #{waiting['reason']}: #{waiting['message'] || 'the node says no more'}"
+      waiting && "#{@name} failed to start: #{waiting['reason']}: #{waiting['message'] || 'the node reports no details'}"
     end
 
     # Describes why the pod holds the rollout; nil if it doesn't. See raft/rollout_hold.rb.
@@ -37,7 +37,7 @@ module Start
     # A sentence if it isn't ready yet.
     def delay
       place = @status['conditions'].to_a.find { |each| each['type'] == 'PodScheduled' && each['status'] == 'False' }
-      return "#{@name} isn't on a node: #{place['message'] || place['reason']}" if place
+      return "#{@name} isn't scheduled: #{place['message'] || place['reason']}" if place
       return if containers.empty?
 
       found = containers.find { |each| ended(each) }
@@ -72,9 +72,9 @@ module Start
 
     def reason(container)
       last = ended(container)
-      return 'it was killed for lack of memory: raise resources in services' if last['reason'] == 'OOMKilled'
+      return 'the container ran out of memory (OOMKilled). Increase its resources in services' if last['reason'] == 'OOMKilled'
 
-      Cause.of(telling(last['message'].to_s)) || "it ended with code #{last['exitCode']}, and its log has the reason"
+      Cause.of(telling(last['message'].to_s)) || "the container exited with code #{last['exitCode']}. Check its log for the cause"
     end
 
     # The log without the lines that explain nothing, unless there are only those of a normal end.

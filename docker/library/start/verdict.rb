@@ -26,10 +26,10 @@ module Start
 
     def found
       return ['ready', ''] if ready?
-      return ['waiting', "the StatefulSet's controller hasn't seen the change yet"] unless seen?
+      return ['waiting', "the StatefulSet controller hasn't observed the change yet"] unless seen?
 
       first('failed') { |pod| pod.failure(@begun) } || node_failure || first('stuck', &:obstacle) || refusal || hold ||
-        first('waiting', &:delay) || ['waiting', "#{@status['updatedReplicas'].to_i} of #{@spec['replicas']} pods are as declared"]
+        first('waiting', &:delay) || ['waiting', "#{@status['updatedReplicas'].to_i} of #{@spec['replicas']} pods are up to date"]
     end
 
     # The first sentence that the block has for a pod.
@@ -51,7 +51,7 @@ module Start
     end
 
     def refusal
-      ['stuck', "the cluster refuses the pod: #{@refusals.last}"] if @pods.size < @spec['replicas'] && @refusals.any?
+      ['stuck', "Kubernetes rejected the pod: #{@refusals.last}"] if @pods.size < @spec['replicas'] && @refusals.any?
     end
 
     def seen?

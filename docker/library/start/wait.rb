@@ -14,7 +14,7 @@ module Start
 
     def initialize(cluster, namespace, set)
       @cluster, @namespace, @set = cluster, namespace, set
-      @said = 'nothing is known of it'
+      @said = 'its status is unknown'
     end
 
     def run
@@ -27,8 +27,8 @@ module Start
         say_once(message)
         sleep 1
       end
-      raise Problem, "the front-end isn't ready after #{LONGEST} s: #{@said}. It goes on trying, and so does another `up`; " \
-                     'startTimeoutSeconds gives it longer.'
+      raise Problem, "the front-end isn't ready after #{LONGEST} s: #{@said}. Startup continues, and another `up` resumes waiting. " \
+                     'Increase startTimeoutSeconds to wait longer.'
     end
 
     private
@@ -55,7 +55,7 @@ module Start
     # The state of the pods now, and why.
     def verdict
       path = "/apis/apps/v1/namespaces/#{@namespace}/statefulsets/#{@set}"
-      set = JSON.parse(@cluster.call('GET', path) || raise(Kubernetes::Refused, "there is no StatefulSet #{@set}"))
+      set = JSON.parse(@cluster.call('GET', path) || raise(Kubernetes::Refused, "StatefulSet #{@set} not found"))
       labels = set.dig('spec', 'selector', 'matchLabels').map { |label| label.join('=') }.join(',')
       Verdict.new('set' => set, 'pods' => list('pods', labelSelector: labels), 'refusals' => refusals(set), 'begun' => @begun).to_h.values
     rescue Kubernetes::Refused => e

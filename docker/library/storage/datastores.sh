@@ -14,11 +14,11 @@ mount_datastores() {
   if [[ ! -d $DATASTORES ]]; then
     # If all images are still here, the move to the volume never ended.
     [[ ! -e $own || -n $first ]] ||
-      stop "images and disks of this front-end are on a volume of their own, which isn't mounted: declare storage.datastores again."
+      stop "this front-end's images and disks are on a dedicated volume that isn't mounted. Configure storage.datastores again."
     return 0
   fi
   [[ -w $DATASTORES ]] ||
-    stop "the volume of storage.datastores can't be written: give its root to user or group 9869 (chown 9869:9869), or let fsGroup do it."
+    stop "the storage.datastores volume isn't writable. Make user or group 9869 the owner of its root directory (chown 9869:9869), or use fsGroup."
   if is_first_pod; then
     [[ -z $first ]] || move_datastores "$1" "$images" "$own" "$theirs"
     begin_volume "$own" "$theirs"
@@ -54,12 +54,12 @@ remember_volume() {
   id=${id#moving }
   if [[ -z $id ]]; then
     [[ ! -e $1 ]] ||
-      stop "the volume of storage.datastores isn't the one with this front-end's images: name the claim that has them in storage.datastores.existingClaim, or copy them to this one, $DATASTORES_MARK with them. If they are lost, restore a backup with restore.force: true."
+      stop "the storage.datastores volume doesn't contain this front-end's images. Set storage.datastores.existingClaim to the PVC that contains them, or copy them to this volume, including $DATASTORES_MARK. If the images are lost, restore a backup with restore.force: true."
     return 0
   fi
   [[ -e $1 ]] || write_secret "$1" <<<"$id"
   [[ $(id_in "$1") == "$id" ]] ||
-    stop "the volume of storage.datastores belongs to another front-end: name the claim that has this one's images in storage.datastores.existingClaim."
+    stop "the storage.datastores volume belongs to another front-end. Set storage.datastores.existingClaim to the PVC that contains this front-end's images."
 }
 
 # replace_datastores HOME: a restore brings its images to a new volume, in the place of one that was lost
@@ -78,7 +78,7 @@ move_datastores() {
   mkdir -p "$home/backups"
   mv "$images" "$kept"
   mkdir -m 0750 "$images"
-  say "images and disks are on the volume of storage.datastores now; delete ${kept/$VOLUME\/home//var/lib/one} when you no longer need it"
+  say "images and disks are now on the storage.datastores volume. Delete ${kept/$VOLUME\/home//var/lib/one} when you no longer need it"
 }
 
 # begin_move OWN THEIRS: marks an empty volume as the target to which this pod copies its images
@@ -89,7 +89,7 @@ begin_move() {
   found=$(find "$DATASTORES" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name "$DATASTORES_MARK*" -print -quit)
   [[ $id != "moving "* ]] || found=${found:-$theirs}
   [[ -z $found ]] ||
-    stop "the volume of storage.datastores has files already (${found##*/}), and the data volume has images too: give an empty volume, to which they are copied."
+    stop "the storage.datastores volume already contains files (${found##*/}), and the data volume also has images. Provide an empty volume to copy the images to."
   # With earlier images, another pod gave the empty volume an ID and has kept it, so this pod takes it too.
   [[ -n $id ]] || id=$(id_in "$own")
   id=${id:-$(random_hex 16)}
@@ -102,8 +102,8 @@ check_room() {
   need=$(du -sk "$1" | cut -f 1)
   have=$(($(df --output=avail -k "$DATASTORES" | tail -n 1) + $(du -sk "$DATASTORES" 2>/dev/null | cut -f 1)))
   ((need <= have)) ||
-    stop "the volume of storage.datastores has room for $((have / 1024)) MiB, and images and disks take $((need / 1024)) MiB: raise storage.datastores.size."
-  say "copying $((need / 1024)) MiB of images and disks to the volume of storage.datastores; if this is interrupted, the next start goes on"
+    stop "the storage.datastores volume has $((have / 1024)) MiB free, but images and disks need $((need / 1024)) MiB. Increase storage.datastores.size."
+  say "copying $((need / 1024)) MiB of images and disks to the storage.datastores volume; if interrupted, the copy resumes at the next start"
 }
 
 # copy_images FOLDER: name by name, since the root of the volume may belong to another user. It deletes incomplete copies.
@@ -111,10 +111,10 @@ copy_images() (
   shopt -s dotglob nullglob
   cd "$1" || exit
   { rsync -aHS --delete -- * "$DATASTORES/" && sync -f "$DATASTORES"; } ||
-    stop "images and disks can't be copied to the volume of storage.datastores, for the reason above; the data volume still has all of them."
+    stop "failed to copy images and disks to the storage.datastores volume, for the reason above. All of them are still on the data volume."
   local different
   different=$(rsync -rlHcn --delete --out-format=%n -- * "$DATASTORES/") ||
-    stop "images and disks can't be compared, for the reason above; the data volume still has all of them."
+    stop "failed to verify the copied images and disks, for the reason above. All of them are still on the data volume."
   [[ -z $different ]] ||
-    stop "$(head -n 1 <<<"$different") isn't the same on the volume of storage.datastores after it was copied: check that volume; the data volume still has all of them."
+    stop "the copy of $(head -n 1 <<<"$different") on the storage.datastores volume differs from the original. Check that volume. All images and disks are still on the data volume."
 )

@@ -10,7 +10,7 @@ hold_volume() {
   # The role that runs this one has the lock.
   [[ -z ${VOLUME_LOCK:-} ]] || return 0
   has_members || is_first_pod ||
-    stop "$OPENNEBULA_POD is a second replica of the front-end, which is declared with one, and two would both write: declare replicas: 3, or scale the StatefulSet back to 1 replica."
+    stop "$OPENNEBULA_POD is a second replica of a front-end that is configured with one replica, and both would write. Set replicas: 3, or scale the StatefulSet back to 1 replica."
   mkdir -p "${file%/*}"
   # The file names the pod that has the lock, so it isn't emptied.
   exec {VOLUME_LOCK}<>"$file"
@@ -18,10 +18,10 @@ hold_volume() {
   ! has_members || patience=60
   flock --timeout "$patience" --conflict-exit-code 75 "$VOLUME_LOCK" || code=$?
   if ((code == 75)); then
-    stop_for_now "the data volume is in use by $(<"$file"), and two front-ends on one volume destroy its database: stop that one first, or give this one a volume of its own."
+    stop_for_now "the data volume is in use by $(<"$file"), and sharing it would corrupt the database. Stop the other front-end first, or give this front-end a dedicated volume."
   fi
   ((code == 0)) ||
-    say "the data volume can't be locked, for the reason above: make sure that no second front-end uses it."
+    say "failed to lock the data volume, for the reason above. Make sure that no other front-end uses it."
   export VOLUME_LOCK
   # Its full name there is POD.SERVICE.NAMESPACE.svc.DOMAIN.
   namespace=$(getent -s files hosts "$HOSTNAME" | sed -nE 's/.*[.]([^. ]+)[.]svc[. ].*/\1/p') || true

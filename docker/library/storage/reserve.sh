@@ -23,7 +23,7 @@ is_full() {
 use_reserve() {
   [[ -e $1/reserve ]] || return 1
   rm -f "$1/reserve"
-  say "the data volume is full: OpenNebula now uses the last $RESERVE_MEGABYTES MB, which were kept for this. Delete images, or raise storage.size."
+  say "the data volume is full: OpenNebula is now using the $RESERVE_MEGABYTES MB reserve. Delete images, or increase storage.size."
 }
 
 # keep_reserve HOME: where the volume has much more room than that
@@ -41,7 +41,7 @@ keep_reserve() {
 # wait_for_room HOME: ends once with the reason, which `status` then shows. From then on it waits here, since the kubelet would
 # wait longer each time.
 wait_for_room() {
-  local start=$SECONDS reason="the data volume is full, so OpenNebula can't start: raise storage.size, or delete files there."
+  local start=$SECONDS reason="the data volume is full, so OpenNebula can't start. Increase storage.size, or delete files from the volume."
   while is_full "$1" && ! use_reserve "$1"; do
     if [[ ! -e $WAS_FULL ]] || ((SECONDS - start >= WAIT_SECONDS)); then
       mkdir -p "${WAS_FULL%/*}"

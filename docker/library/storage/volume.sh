@@ -10,9 +10,9 @@ readonly VOLUME=/data
 # make_home: sshd and ssh refuse keys if a folder above them has another owner or is writable for others
 make_home() {
   mkdir -p "$VOLUME/home" "$VOLUME/log" 2>/dev/null ||
-    stop "$VOLUME can't be written: mount the data volume there, writable for user or group 9869 (fsGroup: 9869)."
+    stop "$VOLUME isn't writable. Mount the data volume at that path, writable by user or group 9869 (fsGroup: 9869)."
   [[ -O $VOLUME/home && -O $VOLUME/log ]] ||
-    stop "$VOLUME/home or $VOLUME/log belongs to another user: give both folders to 9869:9869 (chown -R)."
+    stop "$VOLUME/home or $VOLUME/log is owned by another user. Change the owner of both directories to 9869:9869 (chown -R)."
   wait_for_room "$VOLUME/home"
   hold_volume "$VOLUME/home"
   # Files that exist belong to the user.
@@ -26,7 +26,7 @@ make_home() {
 
 make_run() {
   mkdir -p /run/one/ssh-socks /run/lock/one 2>/dev/null ||
-    stop "/run can't be written: mount a volume there that belongs to user or group 9869."
+    stop "/run isn't writable. Mount a volume at /run that is owned by user or group 9869."
   chmod 0750 /run/one
   chmod 0700 /run/one/ssh-socks
 }
@@ -44,7 +44,7 @@ write_members() {
 # fill FROM TO: replaces the content of a folder, but not the folder, which may be the root of a volume
 fill() {
   [[ -w $2 ]] ||
-    stop "$2 can't be written: mount a volume there that belongs to user or group 9869."
+    stop "$2 isn't writable. Mount a volume at that path that is owned by user or group 9869."
   find "$2" -mindepth 1 -delete
   (shopt -s dotglob nullglob && cp -a "$1"/* "$2"/)
 }
@@ -56,7 +56,7 @@ write_ssh_files() {
   { secret "$CREDENTIALS/ssh-private-key" && echo; } | write_secret "$ssh/id_rsa"
   # Without the comment, which only one of the two may have.
   [[ $(ssh-keygen -y -P '' -f "$ssh/id_rsa" 2>/dev/null | cut -d ' ' -f 1,2) == "$(cut -d ' ' -f 1,2 <<<"$public")" ]] ||
-    stop "$CREDENTIALS: ssh-private-key has a passphrase or does not belong to ssh-public-key; give a pair that belongs together, without a passphrase."
+    stop "$CREDENTIALS: ssh-private-key has a passphrase or doesn't match ssh-public-key. Provide a matching key pair without a passphrase."
   write_secret "$ssh/id_rsa.pub" <<<"$public"
   # The front-end copies images to itself with its own key. Hypervisors may still have a former one.
   { echo "$public" && { [[ ! -e $further ]] || secret "$further"; }; } | write_secret "$ssh/authorized_keys"

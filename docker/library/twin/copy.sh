@@ -73,7 +73,7 @@ take_over() {
 give_password() {
   local former new
   former=$(sql "SELECT body FROM user_pool WHERE oid = $1" | grep -m 1 -oE '<PASSWORD>(<!\[CDATA\[)?[0-9a-f]{40,64}' | grep -oE '[0-9a-f]+$') ||
-    stop "the backup's database has no user $1 with a password."
+    stop "the database in the backup has no user $1 with a password."
   new=$(password_in "$2" | sha256sum | cut -d ' ' -f 1)
   sql "UPDATE user_pool SET body = REPLACE(body, '$former', '$new') WHERE oid = $1"
 }

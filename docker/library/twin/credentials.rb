@@ -54,6 +54,6 @@ if $PROGRAM_NAME == __FILE__
   case ARGV
   when ['dump'] then $stdin.each_line { |line| $stdout.write(Twin::Credentials.clean_line(line)) }
   when ['rows'] then $stdin.each_line { |line| (update = Twin::Credentials.clean_row(line)) && puts(update) }
-  else abort 'give `dump` or `rows`'
+  else abort 'expected `dump` or `rows`'
   end
 end
