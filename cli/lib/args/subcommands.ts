@@ -64,7 +64,10 @@ export function chosenAction<Name extends string>(
   const synonym = names.find((name) => spec.actions[name].also?.includes(first));
   const suggestion = misplaced === undefined ? synonym : shell`${spec.verb} ${misplaced} ${first}`;
   const alternative = new Map(Object.entries(spec.elsewhere ?? {})).get(first);
-  const hint = suggestion === undefined ? alternative : `Did you mean ${suggestion}?`;
+  const hint =
+    suggestion === undefined
+      ? alternative && `Hint: ${alternative}.`
+      : `Did you mean ${suggestion}?`;
   return resolveSubcommand(buildGroup(spec), first, hint) as Name;
 }
 
