@@ -169,6 +169,20 @@ export class Scenario {
     return { leads: read("STATE") === 3, term: read("TERM"), index: read("LOG_INDEX") };
   }
 
+  /** Returns what oned and the raft container of all replicas have logged since a time, in chronological order. */
+  async readLogs(since: Date): Promise<string> {
+    const flags = ["-n", this.frontEnd.namespace, `--since-time=${since.toISOString()}`];
+    const logs = this.replicas.all.flatMap(({ name }) =>
+      ["oned", "raft"].map(async (container) => {
+        const log = await kubectl(["logs", ...flags, "--timestamps", name, "-c", container]);
+        return log.split("\n").map((line) => line.replace(" ", ` ${name}/${container} `));
+      }),
+    );
+    const results = await Promise.allSettled(logs);
+    const lines = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
+    return lines.sort().join("\n").trim();
+  }
+
   /** Stops the traffic. */
   async stop(): Promise<void> {
     this.monitoring.stop();

@@ -71,6 +71,16 @@ for (const [index, database] of ["SQLite", "MariaDB"].entries()) {
 
     after(() => remains.remove());
 
+    let testStart: Date;
+    beforeEach(() => {
+      testStart = new Date();
+    });
+
+    afterEach(async function () {
+      if (this.currentTest?.state !== "failed") return;
+      process.stdout.write(`${await scenario.readLogs(testStart)}\n`);
+    });
+
     async function startHosts(): Promise<Partial<OpenNebulaArgs>> {
       const shared = datastores();
       for (const number of [0, 1]) {
