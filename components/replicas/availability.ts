@@ -80,8 +80,11 @@ export async function readReplicas(reader: ObjectReader, group: ReplicaGroup): P
  * Returns the name of the pod that should run commands: the leader, or else a pod whose node works. A pod on a failed
  * node keeps its leader label until another pod is elected.
  */
-export function pickCommandPod(all: readonly Pod[], group: Pick<ReplicaGroup, "name">): string {
-  const pods = selectPods(all, group);
+export function pickCommandPod(
+  namespacePods: readonly Pod[],
+  group: Pick<ReplicaGroup, "name">,
+): string {
+  const pods = selectPods(namespacePods, group);
   const unreachable = listUnreachable(pods);
   const alive = pods.filter(
     (pod) => !isAbandoned(pod) && !unreachable.includes(pod.metadata?.name ?? ""),
@@ -138,7 +141,7 @@ async function readNode(reader: ObjectReader, name: string | undefined): Promise
   return allowForbidden(reader.find({ apiVersion: "v1", kind: "Node", name }));
 }
 
-const replaceNode =
+const replaceNodeHint =
   'Bring the node back. If it is gone for good, follow "Replace a failed node" in the manual.';
 
 function findNodeOutage(
@@ -148,7 +151,7 @@ function findNodeOutage(
 ): Outage | undefined {
   const name = pod?.spec?.nodeName;
   if (pod === undefined || name === undefined) return undefined;
-  const outage = { cause: "nodeDown", remedy: replaceNode } as const;
+  const outage = { cause: "nodeDown", remedy: replaceNodeHint } as const;
   if (node === forbidden || node === undefined ? isAbandoned(pod) : !isReady(node)) {
     const state = node === undefined ? "no longer exists" : "is NotReady";
     return { ...outage, reason: `node ${name} ${state}` };
@@ -195,7 +198,7 @@ async function explainUnschedulable(
 ): Promise<Outage> {
   const volume = await findStrandedVolume(reader, namespace, pod);
   if (volume?.isCordoned === false) {
-    return { cause: "nodeDown", reason: volume.reason, remedy: replaceNode };
+    return { cause: "nodeDown", reason: volume.reason, remedy: replaceNodeHint };
   }
   if (volume !== undefined) {
     const remedy = "Uncordon the node when its maintenance is complete.";

@@ -1,4 +1,4 @@
-// Several replicas of the front-end: one leads, and the others follow.
+// High availability: several front-end replicas with a Raft leader.
 export { describeOutage, pickCommandPod, readReplicas, type Replica } from "./availability";
 export { describeCriticalDomains, getQuorum } from "./failureDomains";
 export { pausedAnnotation } from "./liveStatefulSet";

@@ -5,24 +5,25 @@ import {
   auto,
   checkFields,
   getIfKnown,
+  type ProblemCode,
   type Problems,
   type Rule,
   wholeNumberRule,
 } from "../validation";
 
-/** Election of the leader among several replicas. */
+/** Raft leader election among the replicas. */
 export interface Raft {
   /**
-   * Milliseconds without a message from the leader after which the first pod asks to be the next leader: at least three
-   * times the longest delay of a message. If the leader's pod accepts no connections either, the election starts after
-   * 60% of this time. Default: 2500. Ends in /etc/one/oned.conf, RAFT/ELECTION_TIMEOUT_MS.
+   * Milliseconds without a heartbeat after which replica 0 starts an election. Use at least three times the longest
+   * network delay. If the leader's pod also accepts no connections, the election starts after 60% of this time.
+   * Default: 2500. Sets RAFT/ELECTION_TIMEOUT_MS in /etc/one/oned.conf.
    */
   electionTimeoutMilliseconds?: number;
   /**
-   * Milliseconds that the second pod waits longer than the first one, so that they don't ask at once. Each further pod
-   * waits one and a half times that longer than the pod before it. Half of it, but 300 to 500 ms, is also the time that
-   * pods with an odd number give another pod to answer; the others give it twice as long. Default: 600. Ends in
-   * /etc/one/oned.conf, RAFT/ELECTION_TIMEOUT_MS and RAFT/XMLRPC_TIMEOUT_MS.
+   * Milliseconds that replica 1 waits longer than replica 0, so that their elections don't collide. Each further
+   * replica adds 1.5 times this delay. Half of it, clamped to between 300 and 500 ms, is also the RPC timeout of
+   * replicas with an odd ordinal; the others use twice that timeout. Default: 600. Sets RAFT/ELECTION_TIMEOUT_MS and
+   * RAFT/XMLRPC_TIMEOUT_MS in /etc/one/oned.conf.
    */
   electionStaggerMilliseconds?: number;
 }
@@ -32,21 +33,21 @@ export type RaftSettings = Required<Raft>;
 const replicasRule: Rule<number> = (value) => {
   if ([1, 3, 5].includes(value)) return undefined;
   return value === 2 || value === 4
-    ? `is an even number, and survives no more losses than ${value - 1}, since more than half must be there; give ${value - 1} or ${value + 1}.`
-    : "is not a number of replicas; give 1, 3 or 5.";
+    ? `is even and tolerates no more failures than ${value - 1}, because quorum requires a majority. Use ${value - 1} or ${value + 1}.`
+    : "is not a supported number of replicas. Use 1, 3 or 5.";
 };
 
-/** Checks the number of pods. */
+/** Validates the number of replicas and applies the default. */
 export function resolveReplicas(problems: Problems, replicas = 1): number {
   problems.check("replicas", replicas, replicasRule);
   return replicas;
 }
 
-// The leader speaks every 500 ms, as packaged.
-const timeoutRule = wholeNumberRule("a time-out", 1000, 60_000, "milliseconds");
-const staggerRule = wholeNumberRule("a time", 0, 10_000, "milliseconds");
+// By default, the leader sends a heartbeat every 500 ms.
+const timeoutRule = wholeNumberRule("a time-out", 1000, 60_000, "a timeout");
+const staggerRule = wholeNumberRule("a time", 0, 10_000, "a delay");
 
-/** Checks how a leader is chosen and fills in what was left out. */
+/** Validates the election settings and applies the defaults. */
 export function resolveRaft(problems: Problems, raft: Raft = {}): RaftSettings {
   const defaults = { electionTimeoutMilliseconds: 2500, electionStaggerMilliseconds: 600 };
   return checkFields(
@@ -60,8 +61,8 @@ export function resolveRaft(problems: Problems, raft: Raft = {}): RaftSettings {
   );
 }
 
-/** The settings that may depend on one pod. */
-interface CheckedSettings {
+/** The settings that can tie a front-end to a single pod. */
+interface ReplicatedSettings {
   readonly replicas: number;
   readonly storage: StorageSettings;
   readonly database?: DatabaseSettings;
@@ -70,63 +71,53 @@ interface CheckedSettings {
   readonly monitorAddress?: pulumi.Input<string>;
 }
 
-const single = "or leave `replicas` at 1";
-
-type Refusal = readonly [
-  property: string,
-  isRefused: (settings: CheckedSettings) => boolean,
-  violation: string,
-];
-
-const refusals: readonly Refusal[] = [
-  [
-    "storage.existingClaim",
-    ({ storage }) => storage.existingClaim !== undefined,
-    `is one volume, and each replica needs its own; leave it out, ${single}.`,
-  ],
-  [
-    "database.name",
-    ({ database }) => (getIfKnown(externalDatabase(database)?.name) ?? "").length > 62,
-    `leaves no room for the names of the other replicas' databases, which end in _1 and so on; use at most 62 characters, ${single}.`,
-  ],
-  [
-    "expose.hostNetwork",
-    ({ expose }) => expose.hostNetwork,
-    `binds hypervisors to the node of one pod; use "LoadBalancer" or "NodePort", ${single}.`,
-  ],
-  [
-    "hostname",
-    ({ hostname }) => hostname === auto,
-    `is the name of one pod then; give a name or address that leads to the Service, ${single}.`,
-  ],
-  [
-    "monitorAddress",
-    ({ monitorAddress }) => monitorAddress === auto,
-    `has hypervisors send to the node of one pod; give a name or address that leads to the Service, ${single}.`,
-  ],
-];
-
-/** Checks that nothing of the front-end depends on one pod, if there are several. */
-export function checkReplicas(problems: Problems, settings: CheckedSettings): void {
-  if (settings.replicas === 1) return;
-  const found = [...refusals, ...datastoresRefusals(settings.storage)];
-  for (const [property, isRefused, violation] of found) {
-    if (!isRefused(settings)) continue;
-    problems.addWithoutValue(property, `with replicas: ${settings.replicas}, it ${violation}`);
+/** Rejects settings that only work with a single replica. */
+export function checkReplicas(problems: Problems, settings: ReplicatedSettings): void {
+  const { replicas, storage, database, expose } = settings;
+  if (replicas === 1) return;
+  const reject = (path: string, reason: string, code: ProblemCode = "Conflict"): void => {
+    const message = `with replicas: ${replicas}, ${reason}, or set \`replicas\` to 1.`;
+    problems.addWithoutValue(path, message, code);
+  };
+  const useService = "Specify a name or address that routes to the Service";
+  if (storage.existingClaim !== undefined) {
+    reject("storage.existingClaim", "each replica needs a dedicated volume. Remove this setting");
   }
-}
-
-function datastoresRefusals({ datastores }: StorageSettings): readonly Refusal[] {
+  if ((getIfKnown(externalDatabase(database)?.name) ?? "").length > 62) {
+    reject(
+      "database.name",
+      "the other replicas append _1, _2 and so on to this name. Use at most 62 characters",
+    );
+  }
+  if (expose.hostNetwork) {
+    reject(
+      "expose.hostNetwork",
+      'hosts would depend on the node of one pod. Use "LoadBalancer" or "NodePort"',
+    );
+  }
+  if (settings.hostname === auto) {
+    reject("hostname", `"auto" would be the name of one pod. ${useService}`);
+  }
+  if (settings.monitorAddress === auto) {
+    reject(
+      "monitorAddress",
+      `"auto" would make hosts report to the node of one pod. ${useService}`,
+    );
+  }
+  const { datastores } = storage;
   if (datastores === undefined) {
-    const violation = `is missing, and images on the volume of one pod are away where another one leads; give a volume that all of them mount, such as \`datastores: { accessMode: ReadWriteMany }\` below \`storage\`, ${single}.`;
-    return [["storage.datastores", () => true, violation]];
-  }
-  if (
-    datastores.existingClaim !== undefined ||
-    datastores.accessMode === AccessMode.ReadWriteMany
+    reject(
+      "storage.datastores",
+      "images need a shared volume to remain available after a failover. Set `datastores: { accessMode: ReadWriteMany }` under `storage`",
+      "Required",
+    );
+  } else if (
+    datastores.existingClaim === undefined &&
+    datastores.accessMode !== AccessMode.ReadWriteMany
   ) {
-    return [];
+    reject(
+      "storage.datastores.accessMode",
+      'pods on several nodes must mount the volume. Use "ReadWriteMany", which NFS and CephFS support',
+    );
   }
-  const violation = `is of a volume that pods of several nodes can't mount; give "ReadWriteMany", which NFS and CephFS have, ${single}.`;
-  return [["storage.datastores.accessMode", () => true, violation]];
 }

@@ -21,14 +21,14 @@ import { getSpreadRules } from "./spread";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 
-/** Settings of the number of pods, and of their elections. */
+/** Settings of the replicas and their leader election. */
 interface ReplicasSettings extends RolloutSettings {
   readonly raft: RaftSettings;
-  /** A ServiceAccount of the user's that the pods need. */
+  /** The name of a user-supplied ServiceAccount for the pods. */
   readonly account: pulumi.Input<string> | undefined;
 }
 
-/** Part of the pod that several replicas need. A single pod only says that it leads. */
+/** Creates the resources and the pod fragment for Raft. A single replica only gets the leader label. */
 export function createReplicas(
   scope: Scope,
   runtime: Runtime,
@@ -41,12 +41,12 @@ export function createReplicas(
     const spec = account === undefined ? noAccount(scope) : { serviceAccountName: account };
     return { labels: leaderLabel, spec, rolloutGuard };
   }
-  const { account, record } = createRaftObjects(scope, settings);
-  const env = replicaEnvironment(scope, settings);
+  const { account, record: configMap } = createRaftObjects(scope, settings);
+  const env = buildReplicaEnv(scope, settings);
   return {
     spec: {
       serviceAccountName: account,
-      // Long enough for a replica that hands its records over before it leaves the zone.
+      // Long enough for a terminating replica to hand over its log records.
       terminationGracePeriodSeconds: 240,
       ...getSpreadRules(
         { name: scope.name, replicas: settings.replicas },
@@ -58,7 +58,11 @@ export function createReplicas(
       {
         ...containerSpec("raft", runtime),
         restartPolicy: "Always",
-        env: [...env, ...identity, { name: "OPENNEBULA_RAFT_CONFIGMAP", value: record }],
+        env: [
+          ...env,
+          ...identityVariables,
+          { name: "OPENNEBULA_RAFT_CONFIGMAP", value: configMap },
+        ],
         resources: { requests: { cpu: "25m", memory: "48Mi" } },
         volumeMounts: [...volumes.home, accountMount],
       },
@@ -66,19 +70,23 @@ export function createReplicas(
     rolloutGuard,
     prepare: { env },
     daemons: { env },
-    oned: { ...replicaProbes(daemonNamed("oned").probes), lifecycle, volumeMounts: [hostKey] },
+    oned: {
+      ...buildReplicaProbes(daemonNamed("oned").probes),
+      lifecycle,
+      volumeMounts: [publicHostKeyMount],
+    },
   };
 }
 
-// The UID tells this pod from another one that has taken its name.
-const podIdentity = {
+// The UID distinguishes this pod from a replacement with the same name.
+const podUidVariable = {
   name: "OPENNEBULA_POD_UID",
   valueFrom: { fieldRef: { fieldPath: "metadata.uid" } },
 };
 
-const identity = [podNameVariable, podIdentity];
+const identityVariables = [podNameVariable, podUidVariable];
 
-function replicaEnvironment(
+function buildReplicaEnv(
   { name }: Pick<Scope, "name">,
   { replicas, raft }: ReplicasSettings,
 ): EnvVar[] {
@@ -90,14 +98,14 @@ function replicaEnvironment(
   ];
 }
 
-// The place where a pod has its service account's token by itself. Here only one container has it.
+// The standard token path. Only the raft container mounts the token.
 const accountMount = {
   name: "account",
   mountPath: "/var/run/secrets/kubernetes.io/serviceaccount",
   readOnly: true,
 };
 
-/** The token of the service account, which the pod doesn't mount by itself. */
+/** The ServiceAccount token, projected explicitly because automounting is disabled. */
 const accountVolume: k8s.types.input.core.v1.Volume = {
   name: accountMount.name,
   projected: {
@@ -114,26 +122,27 @@ const accountVolume: k8s.types.input.core.v1.Volume = {
   },
 };
 
-/** By this key replicas know each other's SSH servers. */
-const hostKey = {
+/** The public host key with which replicas verify each other's SSH servers. */
+const publicHostKeyMount = {
   name: hostKeyMount.name,
   mountPath: `${hostKeyMount.mountPath}/ssh_host_key.pub`,
   subPath: "ssh_host_key.pub",
   readOnly: true,
 };
 
-/** Before oned stops: no replica leaves with records that the others lack. */
+/** Delays termination until the other replicas have all log records. */
 const lifecycle: k8s.types.input.core.v1.Lifecycle = {
   preStop: {
     exec: { command: ["/bin/bash", "/usr/local/lib/opennebula-kubernetes/raft/leave"] },
   },
 };
 
-/** Probes of oned with several replicas: they judge its part in the zone. */
-function replicaProbes({ startupProbe, readinessProbe, livenessProbe }: Probes): Probes {
+/** Builds oned's probes for several replicas, which also check the Raft state. */
+function buildReplicaProbes({ startupProbe, readinessProbe, livenessProbe }: Probes): Probes {
   return {
     startupProbe: healthProbe("member-started", { ...startupProbe }),
-    // An oned that is killed starts again in the same container: Kubernetes must not stop another pod meanwhile.
+    // A killed oned restarts inside its container. Report that at once, so that Kubernetes doesn't evict another
+    // replica.
     readinessProbe: healthProbe("member", {
       ...readinessProbe,
       periodSeconds: 2,
@@ -143,12 +152,14 @@ function replicaProbes({ startupProbe, readinessProbe, livenessProbe }: Probes):
   };
 }
 
-/** Creates what several replicas need beside their pods, and names the account and the ConfigMap of the members. */
+/**
+ * Creates the ConfigMap, PodDisruptionBudget and RBAC objects. Returns the names of the ServiceAccount and ConfigMap.
+ */
 function createRaftObjects(scope: Scope, { replicas, account: existing }: ReplicasSettings) {
   const { name, opts } = scope;
   const resource = `${name}-raft`;
   const metadata = objectMetadata(resource, scope);
-  const record = new k8s.core.v1.ConfigMap(resource, { metadata }, opts).metadata.name;
+  const configMap = new k8s.core.v1.ConfigMap(resource, { metadata }, opts).metadata.name;
   new k8s.policy.v1.PodDisruptionBudget(
     name,
     {
@@ -158,14 +169,14 @@ function createRaftObjects(scope: Scope, { replicas, account: existing }: Replic
     opts,
   );
   const pods = Array.from({ length: replicas }, (_, ordinal) => podName(name, ordinal));
-  // Each member marks its own pod as the leader or not, takes that mark from a lost pod, watches whether its pod still
-  // exists, and reports in an event that its database isn't the zone's. An event's name isn't known before it exists.
+  // A replica sets its leader label, removes the label from a lost pod, watches for its own deletion, and emits events.
+  // Event names are generated, so that rule can't be restricted by name.
   const rules = [
     { apiGroups: [""], resources: ["pods"], resourceNames: pods, verbs: ["get", "patch", "watch"] },
     {
       apiGroups: [""],
       resources: ["configmaps"],
-      resourceNames: [record],
+      resourceNames: [configMap],
       verbs: ["get", "patch"],
     },
     { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [name], verbs: ["get"] },
@@ -173,5 +184,5 @@ function createRaftObjects(scope: Scope, { replicas, account: existing }: Replic
     // The nodes and zones of the replicas. The names of EndpointSlices are generated.
     { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list"] },
   ];
-  return { account: createAccount(scope, resource, metadata, rules, existing), record };
+  return { account: createAccount(scope, resource, metadata, rules, existing), record: configMap };
 }

@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "../kubernetes";
 import type { RolloutGuard } from "../pod";
+import { GuardError } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
@@ -62,7 +63,7 @@ export async function guardRestart(
     replicas,
     mayAffectScheduling: mayAffectScheduling(inputs),
   });
-  if (plan.action === "reject") throw new Error(plan.message);
+  if (plan.action === "reject") throw new GuardError("QuorumAtRisk", plan.message);
   const isPreview = pulumi.runtime.isDryRun();
   if (plan.action === "roll") {
     // The supervisor doesn't run for a single replica.
@@ -71,7 +72,7 @@ export async function guardRestart(
   }
   // The update would overwrite the pause with the strategy from the user's transform.
   if (typeof valueAt(inputs.newInputs, ["spec", "updateStrategy", "type"]) === "string") {
-    throw new Error(reject(state.replicas).message);
+    throw new GuardError("QuorumAtRisk", reject(state.replicas).message);
   }
   if (!isPreview) await statefulSet.pause();
   return plan.message;

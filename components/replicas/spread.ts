@@ -44,15 +44,15 @@ export function getSpreadRules(
     weight: 100,
     podAffinityTerm: { topologyKey, labelSelector },
   }));
-  const affinity = pulumi.output(userAffinity).apply(({ podAntiAffinity: own = {}, ...rest }) => ({
+  const affinity = pulumi.output(userAffinity).apply(({ podAntiAffinity: user = {}, ...rest }) => ({
     ...rest,
     podAntiAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: [
-        ...(own.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+        ...(user.requiredDuringSchedulingIgnoredDuringExecution ?? []),
         ...required,
       ],
       preferredDuringSchedulingIgnoredDuringExecution: [
-        ...(own.preferredDuringSchedulingIgnoredDuringExecution ?? []),
+        ...(user.preferredDuringSchedulingIgnoredDuringExecution ?? []),
         ...preferred,
       ],
     },

@@ -33,9 +33,9 @@ export async function findStrandedVolume(
   for (const claim of claims) {
     const terms = await readNodeTerms(reader, namespace, claim);
     if (terms.length === 0) continue;
-    const all: Node[] | typeof forbidden = await allowForbidden(reader.list("v1", "Node"));
-    if (all === forbidden) return undefined;
-    const nodes = all.filter((node) => terms.some((term) => matchesTerm(node, term)));
+    const allNodes: Node[] | typeof forbidden = await allowForbidden(reader.list("v1", "Node"));
+    if (allNodes === forbidden) return undefined;
+    const nodes = allNodes.filter((node) => terms.some((term) => matchesTerm(node, term)));
     if (nodes.some((node) => isReady(node) && node.spec?.unschedulable !== true)) continue;
     const isCordoned = nodes.some(isReady);
     const state =

@@ -94,7 +94,7 @@ describe("The availability of a replica", () => {
     ["a terminating pod", { terminating: true }, [], "notReady", "terminating on node n0"],
   ];
   for (const [title, pod, objects, cause, text] of cases) {
-    it(`names ${title}`, async () => {
+    it(`reports ${title}`, async () => {
       const replicas = await buildReplicas([pod, leader, {}], ...objects);
       expect(replicas.map(({ outage }) => outage?.cause)).to.deep.equal([
         cause,
@@ -105,7 +105,7 @@ describe("The availability of a replica", () => {
     });
   }
 
-  it("takes the leader's word before Kubernetes notices a failed node", async () => {
+  it("uses the leader's report before Kubernetes notices a failed node", async () => {
     const [first] = await buildReplicas([{}, missesFirst, {}]);
     expect(first?.outage).to.include({
       cause: "nodeDown",

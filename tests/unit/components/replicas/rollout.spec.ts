@@ -3,6 +3,7 @@ import type { JsonObject } from "../../../../cli/lib/util/json";
 import type { RolloutState } from "../../../../components/replicas/liveStatefulSet";
 import { guardRestart } from "../../../../components/replicas/rolloutGuard";
 import { RolloutSupervisor } from "../../../../components/replicas/rolloutSupervisor";
+import { GuardError } from "../../../../components/util";
 import {
   buildLocalVolume,
   buildNode,
@@ -18,8 +19,8 @@ const [failing, pending, abandoned] = [
   { state: "abandoned" },
 ] as const;
 
-/** A StatefulSet that records what is done to it. */
-async function fakeStatefulSet(
+/** A StatefulSet that records the actions taken on it. */
+async function createFakeStatefulSet(
   mode: RolloutState["mode"],
   pods: PodState[],
   ...objects: JsonObject[]
@@ -38,19 +39,23 @@ async function fakeStatefulSet(
 }
 
 describe("The rollout guard", () => {
-  const inputsWith = (container: object, spec: object = {}) => ({
+  const buildInputs = (container: object, spec: object = {}) => ({
     spec: { template: { spec: { containers: [{ name: "oned", ...container }] } }, ...spec },
   });
-  const setting = inputsWith({ env: [{ name: "TZ", value: "Europe/Berlin" }] });
-  const resources = inputsWith({ resources: { requests: { cpu: "1" } } });
+  const setting = buildInputs({ env: [{ name: "TZ", value: "Europe/Berlin" }] });
+  const resources = buildInputs({ resources: { requests: { cpu: "1" } } });
 
   async function guard(
     pods: PodState[],
     { objects = [] as JsonObject[], newInputs = setting, replicas = pods.length } = {},
   ): Promise<string> {
-    const statefulSet = await fakeStatefulSet("rolling", pods, ...objects);
-    const inputs = { oldInputs: inputsWith({}), newInputs, oldOutputs: {} };
-    const outcome = await guardRestart(statefulSet, inputs, replicas).then(() => "passes", String);
+    const statefulSet = await createFakeStatefulSet("rolling", pods, ...objects);
+    const inputs = { oldInputs: buildInputs({}), newInputs, oldOutputs: {} };
+    const outcome = await guardRestart(statefulSet, inputs, replicas).then(
+      () => "passes",
+      (error: unknown) =>
+        error instanceof GuardError ? `${error.code}: ${error.message}` : String(error),
+    );
     return [...statefulSet.actions, outcome].join(", ");
   }
 
@@ -59,7 +64,7 @@ describe("The rollout guard", () => {
   });
 
   it("rejects any restart while a node is down, with its name and the remedy", async () => {
-    const rejection = /^Error: .*No pod was stopped\.\n.*node n0.* Bring the node back/;
+    const rejection = /^QuorumAtRisk: .*No pod was stopped\.\n.*node n0.* Bring the node back/;
     for (const replicas of [1, 3, 5]) {
       expect(
         await guard([abandoned, leader, {}], { objects: [down], newInputs: resources, replicas }),
@@ -72,7 +77,9 @@ describe("The rollout guard", () => {
   });
 
   it("rejects a restart while a pod is pending, unless the change affects scheduling", async () => {
-    expect(await guard([pending, leader, {}])).to.match(/^Error: .*\nReplica one-0 is unavailable/);
+    expect(await guard([pending, leader, {}])).to.match(
+      /^QuorumAtRisk: .*\nReplica one-0 is unavailable/,
+    );
     expect(await guard([pending, leader, {}], { newInputs: resources })).to.equal("pause, passes");
   });
 
@@ -80,9 +87,9 @@ describe("The rollout guard", () => {
     expect(await guard([failing, leader, {}])).to.equal("pause, passes");
   });
 
-  it("rejects a repair if the program's own update strategy would undo the pause", async () => {
-    const newInputs = inputsWith({ image: "new" }, { updateStrategy: { type: "RollingUpdate" } });
-    expect(await guard([failing, leader, {}], { newInputs })).to.match(/^Error: /);
+  it("rejects a repair if the program's update strategy would undo the pause", async () => {
+    const newInputs = buildInputs({ image: "new" }, { updateStrategy: { type: "RollingUpdate" } });
+    expect(await guard([failing, leader, {}], { newInputs })).to.match(/^QuorumAtRisk: /);
   });
 
   it("lets a change pass if there is no quorum to lose", async () => {
@@ -91,7 +98,7 @@ describe("The rollout guard", () => {
 
   it("lets only replicas that are scaled away be unavailable while the number changes", async () => {
     expect(await guard([leader, {}, {}, {}, pending], { replicas: 3 })).to.equal("passes");
-    expect(await guard([failing, leader, {}], { replicas: 1 })).to.match(/^Error: /);
+    expect(await guard([failing, leader, {}], { replicas: 1 })).to.match(/^QuorumAtRisk: /);
   });
 });
 
@@ -101,7 +108,7 @@ describe("The rollout supervisor", () => {
     pods: PodState[],
     { objects = [] as JsonObject[], times = [0] } = {},
   ): Promise<string> {
-    const statefulSet = await fakeStatefulSet(mode, pods, ...objects);
+    const statefulSet = await createFakeStatefulSet(mode, pods, ...objects);
     const supervisor = new RolloutSupervisor(statefulSet, () => undefined);
     for (const time of times) if (await supervisor.step(time)) statefulSet.actions.push("done");
     return statefulSet.actions.join(", ");
@@ -145,7 +152,7 @@ describe("The rollout supervisor", () => {
     expect(await supervise("paused", [{}, failing, {}])).to.equal("");
   });
 
-  it("waits a minute before it takes unready replicas for a lost quorum and not an election", async () => {
+  it("waits a minute before it interprets unready replicas as a lost quorum rather than an election", async () => {
     const pods = [failing, failing, { ...failing, ...updated }];
     expect(await supervise("rolling", pods, { times: [0, 59] })).to.equal("");
     expect(await supervise("rolling", pods, { times: [0, 60] })).to.equal(
