@@ -5,6 +5,7 @@ import { follow, kubectl, read } from "./kubectl";
 import type { Gap } from "./needs";
 
 const groupLabel = "testbed/group";
+const bridge = "tb-hosts";
 
 /** The reason why worker nodes are unavailable, or undefined if they are available. */
 export function workerNodesGap(): Gap {
@@ -25,6 +26,15 @@ async function runNodeCommand(action: string, name: string): Promise<void> {
   await outputOf("env", [...lock, testbed, "node", action, name], { seconds: 300 });
 }
 
+/**
+ * Gives the workers' gateway a fixed MAC address. A Linux bridge otherwise uses the lowest address of its ports, so the
+ * failure or return of one node could cut the healthy nodes off from DNS and the API server until their ARP entries expire.
+ */
+async function pinGatewayAddress(): Promise<void> {
+  await outputOf("sysctl", ["-qw", `net.ipv4.conf.${bridge}.arp_notify=1`]);
+  await outputOf("ip", ["link", "set", bridge, "address", "02:00:00:00:08:01"]);
+}
+
 /** Worker nodes of the test bed that belong to one test and can lose their power or network. */
 export class WorkerNodes {
   readonly names: string[] = [];
@@ -34,6 +44,7 @@ export class WorkerNodes {
 
   /** Starts nodes whose names begin with the prefix, and waits until they are Ready. */
   static async add(prefix: string, count: number): Promise<WorkerNodes> {
+    await pinGatewayAddress();
     const nodes = new WorkerNodes(`${prefix}-${randomBytes(2).toString("hex")}`);
     try {
       while (nodes.names.length < count) await nodes.addNode();
