@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { up } from "../../cli/commands/up/command";
-import { idOf } from "../../cli/lib/adopt/objectState";
+import { idOf } from "../../cli/lib/adopt/providerState/kubernetesObjects";
 import { kindOf, nameOf } from "../../cli/lib/kubernetes/objectMeta";
 import type { Answer } from "../../cli/lib/pulumi/commandContext";
 import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
@@ -9,7 +9,7 @@ import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, rehearseFrontEnd, withPlainTemplates } from "../support/declaredStack";
 import { deployedObjects, kept, uid } from "../support/deployedObjects";
 
-describe("`up` of a stack whose state is lost", () => {
+describe("`up` on a stack whose state is lost", () => {
   const { operation, cluster } = operationOnCluster();
   const { pulumi } = operation;
   let stack: RehearsedStack;
@@ -34,17 +34,17 @@ describe("`up` of a stack whose state is lost", () => {
   const upWith = (line: string, declared: RehearsedStack | Error = stack): Promise<Answer> =>
     operation.look(up, declared, line);
   const frontEnd = (): JsonObject =>
-    cluster.objects.find((one) => kindOf(one) === "StatefulSet" && nameOf(one) === "one") ?? {};
+    cluster.objects.find((item) => kindOf(item) === "StatefulSet" && nameOf(item) === "one") ?? {};
   const resources = (): JsonObject[] => objectsAt(pulumi.imported, "deployment", "resources");
 
-  it("takes the front-end over with its passwords and keys, and then goes on", async () => {
+  it("adopts the front-end with its passwords and keys, then runs the update", async () => {
     const { code, text } = await upWith("--yes");
     expect(code, text).to.equal(0);
     expect(operation.said.join("\n")).to.match(
-      /this front-end runs: one in namespace one \(OpenNebula 7\.4\.0, /,
+      /this front-end is running: one in namespace one \(OpenNebula 7\.4\.0, /,
     );
     const named = (name: string): JsonObject =>
-      resources().find((one) => textAt(one, "urn")?.endsWith(`::${name}`)) ?? {};
+      resources().find((item) => textAt(item, "urn")?.endsWith(`::${name}`)) ?? {};
     const secret = (name: string, output: string): string | undefined =>
       textAt(named(name), "outputs", output, "plaintext");
     expect(secret("one-password", "result")).to.equal('"the-password-that-users-know"');
@@ -54,17 +54,17 @@ describe("`up` of a stack whose state is lost", () => {
     expect(pulumi.ran.at(-1)).to.match(/^up --stack dev --yes/);
   });
 
-  it("has each secret encrypted, and each parent and provider before what needs it", async () => {
+  it("imports secrets as secrets, and parents and providers before their dependents", async () => {
     await upWith("--yes");
     const known = new Set<string>();
-    for (const one of resources()) {
+    for (const item of resources()) {
       const [urn = "", parent, provider] = ["urn", "parent", "provider"].map((key) =>
-        textAt(one, key),
+        textAt(item, key),
       );
       for (const needed of [parent, provider]) {
         if (needed !== undefined) expect(known, `${urn} needs ${needed}`).to.include(needed);
       }
-      known.add(urn).add(`${urn}::${textAt(one, "id") ?? ""}`);
+      known.add(urn).add(`${urn}::${textAt(item, "id") ?? ""}`);
     }
     const open = JSON.stringify(resources(), (key, value: unknown) =>
       key === "plaintext" ? undefined : value,
@@ -74,61 +74,62 @@ describe("`up` of a stack whose state is lost", () => {
     }
   });
 
-  it("has each declared field as it is in the cluster, so that nothing is updated", async () => {
+  it("records the live value of each declared field, so that nothing is updated", async () => {
     await upWith("--yes");
     expectSameFields();
   });
 
-  it("has the volumes and roles of several replicas, too", async () => {
+  it("adopts the PVCs and RBAC objects of several replicas", async () => {
     const datastores = { accessMode: "ReadWriteMany" } as const;
     const replicated = await rehearseFrontEnd({ replicas: 3, storage: { datastores } });
     cluster.objects.length = 0;
     deploy(replicated);
     await upWith("--yes", replicated);
     expectSameFields();
-    const claims = resources()
-      .map((one) => textAt(one, "id") ?? "")
+    const pvcs = resources()
+      .map((item) => textAt(item, "id") ?? "")
       .filter((id) => id.includes("/data-one-"));
-    expect(claims).to.have.members(["one/data-one-0", "one/data-one-1", "one/data-one-2"]);
-    const lacking = (replicated.registrations ?? []).filter(
-      ({ urn, existing }) => !existing && !resources().some((one) => one["urn"] === urn),
+    expect(pvcs).to.have.members(["one/data-one-0", "one/data-one-1", "one/data-one-2"]);
+    const missing = (replicated.registrations ?? []).filter(
+      ({ urn, existing }) => !existing && !resources().some((item) => item["urn"] === urn),
     );
-    // `up` adds the backups' passwords anew: by the field manager of another patch, it would remove that one's.
-    expect(lacking.map(({ name }) => name)).to.deep.equal(["one-backup-passwords"]);
+    // `up` recreates the backup password patch. Under another patch's field manager, it would remove that patch's
+    // fields.
+    expect(missing.map(({ name }) => name)).to.deep.equal(["one-backup-passwords"]);
   });
 
   function expectSameFields(): void {
-    const objects = new Map(cluster.objects.map((one) => [`${kindOf(one)} ${idOf(one)}`, one]));
+    const objects = new Map(cluster.objects.map((item) => [`${kindOf(item)} ${idOf(item)}`, item]));
     const compared = resources().filter(
-      (one) =>
-        textAt(one, "type")?.startsWith("kubernetes:") &&
-        kindOf(objectAt(one, "inputs")) !== "Secret",
+      (item) =>
+        textAt(item, "type")?.startsWith("kubernetes:") &&
+        kindOf(objectAt(item, "inputs")) !== "Secret",
     );
-    for (const one of compared) {
-      const id = textAt(one, "id") ?? "";
-      const { metadata: _, ...declared } = objectAt(one, "inputs");
+    for (const item of compared) {
+      const id = textAt(item, "id") ?? "";
+      const { metadata: _, ...declared } = objectAt(item, "inputs");
       const { metadata: __, ...live } = objects.get(`${kindOf(declared)} ${id}`) ?? {};
       expect(declared, id).to.deep.equal(withPlainTemplates(live));
     }
     expect(compared).to.have.length.greaterThan(20);
   }
 
-  it("does nothing more the next time", async () => {
+  it("doesn't import again on the next run", async () => {
     await upWith("--yes");
     pulumi.imported = undefined;
     expect((await upWith("--yes")).code).to.equal(0);
     expect(pulumi.imported).to.equal(undefined);
   });
 
-  it("goes on without a question where its own `up` was interrupted", async () => {
+  it("adopts without a prompt after an interrupted `up` of the same stack", async () => {
     await upWith("--yes");
-    const made = resources().filter(({ type }) => type !== "kubernetes:apps/v1:StatefulSet");
-    pulumi.backends["https://cloud"] = { dev: { resources: made } };
+    const created = resources().filter(({ type }) => type !== "kubernetes:apps/v1:StatefulSet");
+    pulumi.backends["https://cloud"] = { dev: { resources: created } };
     expect((await upWith("")).code).to.equal(0);
     expect(resources().map(({ type }) => type)).to.include("kubernetes:apps/v1:StatefulSet");
   });
 
-  it("is as lost where the state is from before the last change of passwords and keys", async () => {
+  it("adopts the front-end if the state predates the last credential rotation", async () => {
     await upWith("--yes");
     const old = JSON.stringify(resources())
       .replaceAll(/one-credentials-[0-9a-f]{8}/g, "one-credentials-00000000")
@@ -143,89 +144,89 @@ describe("`up` of a stack whose state is lost", () => {
     expect(state).to.contain("the-password-that-users-know").and.not.contain("of-last-week");
   });
 
-  it("deletes what nothing uses any more, but no volume", async () => {
-    const like = (kind: string): JsonObject => {
-      const one = cluster.objects.find((object) => kindOf(object) === kind) ?? {};
-      const metadata = { ...objectAt(one, "metadata"), name: `left-${kind.toLowerCase()}` };
-      return { ...one, metadata };
+  it("schedules orphaned objects for deletion, except PVCs", async () => {
+    const copyObject = (kind: string): JsonObject => {
+      const item = cluster.objects.find((object) => kindOf(object) === kind) ?? {};
+      const metadata = { ...objectAt(item, "metadata"), name: `left-${kind.toLowerCase()}` };
+      return { ...item, metadata };
     };
-    cluster.objects.push(like("ConfigMap"), like("PersistentVolumeClaim"));
+    cluster.objects.push(copyObject("ConfigMap"), copyObject("PersistentVolumeClaim"));
     await upWith("--yes");
-    const left = resources().filter((one) => textAt(one, "urn")?.includes("::left-"));
+    const left = resources().filter((item) => textAt(item, "urn")?.includes("::left-"));
     expect(left.map(({ id }) => id)).to.deep.equal(["one/left-configmap"]);
   });
 
-  it("leaves the passwords of old backups where they are", async () => {
+  it("keeps the Secret with the passwords of old backups", async () => {
     const plain = await rehearseFrontEnd({ ...{ backup: undefined } });
     cluster.objects.length = 0;
     deploy(plain);
-    const secret = structuredClone(cluster.objects.find((one) => kindOf(one) === "Secret")) ?? {};
+    const secret = structuredClone(cluster.objects.find((item) => kindOf(item) === "Secret")) ?? {};
     Object.assign(objectAt(secret, "metadata"), { name: "one-backup-passwords" });
     cluster.objects.push(secret);
     await upWith("--yes", plain);
     expect(resources().map(({ id }) => id)).not.to.include("one/one-backup-passwords");
   });
 
-  it("asks first", async () => {
+  it("requires confirmation", async () => {
     const { code, text } = await upWith("");
     expect([code, text]).to.deep.equal([
       2,
-      "Run npx opennebula-kubernetes up --stack dev --yes to take it over without a question.\n",
+      "Run npx opennebula-kubernetes up --stack dev --yes to adopt the front-end without a prompt.\n",
     ]);
     expect(pulumi.imported).to.equal(undefined);
   });
 
-  for (const [title, change, refusal] of [
+  for (const [title, change, expected] of [
     [
-      "of another stack",
+      "another stack",
       () => {
         const outputs = { metadata: { uid } };
         pulumi.backends["https://cloud"] = { dev: {}, live: { resources: [{ outputs }] } };
       },
-      /^StatefulSet one in namespace one belongs to stack "live"; use --stack live, or give/,
+      /^StatefulSet one in namespace one belongs to stack "live"\. Use --stack live, or give/,
     ],
     [
-      "of another tool",
+      "another field manager",
       () => {
         objectAt(frontEnd(), "metadata")["managedFields"] = [{ manager: "argocd-controller" }];
       },
-      /was deployed by argocd-controller, and not by Pulumi/,
+      /was deployed by argocd-controller, not by Pulumi/,
     ],
     [
-      "of somebody else",
+      "Helm",
       () => {
         objectAt(frontEnd(), "metadata", "labels")["app.kubernetes.io/managed-by"] = "Helm";
       },
-      /is managed by Helm; give this stack's front-end another name or namespace/,
+      /is managed by Helm\. Give this stack's front-end another name or namespace/,
     ],
   ] as const) {
-    it(`leaves alone what is ${title}`, async () => {
+    it(`doesn't adopt a front-end that belongs to ${title}`, async () => {
       change();
       const { code, text } = await upWith("--yes");
       expect(code).to.equal(2);
-      expect(text).to.match(refusal);
+      expect(text).to.match(expected);
       expect(pulumi.imported).to.equal(undefined);
       expect(pulumi.ran.filter((line) => line.startsWith("up"))).to.deep.equal([]);
     });
   }
 
-  it("begins no empty cloud where the database is gone, unless somebody wants that", async () => {
+  it("doesn't replace a lost database with an empty one without --new-cloud", async () => {
     await upWith("--yes");
     cluster.objects.length = 0;
     const { code, text } = await upWith("--yes --refresh");
     expect(code).to.equal(2);
     expect(text).to.match(
-      /^The namespace one is gone, and with it the database of one: .*restore a backup/,
+      /^Namespace one is gone, and with it the database of one\. .*restore a backup/,
     );
     const fault = new Error("restore.repository: is missing.");
     expect((await upWith("--yes --refresh", fault)).text).to.match(
-      /^The namespace one is gone, .* correct this first: restore\.repository: is missing\.$/m,
+      /^Namespace one is gone, .* Fix this first: restore\.repository: is missing\.$/m,
     );
     const claimRef = { name: "data-one-0", namespace: "one", uid: "1" };
     const volume = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "pv-1" } };
     cluster.objects.push({ ...volume, spec: { claimRef } });
     expect((await upWith("--yes")).text).to.match(
-      /still there: .* run kubectl patch pv pv-1 --type merge/,
+      /still exists\. .* run kubectl patch pv pv-1 --type merge/,
     );
     cluster.objects.splice(0, 1, { ...volume, spec: { claimRef: { ...claimRef, uid: "" } } });
     expect((await upWith("--yes --refresh")).code).to.equal(0);
@@ -234,16 +235,16 @@ describe("`up` of a stack whose state is lost", () => {
     expect(pulumi.ran.at(-1)).not.to.contain("new-cloud");
   });
 
-  it("begins none either after a `refresh`, by which the state forgets what was deleted", async () => {
+  it("detects the lost database after `refresh` has removed it from the state", async () => {
     await upWith("--yes");
     cluster.objects.length = 0;
-    const left = resources().filter((one) => !textAt(one, "type")?.startsWith("kubernetes:"));
+    const left = resources().filter((item) => !textAt(item, "type")?.startsWith("kubernetes:"));
     pulumi.backends["https://cloud"] = { dev: { resources: left } };
-    expect((await upWith("--yes")).text).to.match(/^The namespace one is gone, and with it the/);
+    expect((await upWith("--yes")).text).to.match(/^Namespace one is gone, and with it the/);
     expect((await upWith("--yes --new-cloud")).code).to.equal(0);
-    // The first `up` has never ended.
-    const begun = left.map((one) => ({ ...one, outputs: {} }));
-    pulumi.backends["https://cloud"] = { dev: { resources: begun } };
+    // Simulate a first `up` that never completed.
+    const incomplete = left.map((item) => ({ ...item, outputs: {} }));
+    pulumi.backends["https://cloud"] = { dev: { resources: incomplete } };
     expect((await upWith("--yes")).code).to.equal(0);
   });
 });

@@ -8,37 +8,36 @@ import type { Tools } from "../pulumi/commandContext";
 import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
 import type { Backend } from "../pulumi/state/backend";
 import { isConfirmed } from "../terminal/prompt";
-import { Failure } from "../util/errors";
-import { asObject, type JsonObject, objectAt } from "../util/json";
+import { UsageError } from "../util/errors";
+import { asObject, type JsonObject, objectAt, objectsAt } from "../util/json";
 import { enumerated } from "../util/text";
 import { foundState, type FoundState } from "./buildState";
-import { importFound } from "./importState";
 import { refuseEmptyCloud } from "./missingDatabaseGuard";
 import { forgottenObjects } from "./missingFromState";
 import { refuseForeignNamespace } from "./namespaceGuard";
-import { idOf } from "./objectState";
 import { refusalFor } from "./ownership";
 import { importPendingCreates } from "./pendingCreates";
+import { idOf, importResources, mergeResources } from "./providerState";
 import { isOutdated } from "./staleState";
 import { consequencesOf, descriptionOf } from "./summary";
 
-/** What the user has said to a command. */
+/** Command-line options that affect adoption. */
 export interface Wishes {
-  /** Nothing may change yet. */
+  /** True if nothing may be changed. */
   readonly isPreview: boolean;
-  /** The user has answered all questions with yes. */
+  /** True if prompts are skipped (`--yes`). */
   readonly isAgreed: boolean;
-  /** The user wants an empty cloud where the old one's database is gone. */
+  /** True if the user accepts an empty cloud in place of one whose database is lost (`--new-cloud`). */
   readonly isNewCloud: boolean;
 }
 
-/** A command on a stack whose state may not fit the cluster. */
+/** Context of a command on a stack whose state may not match the cluster. */
 export interface Situation extends Wishes {
   readonly backend: Backend;
   readonly api: Api;
-  /** What the program declares; undefined if it fails, which Pulumi explains. */
+  /** Returns the desired state, or undefined if the program fails. Pulumi reports that failure later. */
   readonly declared: () => Promise<RehearsedStack | undefined>;
-  /** Why the program fails; undefined if it doesn't. */
+  /** Returns the program's error message, or undefined if the program succeeds. */
   readonly fault: () => Promise<string | undefined>;
   readonly configured: ProviderSettings;
   /** Resources in the stack's state. */
@@ -48,83 +47,103 @@ export interface Situation extends Wishes {
 }
 
 /**
- * Compares the state with the cluster before an update. A front-end that the state doesn't know is taken over: true if that
- * changed the state. One whose database is gone isn't replaced by an empty one unseen.
+ * Reconciles the state with the cluster before an update, and returns true if the state changed. Adopts front-ends that
+ * are missing from the state, and rejects an update that would silently replace a lost database with an empty one.
  */
-export async function meetCluster(situation: Situation, say: Tools["say"]): Promise<boolean> {
-  if (await adoptFrontEnds(situation, say)) return true;
-  const { backend, api, isPreview, isUncertain = false } = situation;
-  return isUncertain && !isPreview && importPendingCreates(backend, api, say);
+export async function meetCluster(context: Situation, log: Tools["say"]): Promise<boolean> {
+  if (await adoptFrontEnds(context, log)) return true;
+  const { backend, api, isPreview, isUncertain = false } = context;
+  return isUncertain && !isPreview && importPendingCreates(backend, api, log);
 }
 
-async function adoptFrontEnds(situation: Situation, say: Tools["say"]): Promise<boolean> {
-  const { api, recorded, isNewCloud } = situation;
-  const isOld = await isOutdated(api, recorded);
+async function adoptFrontEnds(context: Situation, log: Tools["say"]): Promise<boolean> {
+  const { api, recorded, isNewCloud } = context;
+  const isStale = await isOutdated(api, recorded);
   const program = {
     restores: async (name: string): Promise<boolean> =>
-      "restore" in ((await situation.declared())?.frontEnds?.[name] ?? {}),
-    fault: situation.fault,
+      "restore" in ((await context.declared())?.frontEnds?.[name] ?? {}),
+    fault: context.fault,
   };
-  if (knowsFrontEnds(recorded) && !isOld) {
+  if (tracksAllFrontEnds(recorded) && !isStale) {
     if (!isNewCloud) await refuseEmptyCloud(api, recorded, program);
     return false;
   }
-  const declared = await situation.declared();
+  const declared = await context.declared();
   if (declared === undefined) return false;
-  const strays = await straysOf(api, declared, isOld ? [] : recorded);
-  if (strays.length === 0) {
+  const untracked = await findUntrackedFrontEnds(api, declared, isStale ? [] : recorded);
+  if (untracked.length === 0) {
     const known = [...recorded, ...forgottenObjects(declared, recorded)];
     if (!isNewCloud) await refuseEmptyCloud(api, known, program);
     await refuseForeignNamespace(api, declared, recorded);
     return false;
   }
   const found = await foundState(api, declared);
-  if (!isOld && strays.every((one) => isOwnWork(one, recorded))) {
-    say("The last `up` was interrupted; what it had made by then is in the state now.");
+  if (
+    !isStale &&
+    untracked.every((statefulSet) => isFromInterruptedUpdate(statefulSet, recorded))
+  ) {
+    log(
+      "The last `up` was interrupted. The objects that it created have been imported into the state.",
+    );
   } else {
     const known = new Set(recorded.map(({ urn }) => urn));
-    const lacking = found.lacking.filter(({ urn }) => !known.has(urn));
-    const fault = isOld ? "older than its front-end" : "new or lost";
-    await offer(situation, strays, { ...found, lacking, fault }, say);
+    const missing = found.lacking.filter(({ urn }) => !known.has(urn));
+    const fault = isStale ? "older than its front-end" : "new or lost";
+    await confirmAdoption(context, untracked, { ...found, lacking: missing, fault }, log);
   }
-  await importFound(situation.backend, found, situation.configured);
+  const state = await context.backend.state();
+  const current = objectsAt(state, "deployment", "resources");
+  const resources = mergeResources(current, found.resources, context.configured);
+  await importResources(context.backend, state, resources, log);
   return true;
 }
 
-/** Says whose front-ends run, and what their takeover means. Ends the command unless the user agrees. */
-async function offer(
+/** Describes the running front-ends and the consequences of adopting them. Throws unless the user confirms. */
+async function confirmAdoption(
   { api, backend, isPreview, isAgreed }: Situation,
-  strays: readonly JsonObject[],
+  untracked: readonly JsonObject[],
   found: FoundState & { readonly fault: string },
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<void> {
-  for (const one of strays) {
-    const refusal = await refusalFor(backend, one);
-    if (refusal !== undefined) throw new Failure(refusal);
+  for (const statefulSet of untracked) {
+    const conflict = await refusalFor(backend, statefulSet);
+    if (conflict !== undefined) throw new UsageError("OwnershipConflict", conflict);
   }
-  const names = enumerated(await Promise.all(strays.map((one) => descriptionOf(api, one))));
+  const names = enumerated(
+    await Promise.all(untracked.map((statefulSet) => descriptionOf(api, statefulSet))),
+  );
   const lines = [
-    `The state of stack "${backend.stack}" is ${found.fault}, and this front-end runs: ${names}.`,
-    "`up` can take it over: users, passwords, keys, hypervisors and backups stay as they are.",
+    `The state of stack "${backend.stack}" is ${found.fault}, but this front-end is running: ${names}.`,
+    "`up` can adopt it. Users, passwords, keys, hypervisors and backups are preserved.",
     ...consequencesOf(found),
-    "If another computer or backend still has its state, use that one: two states undo each other's changes.",
+    "If another workstation or backend still has its state, use that state instead. Two states undo each other's changes.",
   ];
-  say(lines.join("\n"));
+  log(lines.join("\n"));
   const up = commandName + shell` up --stack ${backend.stack}`;
   if (isPreview) {
-    throw new Failure(
-      `A preview changes no state, so it ends here; ${up} asks, and takes it over.`,
+    throw new UsageError(
+      "AdoptionRequired",
+      `A preview can't adopt a running front-end. Run ${up}, which asks first.`,
     );
   }
   if (isAgreed) return;
   if (!process.stdin.isTTY) {
-    throw new Failure(`Run ${up} --yes to take it over without a question.`);
+    throw new UsageError(
+      "ConfirmationRequired",
+      `Run ${up} --yes to adopt the front-end without a prompt.`,
+    );
   }
-  if (!(await isConfirmed("Take it over?"))) throw new Failure("Nothing was changed.");
+  if (!(await isConfirmed("Adopt it?"))) throw new UsageError("Canceled", "Nothing was changed.");
 }
 
-/** True if a front-end uses a Secret in the state: an interrupted update of this stack has made both. */
-function isOwnWork(statefulSet: JsonObject, recorded: readonly JsonObject[]): boolean {
+/**
+ * Returns true if a StatefulSet uses a Secret from the state, which means that an interrupted update of this stack
+ * created both.
+ */
+function isFromInterruptedUpdate(
+  statefulSet: JsonObject,
+  recorded: readonly JsonObject[],
+): boolean {
   const used = JSON.stringify(objectAt(statefulSet, "spec", "template"));
   return recorded.some(
     ({ type, inputs = null }) =>
@@ -133,23 +152,23 @@ function isOwnWork(statefulSet: JsonObject, recorded: readonly JsonObject[]): bo
   );
 }
 
-/** True if a state has the StatefulSet of each front-end in it, and there is one. */
-function knowsFrontEnds(recorded: readonly JsonObject[]): boolean {
-  const sets = recorded.filter((one) => isFrontEnd(objectAt(one, "inputs")));
+/** Returns true if the state has at least one front-end, and a StatefulSet for each. */
+function tracksAllFrontEnds(recorded: readonly JsonObject[]): boolean {
+  const statefulSets = recorded.filter((resource) => isFrontEnd(objectAt(resource, "inputs")));
   const components = recorded.filter(({ type }) => type === componentType);
-  return sets.length > 0 && sets.length >= components.length;
+  return statefulSets.length > 0 && statefulSets.length >= components.length;
 }
 
-/** Front-ends that the stack declares and the cluster has, while the state has them not. */
-async function straysOf(
+/** Returns the live StatefulSets of declared front-ends that are missing from the state. */
+async function findUntrackedFrontEnds(
   api: Api,
   stack: RehearsedStack,
   recorded: readonly JsonObject[],
 ): Promise<JsonObject[]> {
   const known = new Set(
-    recorded.filter((one) => isFrontEnd(objectAt(one, "inputs"))).map(({ id }) => id),
+    recorded.filter((resource) => isFrontEnd(objectAt(resource, "inputs"))).map(({ id }) => id),
   );
-  const declared = frontEndsOf(stack).filter((one) => !known.has(idOf(one)));
-  const live = await Promise.all(declared.map((one) => api.find(addressOf(one))));
-  return live.filter((one) => one !== undefined);
+  const declared = frontEndsOf(stack).filter((object) => !known.has(idOf(object)));
+  const live = await Promise.all(declared.map((object) => api.find(addressOf(object))));
+  return live.filter((object) => object !== undefined);
 }

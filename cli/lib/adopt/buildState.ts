@@ -8,24 +8,28 @@ import { nameOf } from "../kubernetes/objectMeta";
 import type { RehearsedStack } from "../pulumi/desiredState";
 import { liveStack } from "../pulumi/liveObjects";
 import { asObject, type JsonObject } from "../util/json";
-import { generatedState, generatedValues } from "./generatedSecrets";
-import { objectState, referenceOf } from "./objectState";
 import { leftOverStates } from "./orphans";
-import { withSealed } from "./secretValues";
+import {
+  generatedState,
+  generatedValues,
+  objectState,
+  referenceOf,
+  withSealed,
+} from "./providerState";
 
-/** What a stack's state would be if it had never been lost. */
+/** A stack's state, reconstructed from the program and the cluster. */
 export interface FoundState {
-  /** Resources as Pulumi imports them. Those of a provider that Pulumi makes have "" in its place. */
+  /** Resources in `pulumi stack import` format. `provider` is "" for resources of a default provider. */
   readonly resources: readonly JsonObject[];
-  /** What isn't in the cluster: `up` makes it. */
+  /** Declared resources that aren't in the cluster, which `up` creates. */
   readonly lacking: readonly Registration[];
-  /** How many of the resources the program doesn't declare any more: `up` deletes them. */
+  /** Number of resources that the program no longer declares, which `up` deletes. */
   readonly leftOver: number;
 }
 
 type Objects = ReadonlyMap<string, JsonObject>;
 
-/** Puts the state together from what the program declares and what the cluster has. Changes nothing. */
+/** Reconstructs the state from the desired state and the live objects. Changes nothing. */
 export async function foundState(api: Api, stack: RehearsedStack): Promise<FoundState> {
   const registrations = (stack.registrations ?? []).filter(({ existing }) => !existing);
   const { pairs, leftOver } = await liveStack(api, stack.resources);
@@ -33,22 +37,22 @@ export async function foundState(api: Api, stack: RehearsedStack): Promise<Found
   for (const { resource, live } of pairs) {
     if (live !== undefined && resource.urn !== undefined) objects.set(resource.urn, live);
   }
-  // The rehearsal has one object of several patches, which belongs to the last one.
+  // Evaluation merges several patches of an object into one manifest, which belongs to the last patch.
   for (const { type, urn, inputs } of registrations) {
     if (!type.endsWith("Patch") || objects.has(urn)) continue;
     const live = await api.find(addressOf(asObject(revealed(inputs))));
     if (live !== undefined) objects.set(urn, live);
   }
-  const states = await statesOf(registrations, objects);
-  const left = leftOverStates(leftOver, registrations);
+  const states = await buildStates(registrations, objects);
+  const orphans = leftOverStates(leftOver, registrations);
   return {
-    resources: [...states.values(), ...left],
+    resources: [...states.values(), ...orphans],
     lacking: registrations.filter(({ urn }) => !states.has(urn)),
-    leftOver: left.length,
+    leftOver: orphans.length,
   };
 }
 
-async function statesOf(
+async function buildStates(
   registrations: readonly Registration[],
   objects: Objects,
 ): Promise<Map<string, JsonObject>> {
@@ -58,53 +62,65 @@ async function statesOf(
   });
   const values = generatedValues(matches);
   const states = new Map<string, JsonObject>();
-  for (const one of registrations) {
-    // Several patches add passwords to one Secret. With one field manager for all, each would remove the others'; so `up` adds them anew.
-    if (one.type.endsWith(":SecretPatch")) continue;
-    const state = stateOf(one, objects) ?? (await generatedState(one, values));
-    if (state !== undefined) states.set(one.urn, { ...placeOf(one), ...state });
+  for (const resource of registrations) {
+    // Several patches add passwords to one Secret. With a shared field manager they would remove each other's fields,
+    // so `up` recreates them.
+    if (resource.type.endsWith(":SecretPatch")) continue;
+    const state = buildResourceState(resource, objects) ?? (await generatedState(resource, values));
+    if (state !== undefined) states.set(resource.urn, { ...buildCommonFields(resource), ...state });
   }
   return states;
 }
 
-function stateOf(one: Registration, objects: Objects): object | undefined {
-  if (!one.custom) return componentState(one, objects);
-  if (one.type.startsWith("pulumi:providers:")) return providerState(one);
-  const live = objects.get(one.urn);
-  return live && objectState(one.inputs, live);
+function buildResourceState(resource: Registration, objects: Objects): object | undefined {
+  if (!resource.custom) return buildComponentState(resource, objects);
+  if (resource.type.startsWith("pulumi:providers:")) return buildProviderState(resource);
+  const live = objects.get(resource.urn);
+  return live && objectState(resource.inputs, live);
 }
 
 /**
- * The state of a component. A front-end's has the version and the image that run, by which Pulumi checks the next update:
- * a database never goes back.
+ * Builds the state of a component. A front-end records the running version and image, against which the next update is
+ * checked, because a database can't be downgraded.
  */
-function componentState({ type, name, inputs }: Registration, objects: Objects): JsonObject {
+function buildComponentState({ type, name, inputs }: Registration, objects: Objects): JsonObject {
   const given = asObject(withSealed(inputs));
-  const own = [...objects.values()].find((one) => isFrontEnd(one) && nameOf(one) === name);
+  const statefulSet = [...objects.values()].find(
+    (object) => isFrontEnd(object) && nameOf(object) === name,
+  );
   if (type !== componentType) return { inputs: given, outputs: {} };
-  const { version, image } = releaseOf(own);
+  const { version, image } = releaseOf(statefulSet);
   return {
     inputs: { ...given, ...(version && { version }) },
     outputs: { ...(image && { imageReference: image }) },
   };
 }
 
-/** A provider of the program's own. What is unknown of it is left out: that counts as no change of the cluster. */
-function providerState({ urn, inputs }: Registration): object {
+/**
+ * Builds the state of an explicit provider. Unknown settings are omitted, which doesn't count as a change of cluster.
+ */
+function buildProviderState({ urn, inputs }: Registration): object {
   const known = Object.entries(inputs).filter(([, value]) => !isMade(value));
   const settings = withSealed(Object.fromEntries(known));
   return { id: urn.split("::").at(-1), inputs: settings, outputs: settings };
 }
 
-function placeOf({ urn, type, custom, parent, provider, lifecycle }: Registration): JsonObject {
-  const isOwnProvider = type.startsWith("pulumi:providers:");
+function buildCommonFields({
+  urn,
+  type,
+  custom,
+  parent,
+  provider,
+  lifecycle,
+}: Registration): JsonObject {
+  const isProvider = type.startsWith("pulumi:providers:");
   return {
     urn,
     type,
     custom,
     ...(parent !== "" && { parent }),
-    // The rehearsal's id of a provider isn't the one in the state.
-    ...(custom && !isOwnProvider && { provider: referenceOf(provider) }),
+    // A provider's ID during evaluation differs from its ID in the state.
+    ...(custom && !isProvider && { provider: referenceOf(provider) }),
     ...(lifecycle?.isProtected === true && { protect: true }),
     ...(lifecycle?.isRetained === true && { retainOnDelete: true }),
   };

@@ -19,8 +19,8 @@ function isPulumiApply(entry: JsonObject): boolean {
  * apply, the entry stays.
  */
 function isPulumiCreate(entry: JsonObject): boolean {
-  const isOwn = entry["manager"] === "pulumi-kubernetes" && entry["subresource"] === undefined;
-  return isOwn && entry["operation"] === "Update";
+  const isProvider = entry["manager"] === "pulumi-kubernetes" && entry["subresource"] === undefined;
+  return isProvider && entry["operation"] === "Update";
 }
 
 /** The `managedFields` entry of the last write by Pulumi's provider; undefined if Pulumi didn't deploy the object. */

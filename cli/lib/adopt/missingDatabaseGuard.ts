@@ -5,108 +5,117 @@ import { addressOf, type Api } from "../kubernetes/client";
 import { instanceOf, isFrontEnd } from "../kubernetes/frontEndLabels";
 import { kindOf, nameOf, namespaceOf, newestFirst } from "../kubernetes/objectMeta";
 import { leavingText } from "../kubernetes/terminatingPvc";
-import { Failure } from "../util/errors";
+import { UsageError } from "../util/errors";
 import { type JsonObject, objectAt, textAt, valueAt } from "../util/json";
 
 type Cluster = Pick<Api, "find" | "list">;
 
-/** What has to be known of the program. */
+/** What the guard needs to know about the program. */
 interface Program {
-  /** It restores a backup. */
+  /** Returns true if the front-end is configured to restore a backup. */
   readonly restores: (frontEnd: string) => Promise<boolean>;
-  /** Why it fails; undefined if it doesn't. */
+  /** Returns the program's error message, or undefined if the program succeeds. */
   readonly fault: () => Promise<string | undefined>;
 }
 
 /**
- * Refuses an update that would begin an empty cloud in the place of one whose database is gone, as after somebody has deleted
- * the namespace. It also refuses one while a claim is being deleted.
+ * Rejects an update that would create an empty cloud in place of one whose database is lost, for example after the
+ * namespace was deleted. Also rejects an update while a PVC is terminating.
  */
 export async function refuseEmptyCloud(
   api: Cluster,
   recorded: readonly JsonObject[],
   program: Program,
 ): Promise<void> {
-  const inputs = recorded.map((one) => objectAt(one, "inputs"));
-  for (const set of inputs.filter(isFrontEnd)) {
-    const [name, namespace] = [nameOf(set) ?? "", namespaceOf(set) ?? "default"];
-    const ordinals = Array.from({ length: Number(valueAt(set, "spec", "replicas") ?? 1) || 1 });
+  const inputs = recorded.map((object) => objectAt(object, "inputs"));
+  for (const statefulSet of inputs.filter(isFrontEnd)) {
+    const [name, namespace] = [nameOf(statefulSet) ?? "", namespaceOf(statefulSet) ?? "default"];
+    const ordinals = Array.from({
+      length: Number(valueAt(statefulSet, "spec", "replicas") ?? 1) || 1,
+    });
     const names = ordinals.map((_, ordinal) => claimName(name, ordinal));
-    const claims = inputs.filter((one) => isClaimOf(one, name, namespace));
-    const isData = (one: JsonObject): boolean => names.includes(nameOf(one) ?? "");
-    const found = (await Promise.all(claims.map((claim) => api.find(addressOf(claim))))).filter(
+    const pvcs = inputs.filter((object) => isFrontEndPvc(object, name, namespace));
+    const isData = (object: JsonObject): boolean => names.includes(nameOf(object) ?? "");
+    const found = (await Promise.all(pvcs.map((claim) => api.find(addressOf(claim))))).filter(
       (claim) => claim !== undefined,
     );
-    // Of several replicas, one has the database for all.
+    // With several replicas, one intact PVC is enough to keep the database.
     const data = found.filter(isData);
-    const isSpare = data.some((claim) => leavingText(claim) === undefined);
-    const leaving = found.filter((claim) => !isSpare || !isData(claim)).map(leavingText);
-    const advice = leaving.find((text) => text !== undefined);
-    if (advice !== undefined) throw new Failure(advice);
-    if (!claims.some(isData) || isOnServer(recorded, name)) continue;
+    const hasIntactReplica = data.some((claim) => leavingText(claim) === undefined);
+    const terminating = found
+      .filter((claim) => !hasIntactReplica || !isData(claim))
+      .map(leavingText);
+    const hint = terminating.find((text) => text !== undefined);
+    if (hint !== undefined) throw new UsageError("PvcTerminating", hint);
+    if (!pvcs.some(isData) || usesExternalDatabase(recorded, name)) continue;
     if (data.length > 0 || (await program.restores(name))) continue;
-    const volume = await volumeOf(api, name, namespace);
-    // Without the old claim's uid, the next claim gets the volume with its data.
-    if (volume !== undefined && !isClaimed(volume)) continue;
+    const volume = await findRetainedVolume(api, name, namespace);
+    // Once `claimRef.uid` is cleared, the next PVC binds to the volume and its data.
+    if (volume !== undefined && !isReserved(volume)) continue;
     const fault = await program.fault();
-    throw new Failure(await sentence(api, name, namespace, { volume, fault }));
+    throw new UsageError(
+      "DatabaseLost",
+      await formatMessage(api, name, namespace, { volume, fault }),
+    );
   }
 }
 
-function isClaimOf(object: JsonObject, frontEnd: string, namespace: string): boolean {
-  const isClaim = kindOf(object) === "PersistentVolumeClaim";
-  return isClaim && instanceOf(object) === frontEnd && namespaceOf(object) === namespace;
+function isFrontEndPvc(object: JsonObject, frontEnd: string, namespace: string): boolean {
+  const isPvc = kindOf(object) === "PersistentVolumeClaim";
+  return isPvc && instanceOf(object) === frontEnd && namespaceOf(object) === namespace;
 }
 
-/** True if the users are in a database server outside the cluster. */
-function isOnServer(recorded: readonly JsonObject[], name: string): boolean {
+/** Returns true if the front-end uses a database server outside the cluster. */
+function usesExternalDatabase(recorded: readonly JsonObject[], name: string): boolean {
   const component = recorded.find(
-    (one) => one["type"] === componentType && textAt(one, "urn")?.endsWith(`::${name}`),
+    (object) => object["type"] === componentType && textAt(object, "urn")?.endsWith(`::${name}`),
   );
   const database = valueAt(component, "inputs", "database");
   return database !== undefined && valueAt(database, "bundled") === undefined;
 }
 
-async function sentence(
+async function formatMessage(
   api: Cluster,
   name: string,
   namespace: string,
   { volume, fault }: { volume: JsonObject | undefined; fault: string | undefined },
 ): Promise<string> {
-  const place = { apiVersion: "v1", kind: "Namespace", name: namespace };
-  const isThere = (await api.find(place)) !== undefined;
-  const what = isThere ? `The claim ${claimName(name)}` : `The namespace ${namespace}`;
+  const reference = { apiVersion: "v1", kind: "Namespace", name: namespace };
+  const namespaceExists = (await api.find(reference)) !== undefined;
+  const subject = namespaceExists
+    ? `PersistentVolumeClaim ${claimName(name)}`
+    : `Namespace ${namespace}`;
   if (fault !== undefined) {
-    return `${what} is gone, and with it the database of ${name}. The program fails, so nobody knows whether it restores a backup; correct this first: ${fault}`;
+    return `${subject} is gone, and with it the database of ${name}. The program fails, so it is unknown whether it restores a backup. Fix this first: ${fault}`;
   }
-  const again = `${commandName} up --refresh`;
-  const change = '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}';
-  const advice =
+  const retry = `${commandName} up --refresh`;
+  const patch = '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}';
+  const hint =
     volume === undefined
-      ? "If it runs in another cluster, choose that one. To have the cloud back, restore a backup"
-      : `Its volume is still there: to give it to the new front-end, run ${shell`kubectl patch pv ${nameOf(volume) ?? ""} --type merge -p ${change}`}, then ${again}`;
+      ? "If the front-end runs in another cluster, select that cluster. To recover the cloud, restore a backup"
+      : `Its volume still exists. To bind it to the new front-end, run ${shell`kubectl patch pv ${nameOf(volume) ?? ""} --type merge -p ${patch}`}, then ${retry}`;
   return (
-    `${what} is gone, and with it the database of ${name}: \`up\` would begin an empty cloud, beside virtual machines that still run. ` +
-    `${advice} (docs/backup/disaster-recovery.md, "Recover from a deleted namespace"). To begin anew, run ${again} --new-cloud.`
+    `${subject} is gone, and with it the database of ${name}. \`up\` would create an empty cloud while the VMs are still running. ` +
+    `${hint} (docs/backup/disaster-recovery.md, "Recover from a deleted namespace"). To start over, run ${retry} --new-cloud.`
   );
 }
 
-/** The newest volume that outlived the claim, if its reclaim policy is Retain and this user may look. */
-async function volumeOf(
+/** Returns the newest retained PersistentVolume of the data PVC, if the user may list volumes. */
+async function findRetainedVolume(
   api: Cluster,
   name: string,
   namespace: string,
 ): Promise<JsonObject | undefined> {
   const volumes = await api.list("v1", "PersistentVolume").catch(() => []);
-  // Those of earlier front-ends with the same name may be there too.
-  const own = volumes.filter((volume) => {
+  // Volumes of earlier front-ends with the same name may also exist.
+  const matching = volumes.filter((volume) => {
     const claim = objectAt(volume, "spec", "claimRef");
     return claim["name"] === claimName(name) && claim["namespace"] === namespace;
   });
-  return newestFirst(own)[0];
+  return newestFirst(matching)[0];
 }
 
-/** True if a volume still belongs to a claim of the past. */
-function isClaimed(volume: JsonObject): boolean {
+/** Returns true if a volume is still reserved for a deleted PVC. */
+function isReserved(volume: JsonObject): boolean {
   return textAt(volume, "spec", "claimRef", "uid") !== undefined;
 }

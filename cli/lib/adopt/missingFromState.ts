@@ -5,19 +5,22 @@ import type { RehearsedStack } from "../pulumi/desiredState";
 import { type JsonObject, objectAt, textAt } from "../util/json";
 
 /**
- * What a program declares of front-ends that have run, and whose objects the state has no longer: a `refresh` takes out what somebody has
- * deleted. Each is as a state has it.
+ * Returns the declared objects, in state format, of previously deployed front-ends whose StatefulSet is no longer in
+ * the state. `refresh` removes objects that were deleted from the cluster.
  */
 export function forgottenObjects(
   { resources }: RehearsedStack,
   recorded: readonly JsonObject[],
 ): JsonObject[] {
-  const sets = recorded.map((one) => objectAt(one, "inputs")).filter(isFrontEnd);
+  const statefulSets = recorded.map((resource) => objectAt(resource, "inputs")).filter(isFrontEnd);
   const names = recorded
-    // Outputs are the last step of a first `up`.
-    .filter((one) => one["type"] === componentType && textAt(one, "outputs", "imageReference"))
-    .map((one) => textAt(one, "urn")?.split("::").at(-1))
-    .filter((name) => !sets.some((set) => nameOf(set) === name));
+    // Outputs are recorded last, so they show that the first `up` completed.
+    .filter(
+      (resource) =>
+        resource["type"] === componentType && textAt(resource, "outputs", "imageReference"),
+    )
+    .map((resource) => textAt(resource, "urn")?.split("::").at(-1))
+    .filter((name) => !statefulSets.some((statefulSet) => nameOf(statefulSet) === name));
   return resources.flatMap(({ object }) =>
     object !== undefined && names.includes(instanceOf(object)) ? [{ inputs: object }] : [],
   );

@@ -2,12 +2,12 @@ import { packageName } from "../../../components/util";
 import { addressOf, type Api } from "../kubernetes/client";
 import { instanceOf } from "../kubernetes/frontEndLabels";
 import type { RehearsedStack } from "../pulumi/desiredState";
-import { Failure } from "../util/errors";
+import { UsageError } from "../util/errors";
 import { type JsonObject, textAt } from "../util/json";
 
 /**
- * Refuses a namespace of others that `destroy` would delete with everything in it. Pulumi's provider for Kubernetes refuses
- * it only since version 4.34.
+ * Rejects managing an existing namespace that this stack didn't create, since `destroy` would delete it with all its
+ * contents. The Kubernetes provider only rejects this itself since version 4.34.
  */
 export async function refuseForeignNamespace(
   api: Api,
@@ -17,14 +17,15 @@ export async function refuseForeignNamespace(
   const known = new Set(recorded.map(({ id }) => id));
   for (const { type, object } of resources) {
     if (type !== "kubernetes:core/v1:Namespace" || object === undefined) continue;
-    const address = addressOf(object);
-    const live = known.has(address.name) ? undefined : await api.find(address);
+    const reference = addressOf(object);
+    const live = known.has(reference.name) ? undefined : await api.find(reference);
     const manager = textAt(live, "metadata", "labels", "app.kubernetes.io/managed-by");
-    const isOwn =
+    const isManaged =
       manager === packageName && [undefined, instanceOf(object)].includes(instanceOf(live ?? {}));
-    if (live === undefined || isOwn) continue;
-    throw new Failure(
-      `The namespace ${address.name} exists, and this stack hasn't made it. With \`storage.retain: false\`, \`destroy\` would delete it with everything in it. Give another \`namespace\`, or set \`createNamespace: false\` to use this one as it is.`,
+    if (live === undefined || isManaged) continue;
+    throw new UsageError(
+      "NamespaceExists",
+      `Namespace ${reference.name} exists and wasn't created by this stack. With \`storage.retain: false\`, \`destroy\` would delete it with all its contents. Choose another \`namespace\`, or set \`createNamespace: false\` to use this one as it is.`,
     );
   }
 }

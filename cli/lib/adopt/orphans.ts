@@ -6,44 +6,50 @@ import { instanceOf } from "../kubernetes/frontEndLabels";
 import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
 import type { JsonObject } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
-import { objectState, referenceOf } from "./objectState";
+import { objectState, referenceOf } from "./providerState";
 
-/** Kinds that have data: nothing here deletes them. */
-const kept = ["Namespace", "PersistentVolumeClaim"];
+/** Kinds that hold data, which adoption never schedules for deletion. */
+const retainedKinds = ["Namespace", "PersistentVolumeClaim"];
 
 /**
- * The states of objects that belong to a front-end, and that the program doesn't declare: the next `up` deletes them. Each has
- * its own name as a resource, which no program declares.
+ * Builds state entries for a front-end's objects that the program doesn't declare, so that the next `up` deletes them.
+ * Each resource is named after its object.
  */
 export function leftOverStates(
   objects: readonly JsonObject[],
   registrations: readonly Registration[],
 ): JsonObject[] {
   return objects
-    .filter((one) => !isKept(one) && findPulumiEntry(one) !== undefined)
-    .map((one) => leftOverState(one, registrations))
-    .filter((one) => one !== undefined);
+    .filter((object) => !isRetained(object) && findPulumiEntry(object) !== undefined)
+    .map((object) => buildOrphanState(object, registrations))
+    .filter((state) => state !== undefined);
 }
 
-/** True if an object outlives its stack. Backups of the past may open with the passwords in the Secret only. */
-function isKept(object: JsonObject): boolean {
+/**
+ * Returns true if an object outlives its stack. Old backups may be readable only with the passwords in the retained
+ * Secret.
+ */
+function isRetained(object: JsonObject): boolean {
   const name = keptPasswordsName({ name: instanceOf(object) ?? "" });
-  return kept.includes(kindOf(object)) || (kindOf(object) === "Secret" && nameOf(object) === name);
+  return (
+    retainedKinds.includes(kindOf(object)) ||
+    (kindOf(object) === "Secret" && nameOf(object) === name)
+  );
 }
 
-function leftOverState(
+function buildOrphanState(
   object: JsonObject,
   registrations: readonly Registration[],
 ): JsonObject | undefined {
   const { apiVersion, kind, name } = addressOf(object);
-  const isAlike = ({ type, inputs }: Registration): boolean =>
+  const isSameKind = ({ type, inputs }: Registration): boolean =>
     inputs["apiVersion"] === apiVersion && kindOf(inputs) === kind && !type.endsWith("Patch");
-  const alike = registrations.find(isAlike);
+  const sameKind = registrations.find(isSameKind);
   const owner = registrations.find(
-    (one) => one.type === componentType && one.name === instanceOf(object),
+    (resource) => resource.type === componentType && resource.name === instanceOf(object),
   );
-  if (alike === undefined || owner === undefined) return undefined;
-  const { type, provider } = alike;
+  if (sameKind === undefined || owner === undefined) return undefined;
+  const { type, provider } = sameKind;
   const [stack = "", project = ""] = owner.urn.replace("urn:pulumi:", "").split("::");
   const urn = urnOf({ type, name, parent: owner.urn }, stack, project);
   const metadata = { name: nameOf(object) ?? "", namespace: namespaceOf(object) ?? "default" };

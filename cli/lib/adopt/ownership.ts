@@ -7,47 +7,49 @@ import { statePlaces } from "../pulumi/state/localBackend";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
 
-/** Why a front-end in the cluster can't belong to a stack that doesn't know it; undefined if it can. */
+/** Returns the reason why this stack can't adopt a live front-end, or undefined if it can. */
 export async function refusalFor(backend: Backend, live: JsonObject): Promise<string | undefined> {
   const title = `StatefulSet ${nameOf(live) ?? ""} in namespace ${namespaceOf(live) ?? ""}`;
-  const advice = "give this stack's front-end another name or namespace";
+  const hint = "this stack's front-end another name or namespace";
   const manager = textAt(live, "metadata", "labels", "app.kubernetes.io/managed-by");
   if (manager !== packageName) {
-    return `${title} is ${manager === undefined ? "somebody else's" : `managed by ${manager}`}; ${advice}.`;
+    return `${title} is managed by ${manager ?? "another tool"}. Give ${hint}.`;
   }
   if (findPulumiEntry(live) === undefined) {
     const [tool = "another tool"] = objectsAt(live, "metadata", "managedFields").flatMap(
-      (one) => textAt(one, "manager") ?? [],
+      (entry) => textAt(entry, "manager") ?? [],
     );
-    return `${title} was deployed by ${tool}, and not by Pulumi; go on with that, or ${advice}.`;
+    return `${title} was deployed by ${tool}, not by Pulumi. Keep using that tool, or give ${hint}.`;
   }
   const owner = await ownerOf(backend, textAt(live, "metadata", "uid") ?? "");
   return (
-    owner && `${title} belongs to stack "${owner}"; use ${shell`--stack ${owner}`}, or ${advice}.`
+    owner &&
+    `${title} belongs to stack "${owner}". Use ${shell`--stack ${owner}`}, or give ${hint}.`
   );
 }
 
-/** The other stack whose state has an object, in this backend or in the project's own state. */
+/** Returns the other stack whose state contains an object, searching this backend and the project's local state. */
 export async function ownerOf(
   { pulumi, stack, place }: Backend,
   uid: string,
 ): Promise<string | undefined> {
-  for (const one of statePlaces(place)) {
-    const list = await pulumi.ask(["stack", "ls", "--json"], one);
+  for (const location of statePlaces(place)) {
+    const list = await pulumi.ask(["stack", "ls", "--json"], location);
     const stacks = list.code === 0 ? objectsAt(jsonOf(list)) : [];
-    const names = stacks.flatMap((each) => textAt(each, "name") ?? []);
-    // A stack whose passphrase was lost has left its front-end to this one.
+    const names = stacks.flatMap((summary) => textAt(summary, "name") ?? []);
+    // Skip the stack's predecessor, which was replaced after its passphrase was lost.
     for (const name of names.filter((other) => other !== stack && !isFormer(other, stack))) {
-      const state = await new Backend(pulumi, name, one).state().catch(() => undefined);
+      const state = await new Backend(pulumi, name, location).state().catch(() => undefined);
       if (hasObject(state, uid)) return name;
     }
   }
   return undefined;
 }
 
-/** True if a state has an object that it manages, and doesn't only read. */
+/** Returns true if a state manages the object, as opposed to only reading it. */
 function hasObject(state: JsonObject | undefined, uid: string): boolean {
   return objectsAt(state, "deployment", "resources").some(
-    (one) => one["external"] !== true && valueAt(one, "outputs", "metadata", "uid") === uid,
+    (resource) =>
+      resource["external"] !== true && valueAt(resource, "outputs", "metadata", "uid") === uid,
   );
 }

@@ -6,9 +6,9 @@ import type { Tools } from "../pulumi/commandContext";
 import type { Backend } from "../pulumi/state/backend";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
 import { enumerated } from "../util/text";
-import { findPulumiEntry, findPulumiManager } from "./fieldManagers";
-import { idOf } from "./objectState";
+import { findPulumiEntry } from "./fieldManagers";
 import { ownerOf } from "./ownership";
+import { buildInterruptedState, importResources } from "./providerState";
 
 /**
  * Records the objects that a killed update had created but not yet written to the state, such as a Service that was waiting for
@@ -17,7 +17,7 @@ import { ownerOf } from "./ownership";
 export async function importPendingCreates(
   backend: Backend,
   api: Api,
-  say: Tools["say"],
+  log: Tools["say"],
 ): Promise<boolean> {
   const state = await backend.state();
   const recorded = objectsAt(state, "deployment", "resources");
@@ -29,27 +29,27 @@ export async function importPendingCreates(
     if (recorded.some(({ urn }) => urn === resource["urn"])) continue;
     const live = await api.find(addressOf(objectAt(resource, "inputs")));
     if (live !== undefined && (await isCreatedBy(backend, resource, live))) {
-      imported.push(toStateResource(resource, live));
+      imported.push(buildInterruptedState(resource, live));
     }
   }
   if (imported.length === 0) return false;
-  await backend.importState(state, [...recorded, ...imported]);
+  await importResources(backend, state, [...recorded, ...imported], log);
   const titles = imported
     .map((resource) => objectAt(resource, "inputs"))
     .map((object) => `${kindOf(object)} ${nameOf(object) ?? ""}`);
-  say(`The last \`up\` was killed after creating ${enumerated(titles)}. The state is repaired.`);
+  log(`The last \`up\` was killed after creating ${enumerated(titles)}. The state is repaired.`);
   // An import drops all pending operations, and with them Pulumi's own warning about these.
   for (const { urn, type } of pending) {
     if (typeof urn !== "string" || typeof type !== "string") continue;
     if (/^(kubernetes|random|tls|docker):/.test(type)) continue;
-    say(
-      `Warning: It was also creating ${urn}. Check whether that exists, and import or delete it.`,
+    log(
+      `Warning: The update was also creating ${urn}. Check whether the resource exists, and import or delete it.`,
     );
   }
   return true;
 }
 
-/** True for an object of the component that a second attempt would collide with. Patches and generated names don't collide. */
+/** Returns true for an object of the component that a second attempt would collide with. Patches and generated names don't collide. */
 function hasFixedName(resource: JsonObject): boolean {
   const type = textAt(resource, "type") ?? "";
   const metadata = objectAt(resource, "inputs", "metadata");
@@ -61,7 +61,7 @@ function hasFixedName(resource: JsonObject): boolean {
   );
 }
 
-/** False if the object was there before, so that the interrupted request was about to fail. */
+/** Returns false if the object already existed, in which case the interrupted request would have failed. */
 async function isCreatedBy(
   backend: Backend,
   resource: JsonObject,
@@ -70,18 +70,4 @@ async function isCreatedBy(
   if (findPulumiEntry(live) === undefined) return false;
   if (instanceOf(live) !== instanceOf(objectAt(resource, "inputs"))) return false;
   return (await ownerOf(backend, textAt(live, "metadata", "uid") ?? "")) === undefined;
-}
-
-// The outputs come from the inputs, whose secrets are encrypted. `initErrors` makes Pulumi update the object, which waits for
-// it to be ready and records the real outputs.
-function toStateResource(resource: JsonObject, live: JsonObject): JsonObject {
-  const inputs = objectAt(resource, "inputs");
-  const manager = findPulumiManager(live);
-  const outputs = {
-    ...inputs,
-    metadata: { ...objectAt(inputs, "metadata"), uid: textAt(live, "metadata", "uid") ?? "" },
-    __inputs: inputs,
-    ...(manager !== undefined && { __fieldManager: manager }),
-  };
-  return { ...resource, id: idOf(live), outputs, initErrors: ["The creation was interrupted."] };
 }

@@ -2,12 +2,12 @@ import { isSecret, revealed } from "../evaluate/resources/secrets";
 import { signatureKey, signatures } from "../evaluate/resources/signatures";
 import { type Json, type JsonObject, replaceIn } from "../util/json";
 
-/** A secret as Pulumi imports it, which then encrypts it. */
+/** Wraps a value as a plaintext secret for `pulumi stack import`, which encrypts it. */
 export function sealed(value: Json): JsonObject {
   return { [signatureKey]: signatures.secret, plaintext: JSON.stringify(revealed(value)) };
 }
 
-/** The value with each secret of a rehearsal as Pulumi imports it. */
+/** Converts every secret in an evaluated value to the `pulumi stack import` format. */
 export function withSealed(value: Json): Json {
   return replaceIn(value, (part) => (isSecret(part) ? sealed(part) : undefined));
 }

@@ -4,21 +4,23 @@ import { nameOf } from "../kubernetes/objectMeta";
 import { type JsonObject, objectAt, textAt } from "../util/json";
 
 /**
- * True if a state is older than its front-end, as after it was restored from a backup: the pods use passwords and keys that it doesn't
- * know. `up` would give the front-end those of the past, and hypervisors no longer let it in.
+ * Returns true if the state is older than its front-end, as after restoring the state from a backup: the pods use
+ * credentials that the state lacks. `up` would roll back the passwords and keys, and hypervisors would reject the
+ * front-end.
  */
 export async function isOutdated(
   api: Pick<Api, "find">,
   recorded: readonly JsonObject[],
 ): Promise<boolean> {
-  const sets = recorded.map((one) => objectAt(one, "inputs")).filter(isFrontEnd);
-  const found = sets.map(async (set) => {
-    const live = await api.find(addressOf(set));
-    const pods = JSON.stringify(objectAt(live, "spec", "template"));
-    const [used] = new RegExp(`"${nameOf(set) ?? ""}-credentials-[0-9a-f]{8}"`).exec(pods) ?? [];
+  const statefulSets = recorded.map((resource) => objectAt(resource, "inputs")).filter(isFrontEnd);
+  const found = statefulSets.map(async (statefulSet) => {
+    const live = await api.find(addressOf(statefulSet));
+    const podTemplate = JSON.stringify(objectAt(live, "spec", "template"));
+    const [used] =
+      new RegExp(`"${nameOf(statefulSet) ?? ""}-credentials-[0-9a-f]{8}"`).exec(podTemplate) ?? [];
     return (
       used !== undefined &&
-      !recorded.some((one) => used === `"${textAt(one, "id")?.split("/").at(-1) ?? ""}"`)
+      !recorded.some((resource) => used === `"${textAt(resource, "id")?.split("/").at(-1) ?? ""}"`)
     );
   });
   return (await Promise.all(found)).includes(true);

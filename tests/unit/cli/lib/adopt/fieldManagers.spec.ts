@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { findPulumiEntry } from "../../../../../cli/lib/adopt/fieldManagers";
-import { objectState } from "../../../../../cli/lib/adopt/objectState";
+import { objectState } from "../../../../../cli/lib/adopt/providerState/kubernetesObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { providerRecords } from "../../../../support/providerRecords";
 
-describe("adoption of an object that Pulumi's real provider wrote", () => {
+describe("adoption of objects recorded from the real Kubernetes provider", () => {
   for (const [title, { live, state }] of Object.entries(providerRecords)) {
     it(`recognizes a Service ${title}, and rebuilds its state`, () => {
       expect(findPulumiEntry(live)).not.to.equal(undefined);
@@ -18,7 +18,7 @@ describe("adoption of an object that Pulumi's real provider wrote", () => {
     });
   }
 
-  it("doesn't mistake other writers for Pulumi", () => {
+  it("doesn't mistake other field managers for Pulumi", () => {
     const managedFields: JsonObject[] = [
       { manager: "kubectl-client-side-apply", operation: "Update" },
       { manager: "pulumi-kubernetes-operator", operation: "Update" },

@@ -6,7 +6,7 @@ import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf } from "../../../../support/declaredStack";
 import { PulumiStub, type StubStack } from "../../../../support/pulumiStub";
 
-describe("objects that a killed update was creating", () => {
+describe("importPendingCreates", () => {
   const cluster = clusterForEach();
   const labels = {
     "app.kubernetes.io/managed-by": "opennebula-kubernetes",
@@ -20,13 +20,16 @@ describe("objects that a killed update was creating", () => {
   const creator = { manager: "pulumi-kubernetes", operation: "Update" };
 
   function createLive(metadata: JsonObject = {}): JsonObject {
-    const own = { labels, uid: "u1", managedFields: [creator], ...metadata };
-    return objectOf("Service", "one", { metadata: own });
+    const merged = { labels, uid: "u1", managedFields: [creator], ...metadata };
+    return objectOf("Service", "one", { metadata: merged });
   }
 
   async function repair(pending: JsonObject[], otherStacks: Record<string, StubStack> = {}) {
     const pulumi = new PulumiStub();
-    const operations = pending.map((one) => ({ type: "creating", resource: one }));
+    const operations = pending.map((pendingResource) => ({
+      type: "creating",
+      resource: pendingResource,
+    }));
     pulumi.backends["https://cloud"] = { dev: { pending: operations }, ...otherStacks };
     const backend = new Backend(pulumi, "dev", { folder: ".", env: {} });
     const said: string[] = [];
@@ -36,7 +39,7 @@ describe("objects that a killed update was creating", () => {
     return { isChanged, said, resources: objectsAt(pulumi.imported, "deployment", "resources") };
   }
 
-  it("are recorded so that the next update completes them", async () => {
+  it("records objects that a killed update created, so that the next update completes them", async () => {
     cluster.objects.push(createLive());
     const bucket = { urn: "urn:bucket", type: "aws:s3/bucket:Bucket" };
     const { isChanged, said, resources } = await repair([resource, bucket]);
@@ -58,7 +61,7 @@ describe("objects that a killed update was creating", () => {
       { live: { resources: [{ outputs: { metadata: { uid: "u1" } } }] } },
     ],
   ] as const) {
-    it(`aren't recorded if they ${title}`, async () => {
+    it(`doesn't record objects that ${title}`, async () => {
       cluster.objects.push(...live);
       const result = await repair([resource], otherStacks);
       expect(result).to.deep.equal({ isChanged: false, said: [], resources: [] });

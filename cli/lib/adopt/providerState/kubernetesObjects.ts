@@ -1,0 +1,136 @@
+import { isSecret, marked, revealed } from "../../evaluate/resources/secrets";
+import { kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import {
+  asObject,
+  isObject,
+  type Json,
+  type JsonObject,
+  mapObject,
+  objectAt,
+  textAt,
+} from "../../util/json";
+import { findPulumiManager } from "../fieldManagers";
+import { sealed } from "../secretValues";
+
+/** Annotation that the Kubernetes provider sets on auto-named objects. */
+const autonamed = "pulumi.com/autonamed";
+
+/** The ID, inputs and outputs of a Kubernetes object in Pulumi's state. */
+export interface ObjectState extends JsonObject {
+  id: string;
+  inputs: JsonObject;
+  outputs: JsonObject;
+}
+
+/** Builds the state of a declared object as the Kubernetes provider would have recorded it. */
+export function objectState(declared: JsonObject, live: JsonObject): ObjectState {
+  const isAutonamed = textAt(declared, "metadata", "name") === undefined;
+  const shape = isAutonamed ? addAutoName(declared, live) : declared;
+  const inputs = asObject(projectLiveValues(mergeStringData(shape), live));
+  const { managedFields: _, ...metadata } = objectAt(live, "metadata");
+  const outputs: JsonObject = {
+    ...asObject(projectLiveValues(mergeStringData(shape), { ...live, metadata }, true)),
+    __inputs: inputs,
+    __initialApiVersion: textAt(live, "apiVersion") ?? "",
+    ...buildFieldManagerOutput(live),
+  };
+  // Jobs also write secrets into Secrets that are declared without data.
+  if (kindOf(live) === "Secret") outputs["data"] = sealed(live["data"] ?? {});
+  return { id: idOf(live), inputs, outputs };
+}
+
+/**
+ * Builds the state of an object whose creation was interrupted. The outputs come from the inputs, whose secrets are encrypted.
+ * `initErrors` makes Pulumi update the object, which waits for it to be ready and records the real outputs.
+ */
+export function buildInterruptedState(resource: JsonObject, live: JsonObject): JsonObject {
+  const inputs = objectAt(resource, "inputs");
+  const outputs = {
+    ...inputs,
+    metadata: { ...objectAt(inputs, "metadata"), uid: textAt(live, "metadata", "uid") ?? "" },
+    __inputs: inputs,
+    ...buildFieldManagerOutput(live),
+  };
+  return { ...resource, id: idOf(live), outputs, initErrors: ["The creation was interrupted."] };
+}
+
+/** Returns the provider's ID of an object: `namespace/name`, or `name` if it is cluster-scoped. */
+export function idOf(live: JsonObject): string {
+  return [namespaceOf(live), nameOf(live)].filter((part) => part !== undefined).join("/");
+}
+
+// Reusing the field manager lets Pulumi remove fields that the program no longer declares. Without one, the provider
+// picks a new name.
+function buildFieldManagerOutput(live: JsonObject): JsonObject {
+  const name = findPulumiManager(live);
+  return name === undefined ? {} : { __fieldManager: name };
+}
+
+function addAutoName(declared: JsonObject, live: JsonObject): JsonObject {
+  const metadata = objectAt(declared, "metadata");
+  const annotations = { ...objectAt(metadata, "annotations"), [autonamed]: "true" };
+  return { ...declared, metadata: { ...metadata, name: nameOf(live) ?? "", annotations } };
+}
+
+/** Moves the `stringData` of a Secret into `data`, as the API server does. */
+function mergeStringData(object: JsonObject): JsonObject {
+  if (kindOf(object) !== "Secret") return object;
+  const { stringData = {}, data = {}, ...rest } = object;
+  const content = { ...asObject(revealed(data)), ...asObject(revealed(stringData)) };
+  if (Object.keys(content).length === 0) return rest;
+  return { ...rest, data: marked(content) };
+}
+
+/**
+ * Returns the declared fields with their live values, since generated values are known only in the cluster. With
+ * `includeUndeclared`, all other live fields are included as well.
+ */
+function projectLiveValues(declared: Json, live: Json, includeUndeclared = false): Json {
+  if (isSecret(declared)) {
+    return sealed(projectLiveValues(revealed(declared), live, includeUndeclared));
+  }
+  if (isObject(declared) && isObject(live)) {
+    const shared = Object.entries(live).filter(([key]) => key in declared || includeUndeclared);
+    return mapObject(Object.fromEntries(shared), (value, key) =>
+      key in declared ? projectLiveValues(declared[key] ?? null, value, includeUndeclared) : value,
+    );
+  }
+  if (!Array.isArray(declared) || !Array.isArray(live)) return live;
+  const pairs = pairItems(declared, live);
+  if (includeUndeclared) {
+    return live.map((item) => projectLiveValues(pairs.get(item) ?? item, item, true));
+  }
+  return live.flatMap((item) => {
+    const match = pairs.get(item);
+    return match === undefined ? [] : [projectLiveValues(match, item)];
+  });
+}
+
+/**
+ * Maps each live list item to its declared item. Items match by name, in order where names repeat, as with mounts of
+ * one volume. The rest match by position, since generated names differ.
+ */
+function pairItems(declared: readonly Json[], live: readonly Json[]): ReadonlyMap<Json, Json> {
+  const getName = (item: Json): Json | undefined => asObject(item)["name"];
+  const remaining = [...live];
+  const pairs = new Map<Json, Json>();
+  const unpaired = declared.filter((item) => {
+    const found = remaining.findIndex(
+      (candidate) => isObject(candidate) && getName(candidate) === getName(item),
+    );
+    if (found < 0 || getName(item) === undefined) return true;
+    for (const candidate of remaining.splice(found, 1)) pairs.set(candidate, item);
+    return false;
+  });
+  for (const [index, item] of unpaired.entries()) {
+    const candidate = remaining[index];
+    if (candidate !== undefined) pairs.set(candidate, item);
+  }
+  return pairs;
+}
+
+/** Returns the reference to an explicit provider in the reconstructed state, or "" for a default provider. */
+export function referenceOf(provider: string): string {
+  const urn = provider.slice(0, provider.lastIndexOf("::"));
+  return urn === "" ? "" : `${urn}::${urn.split("::").at(-1) ?? ""}`;
+}
