@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 
-/** The answer, or the other one if it fails or takes more than so many seconds. */
-export function inTime<T, Other>(answer: Promise<T>, seconds: number, other: Other) {
-  const late = setTimeout(seconds * 1000, other, { ref: false });
-  return Promise.race([answer.catch(() => other), late]);
+/** Resolves to the result of `promise`, or to `fallback` if it rejects or takes longer than `seconds`. */
+export function inTime<T, Fallback>(promise: Promise<T>, seconds: number, fallback: Fallback) {
+  const timeout = setTimeout(seconds * 1000, fallback, { ref: false });
+  return Promise.race([promise.catch(() => fallback), timeout]);
 }

@@ -1,15 +1,15 @@
 import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 
-/** Writes a file in one step: if the disk is full or somebody kills this process, it is as it was. */
+/** Writes a file atomically: a full disk or a killed process leaves the previous content intact. */
 export function writeWhole(file: string, text: string): void {
   const [target, mode] = existsSync(file)
     ? [realpathSync(file), statSync(file).mode & 0o777]
     : [file, undefined];
-  const part = `${target}.${String(process.pid)}.part`;
+  const temporary = `${target}.${String(process.pid)}.part`;
   try {
-    writeFileSync(part, text, { mode });
-    renameSync(part, target);
+    writeFileSync(temporary, text, { mode });
+    renameSync(temporary, target);
   } finally {
-    rmSync(part, { force: true });
+    rmSync(temporary, { force: true });
   }
 }

@@ -12,20 +12,20 @@ export class Failure extends UsageError {
   }
 }
 
-/** The message of an error, or of the event with which a WebSocket fails. */
+/** Returns the message of an error or of a WebSocket error event. */
 export function errorText(error: unknown): string {
   const hasMessage = typeof error === "object" && error !== null && "message" in error;
   return String(hasMessage ? error.message : error);
 }
 
-/** Reason why a request failed, which `fetch` hides in the cause of its error. */
+/** Returns the reason why a request failed, which `fetch` hides in the error's `cause`. */
 export function requestErrorText(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  // A name with several addresses has an error for each.
+  // A host name with several addresses yields one error per address.
   const text = errorText(cause instanceof AggregateError ? cause.errors[0] : cause);
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
   return unknownIssuer.test(code)
-    ? `${text}; if a proxy of your company opens TLS, name its certificate in NODE_EXTRA_CA_CERTS`
+    ? `${text}; if a TLS-inspecting proxy is in use, set NODE_EXTRA_CA_CERTS to its CA certificate`
     : text;
 }
 

@@ -1,11 +1,14 @@
-/** The answer of some work. While it lasts, `tell` gets its seconds, every twenty of them. */
-export async function telling<T>(work: Promise<T>, tell: (seconds: number) => void): Promise<T> {
-  const begun = performance.now();
+/** Awaits `promise`, calling `onTick` with the elapsed seconds every 20 seconds until it settles. */
+export async function telling<T>(
+  promise: Promise<T>,
+  onTick: (seconds: number) => void,
+): Promise<T> {
+  const startedAt = performance.now();
   const timer = setInterval(() => {
-    tell(Math.round((performance.now() - begun) / 1000));
+    onTick(Math.round((performance.now() - startedAt) / 1000));
   }, 20_000);
   try {
-    return await work;
+    return await promise;
   } finally {
     clearInterval(timer);
   }

@@ -1,14 +1,14 @@
 import { homedir, userInfo } from "node:os";
 
 /**
- * Home folder of the account that runs this, where Pulumi looks for its own. HOME may lead elsewhere, for example under
+ * Returns the current user's home directory from the user database, as Pulumi does. HOME may differ, for example under
  * sudo.
  */
 export function accountHome(): string {
   try {
     return userInfo().homedir;
   } catch {
-    // A container may run as a user without a name.
+    // A container may run as a UID without a passwd entry.
     return homedir();
   }
 }

@@ -1,73 +1,78 @@
 import { readFileSync, statSync } from "node:fs";
-import { Failure } from "./errors";
+import { UsageError } from "./errors";
 
-/** Limits of what comes from outside, above what people have. docs/reference/limitations.md lists them. */
+/** Limits on external input, set well above realistic use. docs/reference/limitations.md lists them. */
 export const limits = {
-  /** Bytes of a project's or stack's file. */
+  /** Size of a project or stack configuration file, in bytes. */
   settingsFile: 1 << 20,
-  /** Bytes of the settings that a program gets: Linux takes no longer variable. */
+  /** Size of the configuration passed to a program, in bytes. Linux limits the length of an environment variable. */
   settings: 128 * 1024 - 100,
-  /** Bytes of a registry's or platform's answer. */
-  answer: 16 << 20,
-  /** Seconds for that answer. */
+  /** Size of a response from a registry or Git platform, in bytes. */
+  responseBytes: 16 << 20,
+  /** Timeout of such a request, in seconds. */
   seconds: 60,
-  /** Objects of a kind that are read from a cluster, and those in each answer. */
+  /** Number of objects of one kind that are listed from a cluster, in total and per page. */
   objects: 50_000,
   page: 1000,
-  /** Bytes that are kept of a program's errors. */
+  /** Bytes of a program's stderr that are kept. */
   errorOutput: 1 << 20,
-  /** Minutes for a program. */
-  program: 30,
-  /** Stacks that are compared at once. */
+  /** Run time of a program, in minutes. */
+  programMinutes: 30,
+  /** Number of stacks in one comparison. */
   stacks: 100,
 } as const;
 
-/** A number of bytes as a limit has it. */
+/** Formats a size in whole KiB or MiB, rounded up. */
 export function limitText(bytes: number): string {
   return bytes >= 1 << 20 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`;
 }
 
-/** Reads a file unless it is too large. */
+/** Reads a configuration file. Throws if it is too large or not a regular file. */
 export function readSettingsFile(file: string): Buffer {
-  const found = statSync(file);
-  if (!found.isFile()) throw new Failure("This isn't a file; write the settings into one.");
-  if (found.size > limits.settingsFile) {
-    throw new Failure(
-      `The file has ${limitText(found.size)}, and at most ${limitText(limits.settingsFile)} are read; move what is long into the program.`,
+  const stats = statSync(file);
+  if (!stats.isFile()) throw new UsageError("NotAFile", "This path isn't a regular file.");
+  if (stats.size > limits.settingsFile) {
+    throw new UsageError(
+      "FileTooLarge",
+      `The file is ${limitText(stats.size)}, but the limit is ${limitText(limits.settingsFile)}. Move long values into the program.`,
     );
   }
   return readFileSync(file);
 }
 
-/** Throws if references make more of a YAML file than its text shows. */
+/** Throws if YAML aliases expand to too many nodes (a "billion laughs" document) or form a cycle. */
 export function checkReferences(content: unknown): void {
-  const waiting = [content];
-  for (let count = 0; waiting.length > 0; count += 1) {
+  const pending = [content];
+  for (let count = 0; pending.length > 0; count += 1) {
     if (count > limits.settingsFile) {
-      throw new Failure("Its references repeat too much; write out what is meant.");
+      throw new UsageError(
+        "AliasLimitExceeded",
+        "Its aliases expand too far. Write the values out.",
+      );
     }
-    const value = waiting.pop();
+    const value = pending.pop();
     if (typeof value === "object" && value !== null) {
       const members: readonly unknown[] = Object.values(value);
-      // A long list is too much for the arguments of one call.
-      for (const member of members) waiting.push(member);
+      // A spread would exceed the argument limit for long lists.
+      for (const member of members) pending.push(member);
     }
   }
 }
 
-/** The JSON of an answer unless it is too long. */
-export async function jsonOf(answer: Response): Promise<unknown> {
-  const parts: Uint8Array[] = [];
+/** Parses a JSON response. Throws if the body exceeds the size limit. */
+export async function jsonOf(response: Response): Promise<unknown> {
+  const chunks: Uint8Array[] = [];
   let length = 0;
-  const body: AsyncIterable<Uint8Array> | readonly Uint8Array[] = answer.body ?? [];
-  for await (const part of body) {
-    length += part.byteLength;
-    if (length > limits.answer) {
-      throw new Failure(
-        `${new URL(answer.url).host} answers with more than ${limitText(limits.answer)}; see whether that is the right address.`,
+  const body: AsyncIterable<Uint8Array> | readonly Uint8Array[] = response.body ?? [];
+  for await (const chunk of body) {
+    length += chunk.byteLength;
+    if (length > limits.responseBytes) {
+      throw new UsageError(
+        "ResponseTooLarge",
+        `The response from ${new URL(response.url).host} exceeds ${limitText(limits.responseBytes)}. Check that the address is correct.`,
       );
     }
-    parts.push(part);
+    chunks.push(chunk);
   }
-  return JSON.parse(Buffer.concat(parts).toString());
+  return JSON.parse(Buffer.concat(chunks).toString());
 }

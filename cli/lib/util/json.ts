@@ -1,4 +1,4 @@
-/** A value that a program and its monitor exchange. */
+/** A JSON value. */
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 export interface JsonObject {
   [key: string]: Json;
@@ -8,7 +8,7 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The value that a text has as JSON; undefined if it is no JSON. */
+/** Parses JSON, or returns undefined if the text is invalid. */
 export function jsonIn(text: string): Json | undefined {
   try {
     return JSON.parse(text) as Json;
@@ -17,44 +17,44 @@ export function jsonIn(text: string): Json | undefined {
   }
 }
 
-/** The value if it is an object, else an empty one. */
+/** Returns the value if it is an object, and an empty object otherwise. */
 export function asObject(value: Json | undefined): JsonObject {
   return isObject(value) ? value : {};
 }
 
-/** The value below a path of keys, or undefined. */
+/** Returns the value at a property path, or undefined. */
 export function valueAt(value: Json | undefined, ...path: readonly string[]): Json | undefined {
   return path.reduce((found, key) => asObject(found)[key], value);
 }
 
-/** The object below a path, or an empty one. */
+/** Returns the object at a property path, or an empty object. */
 export function objectAt(value: Json | undefined, ...path: readonly string[]): JsonObject {
   return asObject(valueAt(value, ...path));
 }
 
-/** The text below a path; undefined if it is missing or empty. */
+/** Returns the string at a property path, or undefined if it is missing or empty. */
 export function textAt(value: Json | undefined, ...path: readonly string[]): string | undefined {
   const found = valueAt(value, ...path);
   return typeof found === "string" && found !== "" ? found : undefined;
 }
 
-/** The items of the list below a path. */
+/** Returns the array at a property path, or an empty array. */
 export function listAt(value: Json | undefined, ...path: readonly string[]): Json[] {
   const found = valueAt(value, ...path);
   return Array.isArray(found) ? found : [];
 }
 
-/** The objects in the list below a path. */
+/** Returns the objects in the array at a property path. */
 export function objectsAt(value: Json | undefined, ...path: readonly string[]): JsonObject[] {
   return listAt(value, ...path).filter(isObject);
 }
 
-/** The texts in the list below a path. */
+/** Returns the strings in the array at a property path. */
 export function textsAt(value: Json | undefined, ...path: readonly string[]): string[] {
   return listAt(value, ...path).filter((item) => typeof item === "string");
 }
 
-/** The same value with its keys in one order: `first`, as far as they occur, then the alphabet. */
+/** Sorts keys recursively: those in `first` come first, and the rest follow alphabetically. */
 export function ordered(value: Json, first: readonly string[] = ["name"]): Json {
   if (Array.isArray(value)) return value.map((item) => ordered(item));
   if (!isObject(value)) return value;
@@ -64,7 +64,7 @@ export function ordered(value: Json, first: readonly string[] = ["name"]): Json 
   return Object.fromEntries([...leading, ...rest].map((key) => [key, ordered(value[key] ?? null)]));
 }
 
-/** True if a test holds for the value or something in it. */
+/** Returns true if the value or any nested value satisfies `test`. */
 export function holds(value: Json | undefined, test: (part: Json) => boolean): boolean {
   if (value === undefined) return false;
   if (test(value)) return true;
@@ -72,7 +72,7 @@ export function holds(value: Json | undefined, test: (part: Json) => boolean): b
   return Object.values(value).some((part) => holds(part, test));
 }
 
-/** All texts in a value: those of its fields, and their names. */
+/** Collects all strings in a value, including object keys. */
 export function allTexts(value: Json): string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value)) return value.flatMap(allTexts);
@@ -80,7 +80,7 @@ export function allTexts(value: Json): string[] {
   return Object.entries(value).flatMap(([key, item]) => [key, ...allTexts(item)]);
 }
 
-/** The value with its parts replaced. If `replace` returns undefined for a part, the parts in it are next. */
+/** Replaces nested values top-down. Where `replace` returns undefined, the traversal descends. */
 export function replaceIn(
   value: Json,
   replace: (part: Json, path: readonly string[]) => Json | undefined,
@@ -95,7 +95,7 @@ export function replaceIn(
   return mapObject(value, (item, key) => replaceIn(item, replace, [...path, key]));
 }
 
-/** The object with each of its values changed. */
+/** Maps the values of an object. */
 export function mapObject(
   value: JsonObject,
   change: (item: Json, key: string) => Json,

@@ -4,62 +4,62 @@ import { delimiter, dirname, join, sep } from "node:path";
 import { accountHome } from "./homeDir";
 
 /**
- * Full path of one of Pulumi's executables: on PATH, beside the engine, in Pulumi's home folder, or where the npm package
- * `pulumi` puts what it downloads.
+ * Finds a Pulumi executable on PATH, next to the Pulumi CLI, in Pulumi's home directory, or among the downloads of the
+ * `pulumi` npm package.
  */
 export function findExecutable(name: string): string | undefined {
-  const engine = pathFolders()
-    .map((folder) => join(folder, "pulumi"))
+  const engine = listPathDirs()
+    .map((directory) => join(directory, "pulumi"))
     .find(isExecutable);
-  const beside = engine === undefined ? [] : [dirname(realpathSync(engine))];
-  return [...pathFolders(), ...beside, ...engineFolders()]
-    .map((folder) => join(folder, name))
+  const siblings = engine === undefined ? [] : [dirname(realpathSync(engine))];
+  return [...listPathDirs(), ...siblings, ...listInstallDirs()]
+    .map((directory) => join(directory, name))
     .find(isExecutable);
 }
 
-function pathFolders(): string[] {
-  return (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
+function listPathDirs(): string[] {
+  return (process.env["PATH"] ?? "").split(delimiter).filter((directory) => directory !== "");
 }
 
-/** Where Pulumi's own script and its npm package install the engine. */
-function engineFolders(): string[] {
-  const home = homeBelow(homedir());
+/** Lists the directories into which Pulumi's install script and npm package put the CLI. */
+function listInstallDirs(): string[] {
+  const home = getPulumiHome(homedir());
   const versions = join(home, "versions");
-  const downloaded = existsSync(versions) ? readdirSync(versions).sort(newestFirst) : [];
+  const downloaded = existsSync(versions) ? readdirSync(versions).sort(compareNewestFirst) : [];
   return [join(home, "bin"), ...downloaded.map((version) => join(versions, version, "bin"))];
 }
 
-function newestFirst(a: string, b: string): number {
+function compareNewestFirst(a: string, b: string): number {
   return b.localeCompare(a, "en", { numeric: true });
 }
 
-/** A PATH with installed commands before those of npm packages, which npm puts first. */
+/** Reorders a PATH so that installed commands precede those from node_modules, which npm puts first. */
 export function installedFirst(path = ""): string {
-  const folders = path.split(delimiter);
-  return [...new Set([...folders.filter(isInstalled), ...folders])].join(delimiter);
+  const directories = path.split(delimiter);
+  return [...new Set([...directories.filter(isInstalled), ...directories])].join(delimiter);
 }
 
-function isInstalled(folder: string): boolean {
-  return !folder.split(sep).includes("node_modules");
+function isInstalled(directory: string): boolean {
+  return !directory.split(sep).includes("node_modules");
 }
 
-/** Full path of a provider's plugin, downloaded by the engine or on PATH. Default version: the newest. */
+/** Finds a provider plugin in the plugin cache or on PATH. An empty `version` selects the newest. */
 export function findPlugin(name: string, version: string): string | undefined {
   const executable = `pulumi-resource-${name}`;
-  const plugins = join(homeBelow(accountHome()), "plugins");
-  const start = `resource-${name}-v`;
+  const plugins = join(getPulumiHome(accountHome()), "plugins");
+  const prefix = `resource-${name}-v`;
   const downloaded = existsSync(plugins)
     ? readdirSync(plugins)
-        .filter((folder) =>
-          version === "" ? folder.startsWith(start) : folder === start + version,
+        .filter((directory) =>
+          version === "" ? directory.startsWith(prefix) : directory === prefix + version,
         )
-        .sort(newestFirst)
-        .map((folder) => join(plugins, folder, executable))
+        .sort(compareNewestFirst)
+        .map((directory) => join(plugins, directory, executable))
     : [];
   return downloaded.find(isExecutable) ?? findExecutable(executable);
 }
 
-function homeBelow(home: string): string {
+function getPulumiHome(home: string): string {
   return process.env["PULUMI_HOME"] || join(home, ".pulumi");
 }
 
@@ -73,8 +73,8 @@ export function isExecutable(file: string): boolean {
   }
 }
 
-/** True if Pulumi's engine is installed, and not only the npm package that downloads it. */
+/** Returns true if the Pulumi CLI is installed, not just the npm package that downloads it. */
 export function hasEngine(): boolean {
-  const folders = [...pathFolders().filter(isInstalled), ...engineFolders()];
-  return folders.some((folder) => isExecutable(join(folder, "pulumi")));
+  const directories = [...listPathDirs().filter(isInstalled), ...listInstallDirs()];
+  return directories.some((directory) => isExecutable(join(directory, "pulumi")));
 }

@@ -5,14 +5,14 @@ const units = [
   [1, "s"],
 ] as const;
 
-/** Time since a moment, in its two largest units. */
+/** Formats the time since a timestamp in its two largest units, such as "2 d 3 h ago". */
 export function agoText(time: string, now: number): string {
-  let left = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
-  if (Number.isNaN(left)) return time;
+  let remaining = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
+  if (Number.isNaN(remaining)) return time;
   const parts: string[] = [];
   for (const [seconds, unit] of units) {
-    const count = Math.floor(left / seconds);
-    left -= count * seconds;
+    const count = Math.floor(remaining / seconds);
+    remaining -= count * seconds;
     if (count > 0) parts.push(`${count} ${unit}`);
   }
   return parts.length === 0 ? "just now" : `${parts.slice(0, 2).join(" ")} ago`;

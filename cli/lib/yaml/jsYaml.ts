@@ -1,2 +1,2 @@
-// One place that takes the parser, since the npm package has it as a file of its own.
+// The only import of js-yaml, a development dependency that the build bundles into the CLI.
 export * from "js-yaml";

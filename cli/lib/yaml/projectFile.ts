@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { Failure } from "../util/errors";
+import { UsageError } from "../util/errors";
 import { checkReferences, readSettingsFile } from "../util/inputLimits";
 import { isObject, objectAt, textAt, type JsonObject } from "../util/json";
 import { checkText, yamlAdvice, yamlProblem } from "./errorHints";
@@ -9,43 +9,49 @@ import { decoded, loadSettings } from "./load";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 
-/** The parts of the project file that a rehearsal needs. */
+/** The parts of Pulumi.yaml that offline evaluation needs. */
 export interface Project {
   readonly name: string;
-  /** Folder of the project file. */
+  /** Directory of the project file. */
   readonly folder: string;
-  /** `runtime`, by its name. */
+  /** The name of the `runtime`. */
   readonly language: string;
   /** `runtime.options`, as written. */
   readonly options: JsonObject;
   /** `main`, as written. */
   readonly main: string | undefined;
-  /** `runtime.options.nodeargs`: options of Node itself, such as a loader. */
+  /** `runtime.options.nodeargs`: Node.js options, such as a loader. */
   readonly nodeArguments: readonly string[];
   /** `runtime.options.typescript`: the program may be in TypeScript. */
   readonly typeScript: boolean;
-  /** `runtime.options.tsconfig`, relative to the program's folder. */
+  /** `runtime.options.tsconfig`, relative to the program's directory. */
   readonly tsconfig: string | undefined;
   /** `requiredPulumiVersion`, as written. */
   readonly requiredEngine: string | undefined;
   /** `config`, as written. */
   readonly config: JsonObject;
-  /** Folder of the stacks' files. */
+  /** Directory of the stack configuration files. */
   readonly stackFolder: string;
 }
 
-/** Reads the project file of a folder, or of the nearest folder above it. */
+/** Reads the project file in a directory or its nearest ancestor. */
 export function readProject(from: string): Project {
   const file = findProjectFile(path.resolve(from));
   const content = readYaml(file);
   const folder = path.dirname(file);
   const name = textAt(content, "name");
-  if (name === undefined) throw new Failure(`${file}: "name" is missing; give the project one.`);
+  if (name === undefined) {
+    throw new UsageError(
+      "InvalidProjectFile",
+      `${file}: "name" is missing. Give the project a name.`,
+    );
+  }
   const runtime = objectAt(content, "runtime");
   const language = textAt(runtime, "name") ?? textAt(content, "runtime");
   if (language === undefined) {
-    throw new Failure(
-      `${file}: "runtime" is missing; name the program's language, such as nodejs.`,
+    throw new UsageError(
+      "InvalidProjectFile",
+      `${file}: "runtime" is missing. Set the program's language, such as nodejs.`,
     );
   }
   const options = objectAt(runtime, "options");
@@ -55,7 +61,7 @@ export function readProject(from: string): Project {
     language,
     options,
     main: textAt(content, "main"),
-    nodeArguments: words(textAt(options, "nodeargs") ?? ""),
+    nodeArguments: splitArguments(textAt(options, "nodeargs") ?? ""),
     typeScript: options["typescript"] !== false,
     tsconfig: textAt(options, "tsconfig"),
     requiredEngine: textAt(content, "requiredPulumiVersion"),
@@ -68,9 +74,9 @@ export function readProject(from: string): Project {
 }
 
 // Splits like a shell, with quotes.
-function words(text: string): string[] {
+function splitArguments(text: string): string[] {
   const found = text.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
-  return found.map((word) => word.replace(/["']/g, ""));
+  return found.map((argument) => argument.replace(/["']/g, ""));
 }
 
 /** Reads a file that holds one YAML mapping; an empty file is an empty mapping. */
@@ -84,22 +90,23 @@ export function readYaml(file: string): JsonObject {
     checkNodes(text);
     checkReferences(content);
   } catch (error) {
-    throw new Failure(`${file}: ${yamlProblem(error)}${yamlAdvice(text, error)}`);
+    throw new UsageError("InvalidYaml", `${file}: ${yamlProblem(error)}${yamlAdvice(text, error)}`);
   }
   if (content === null || content === undefined) return {};
-  if (!isObject(content)) throw new Failure(`${file}: a mapping of keys to values is expected.`);
+  if (!isObject(content)) throw new UsageError("InvalidYaml", `${file}: expected a YAML mapping.`);
   return content;
 }
 
 function findProjectFile(from: string): string {
-  for (let folder = from; ; folder = path.dirname(folder)) {
+  for (let directory = from; ; directory = path.dirname(directory)) {
     const found = projectFiles
-      .map((name) => path.join(folder, name))
+      .map((name) => path.join(directory, name))
       .find((file) => fs.existsSync(file));
     if (found !== undefined) return found;
-    if (folder === path.dirname(folder)) break;
+    if (directory === path.dirname(directory)) break;
   }
-  throw new Failure(
-    `There is no Pulumi.yaml in ${from} or a folder above it; run this in a Pulumi project, or name its folder with --cwd.`,
+  throw new UsageError(
+    "ProjectNotFound",
+    `There is no Pulumi.yaml in ${from} or its parent directories. Run this command in a Pulumi project, or pass its directory with --cwd.`,
   );
 }

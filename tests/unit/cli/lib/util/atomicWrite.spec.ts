@@ -4,13 +4,13 @@ import { EventLog } from "../../../../../cli/lib/pulumi/cli/eventLog";
 import { writeWhole } from "../../../../../cli/lib/util/atomicWrite";
 import { scratchForEach } from "../../../../support/scratch";
 
-describe("a disk that is full", () => {
+describe("file writes that fail part-way", () => {
   const folder = scratchForEach();
 
-  it("leaves a file as it was, and nothing beside it", () => {
+  it("writeFileAtomically leaves the old content and no temporary file on a full disk", () => {
     const file = folder.write("Pulumi.live.yaml", "config: {}\n");
-    const part = `${file}.${String(process.pid)}.part`;
-    symlinkSync("/dev/full", part);
+    const temporary = `${file}.${String(process.pid)}.part`;
+    symlinkSync("/dev/full", temporary);
     expect(() => {
       writeWhole(file, "config:\n  a: b\n");
     }).to.throw("ENOSPC");
@@ -20,7 +20,7 @@ describe("a disk that is full", () => {
     ]);
   });
 
-  it("has no part in who may read a file, or where it is", () => {
+  it("writeFileAtomically preserves the file mode and follows symlinks", () => {
     const file = folder.write("real.yaml", "a");
     chmodSync(file, 0o600);
     symlinkSync(file, folder.at("link.yaml"));
@@ -28,10 +28,10 @@ describe("a disk that is full", () => {
     expect([readFileSync(file, "utf8"), statSync(file).mode & 0o777]).to.deep.equal(["b", 0o600]);
   });
 
-  it("cuts off what the engine logs, and the update goes on", () => {
-    const heard: number[] = [];
+  it("EventLog skips a truncated engine event without throwing", () => {
+    const sequences: number[] = [];
     const file = folder.write("events", '{"sequence":1}\n{"sequence":2,"resou{"sequence":3}\n');
-    new EventLog(file, ({ sequence }) => void heard.push(sequence)).read();
-    expect(heard).to.deep.equal([1]);
+    new EventLog(file, ({ sequence }) => void sequences.push(sequence)).read();
+    expect(sequences).to.deep.equal([1]);
   });
 });

@@ -5,38 +5,39 @@ import { jsonOf, limits } from "../../../../../cli/lib/util/inputLimits";
 import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
 import { resolveSettings } from "../../../../../components/resolve";
 import { amountOf } from "../../../../../components/validation";
+import { expectRejection } from "../../../../support/errors";
 import { listen, shut } from "../../../../support/listen";
 import { minimal } from "../../../../support/scenarios";
 import { scratchForEach } from "../../../../support/scratch";
 
-describe("the limits of what comes from outside", () => {
+describe("input limits", () => {
   const folder = scratchForEach();
 
-  it("are for files, which are refused before they are read", () => {
-    const most = folder.write("most.yaml", `a: b\n#${" ".repeat(limits.settingsFile - 7)}\n`);
-    expect(readYaml(most)).to.deep.equal({ a: "b" });
+  it("reject an oversized file before reading it", () => {
+    const largest = folder.write("most.yaml", `a: b\n#${" ".repeat(limits.settingsFile - 7)}\n`);
+    expect(readYaml(largest)).to.deep.equal({ a: "b" });
     const large = folder.write("large.yaml", "a: b\n".padEnd(50 << 20));
-    const begun = performance.now();
-    expect(() => readYaml(large)).to.throw(/has 50 MiB, and at most 1 MiB are read/);
-    expect(performance.now() - begun).to.be.lessThan(2000);
-    expect(() => readYaml(folder.path)).to.throw("isn't a file");
+    const startedAt = performance.now();
+    expect(() => readYaml(large)).to.throw(/50 MiB.* 1 MiB/);
+    expect(performance.now() - startedAt).to.be.lessThan(2000);
+    expect(() => readYaml(folder.path)).to.throw("isn't a regular file");
   });
 
-  it("are for references that multiply, and those that never end", () => {
+  it("reject exponential and cyclic YAML aliases", () => {
     const lists = Array.from({ length: 9 }, (_, index) => {
       const items = Array.from({ length: 10 }, () => (index === 0 ? "x" : `*a${index - 1}`));
       return `a${index}: &a${index} [${items.join(", ")}]\n`;
     });
     const bomb = folder.write("bomb.yaml", lists.join(""));
-    expect(() => readYaml(bomb)).to.throw("references repeat too much");
-    expect(() => readYaml(folder.write("ring.yaml", "a: &a [*a]\n"))).to.throw(/references|alias/);
+    expect(() => readYaml(bomb)).to.throw("aliases expand too far");
+    expect(() => readYaml(folder.write("ring.yaml", "a: &a [*a]\n"))).to.throw(/alias/);
     const long = folder.write("long.yaml", `a:\n${"- b\n".repeat(250_000)}`);
     expect(readYaml(long)["a"]).to.have.length(250_000);
     const usual = "a: &a { b: c }\nd: *a\ne: *a\n";
     expect(readYaml(folder.write("usual.yaml", usual))["e"]).to.deep.equal({ b: "c" });
   });
 
-  it("are for lists of a cluster, whose first page says how long they are", async () => {
+  it("reject an oversized Kubernetes list after its first page", async () => {
     const pages = [
       { apiVersion: "v1", items: [{ a: 1 }], metadata: { _continue: "more" } },
       { apiVersion: "v1", items: [{ a: 2 }], metadata: {} },
@@ -45,12 +46,12 @@ describe("the limits of what comes from outside", () => {
     expect(all).to.deep.equal([{ a: 1 }, { a: 2 }]);
     const metadata = { _continue: "more", remainingItemCount: limits.objects };
     const endless = { apiVersion: "v1", items: [{}], metadata };
-    expect(await allPages("Pod", () => Promise.resolve(endless)).catch(String)).to.contain(
-      "more than 50000 objects of the kind Pod",
+    expect(await allPages("Pod", () => Promise.resolve(endless)).catch(String)).to.match(
+      /50,?000.*Pod|Pod.*50,?000/,
     );
   });
 
-  it("are for answers that don't end", async () => {
+  it("reject an endless HTTP response", async () => {
     const server = createServer((_, response) => {
       const send = (): void => {
         while (!response.destroyed && response.write(Buffer.alloc(1 << 20, " ")));
@@ -59,22 +60,22 @@ describe("the limits of what comes from outside", () => {
       send();
     });
     const address = await listen(server);
-    const answer = await fetch(`http://${address}/`);
-    expect(await jsonOf(answer).catch(String)).to.contain("answers with more than 16 MiB");
+    const response = await fetch(`http://${address}/`);
+    expect((await expectRejection(jsonOf(response), "ResponseTooLarge")).message).to.contain(
+      "16 MiB",
+    );
     shut(server);
   });
 
-  it("are for arguments, before a rule looks at them", () => {
+  it("reject an oversized argument before validating it", () => {
     const args = { ...minimal, hostname: "a".repeat(50 << 20) };
-    expect(() => resolveSettings("one", args)).to.throw(
-      /has 52428800 characters, and Kubernetes takes/,
-    );
+    expect(() => resolveSettings("one", args)).to.throw(/hostname.*52428800/);
   });
 
-  it("don't grow with the square of a value's length", () => {
-    const begun = performance.now();
+  it("hold for quantity parsing, which takes linear time", () => {
+    const startedAt = performance.now();
     expect(amountOf(`${"1".repeat(100_000)}!`)).to.be.NaN;
-    expect(performance.now() - begun).to.be.lessThan(2000);
+    expect(performance.now() - startedAt).to.be.lessThan(2000);
     expect(["1.5Gi", "1.", ".5", "2e3"].map(amountOf)).to.deep.equal([1.5 * 2 ** 30, 1, 0.5, 2000]);
   });
 });

@@ -5,7 +5,7 @@ import { accountHome } from "../../../../../cli/lib/util/homeDir";
 import { findExecutable, findPlugin } from "../../../../../cli/lib/util/pulumiBinaries";
 import { scratchForEach } from "../../../../support/scratch";
 
-describe("what is installed of Pulumi", () => {
+describe("lookup of Pulumi executables", () => {
   const folder = scratchForEach();
   const executable = (name: string): string => folder.write(name, "", 0o755);
 
@@ -14,13 +14,13 @@ describe("what is installed of Pulumi", () => {
     process.env["PULUMI_HOME"] = folder.at("home");
   });
 
-  it("is found on PATH", () => {
+  it("finds an executable on PATH", () => {
     const host = executable("path/pulumi-language-yaml");
     expect(findExecutable("pulumi-language-yaml")).to.equal(host);
     expect(findExecutable("pulumi-language-cobol")).to.equal(undefined);
   });
 
-  it("is found beside the engine that a link on PATH leads to", () => {
+  it("finds an executable next to the target of a pulumi symlink on PATH", () => {
     const engine = executable("engine/pulumi");
     const host = executable("engine/pulumi-language-yaml");
     folder.write("path/other");
@@ -28,18 +28,18 @@ describe("what is installed of Pulumi", () => {
     expect(findExecutable("pulumi-language-yaml")).to.equal(host);
   });
 
-  it("is found where the engine is installed by its own script", () => {
+  it("finds an executable installed by Pulumi's install script", () => {
     const host = executable("home/bin/pulumi-language-yaml");
     expect(findExecutable("pulumi-language-yaml")).to.equal(host);
   });
 
-  it("is found where the npm package puts it, the newest first", () => {
+  it("finds the newest download of the pulumi npm package", () => {
     executable("home/versions/3.9.0/bin/pulumi-language-yaml");
     const newest = executable("home/versions/3.10.0/bin/pulumi-language-yaml");
     expect(findExecutable("pulumi-language-yaml")).to.equal(newest);
   });
 
-  it("has plugins in versions, of which the newest counts unless one is named", () => {
+  it("finds the requested plugin version, or else the newest", () => {
     const plugin = (version: string): string =>
       executable(`home/plugins/resource-tls-v${version}/pulumi-resource-tls`);
     const [older, newer] = [plugin("5.9.1"), plugin("5.10.0")];
@@ -50,12 +50,12 @@ describe("what is installed of Pulumi", () => {
     expect(findPlugin("random", "")).to.equal(undefined);
   });
 
-  it("is below the account's home, wherever HOME leads", () => {
+  it("uses the home directory from the user database, not HOME", () => {
     process.env["HOME"] = folder.path;
     expect(accountHome()).to.equal(userInfo().homedir).and.not.to.equal(folder.path);
   });
 
-  it("has plugins on PATH, too", () => {
+  it("finds a plugin on PATH", () => {
     const plugin = executable("path/pulumi-resource-tls");
     expect(findPlugin("tls", "5.6.1")).to.equal(plugin);
   });

@@ -4,7 +4,7 @@ import { CORE_SCHEMA, load, YAML11_SCHEMA } from "js-yaml";
 import type { Json } from "../../../../../cli/lib/util/json";
 import { toYaml } from "../../../../../cli/lib/yaml/dump";
 
-/** Values as manifests hold them; doubles that YAML spells another way aren't among them. */
+/** Arbitrary manifest values. Floats are excluded, since YAML formats them differently. */
 const values = fc.letrec<{ value: Json }>((tie) => ({
   value: fc.oneof(
     { depthSize: "small" },
@@ -23,7 +23,7 @@ const values = fc.letrec<{ value: Json }>((tie) => ({
   ),
 })).value;
 
-/** Texts that YAML 1.1 or 1.2 takes for a number, a date, a word of its own or its syntax. */
+/** Strings that YAML 1.1 or 1.2 would read as a number, a date, a keyword or syntax. */
 const lookalikes = [
   ...["yes", "No", "y", "n", "on", "OFF", "true", "null", "~", "", ".inf", ".nan"],
   ...["0123", "1e3", "0x1f", "0o17", "0b11", "1_000", "12:30:45", "2020-01-01", ".5", "+1", "1."],
@@ -31,7 +31,7 @@ const lookalikes = [
   ...["{}", "[]", "a ", " a", "'a'", "\ta"],
 ];
 
-/** Texts whose lines, blanks or characters a writer may lose. */
+/** Strings whose line breaks, whitespace or characters a serializer could lose. */
 const awkward = [
   ...["a\n", "a\n\n", "\na", " a\nb", "a \nb", "a\r\nb", "a\tb\nc", "#\na", "---", "...", "--- a"],
   ...["é", "😀", "\u0000", "\u0085", "\u2028", "\ufeffa", "\ud800", '"', "\\"],
@@ -39,7 +39,7 @@ const awkward = [
 ];
 
 describe("toYaml", () => {
-  it("is read back by parsers of YAML 1.1 and 1.2", () => {
+  it("round-trips through YAML 1.1 and 1.2 parsers", () => {
     fc.assert(
       fc.property(values, (value) => {
         const text = toYaml({ value });
@@ -50,13 +50,13 @@ describe("toYaml", () => {
     );
   });
 
-  it("quotes what a parser would take for something else than a text", () => {
+  it("quotes strings that a parser would read as another type", () => {
     for (const text of lookalikes) {
       expect(toYaml([text]), text).to.match(/^- "/);
     }
   });
 
-  it("brings awkward texts through, as values and as keys", () => {
+  it("preserves awkward strings as values and as keys", () => {
     for (const text of [...lookalikes, ...awkward]) {
       for (const schema of [CORE_SCHEMA, YAML11_SCHEMA]) {
         const value = { data: { [text]: [text] } };
@@ -65,7 +65,7 @@ describe("toYaml", () => {
     }
   });
 
-  it("looks as people write it, without references and without breaking a long line", () => {
+  it("writes block style without aliases or line folding", () => {
     const shared = { key: "word ".repeat(100).trim() };
     const plain = ["/var/lib/one", "20Gi", "a b", "http://a.b:2633/RPC2", "r.example:5000/one:7.4"];
     const texts = { settings: "first\n\nsecond\n", end: "first\nsecond" };

@@ -1,8 +1,9 @@
 import { expect } from "chai";
 import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
+import { expectError } from "../../../../support/errors";
 import { scratchForEach } from "../../../../support/scratch";
 
-describe("a stack's file", () => {
+describe("parsing of a stack configuration file", () => {
   const folder = scratchForEach();
 
   const read = (text: string | Buffer): unknown => {
@@ -10,7 +11,7 @@ describe("a stack's file", () => {
     return readYaml(folder.at("Pulumi.dev.yaml"));
   };
 
-  // What Pulumi's engine makes of them, which reads with Go's YAML.
+  // The expected values are those of the Pulumi engine, which uses Go's YAML parser.
   for (const [written, value] of [
     ["04124", 2132],
     ["08", 8],
@@ -32,24 +33,24 @@ describe("a stack's file", () => {
     ["1e400", "1e400"],
     ['"04124"', "04124"],
   ] as const) {
-    it(`has ${JSON.stringify(value)} where ${written} is written`, () => {
+    it(`reads ${written} as ${JSON.stringify(value)}`, () => {
       expect(read(`a: ${written}\n`)).to.deep.equal({ a: value });
     });
   }
 
-  it("has no endless number", () => {
-    expect(() => read("a: [.inf]\n")).to.throw("put it in quotes");
+  it("rejects an unquoted infinity", () => {
+    expect(expectError(() => read("a: [.inf]\n"), "InvalidYaml").message).to.contain("in quotes");
     expect(read('a: ".inf"\n')).to.deep.equal({ a: ".inf" });
   });
 
-  it("may merge maps", () => {
+  it("supports merge keys", () => {
     expect(read("a: &h { b: 1, c: 2 }\nd:\n  <<: *h\n  c: 3\n")).to.deep.equal({
       a: { b: 1, c: 2 },
       d: { b: 1, c: 3 },
     });
   });
 
-  it("may have comments only, and a mark of its encoding", () => {
+  it("accepts a file with only comments, and a byte-order mark", () => {
     expect(read("# nothing yet\n")).to.deep.equal({});
     expect(read("---\n# nothing yet\n")).to.deep.equal({});
     expect(read(Buffer.from("\uFEFFa: é\n", "utf16le"))).to.deep.equal({ a: "é" });
