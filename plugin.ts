@@ -11,7 +11,7 @@ async function construct(
   inputs: pulumi.Inputs,
   options: pulumi.ComponentResourceOptions,
 ): Promise<pulumi.provider.ConstructResult> {
-  if (type !== componentType) throw new Error(`This package has no component ${type}.`);
+  if (type !== componentType) throw new Error(`Unknown component type ${type}.`);
   const component: unknown = Reflect.construct(OpenNebula, [name, inputs, options]);
   if (!(component instanceof OpenNebula)) throw new Error(`${type} can't be constructed.`);
   const { urn, ...fields } = component;
@@ -19,7 +19,7 @@ async function construct(
   return Promise.resolve({ urn, state: Object.fromEntries(outputs) });
 }
 
-// As it was written for the release: reading it from the sources takes seconds, and the executable has none.
+// Use the schema generated at release time: deriving it takes seconds, and the standalone executable has no sources.
 const schema = readFileSync(join(packageRoot(), "schema.json"), "utf8");
 const { version } = JSON.parse(schema) as { version: string };
 

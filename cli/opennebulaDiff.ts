@@ -2,5 +2,5 @@
 import "./lib/util/compileCache";
 import { run } from "./run";
 
-// Former name of `opennebula-kubernetes diff`, for older workflows.
+// Legacy alias of `opennebula-kubernetes diff`, kept for existing workflows.
 run(["diff", ...process.argv.slice(2)]);

@@ -2,5 +2,5 @@
 import "./lib/util/compileCache";
 import { run } from "./run";
 
-// Former name of `opennebula-kubernetes manifests --verbose`, for older workflows.
+// Legacy alias of `opennebula-kubernetes manifests --verbose`, kept for existing workflows.
 run(["manifests", "--verbose", ...process.argv.slice(2)]);

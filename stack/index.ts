@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { OpenNebula } from "../index";
 import { readStackConfig } from "./config";
 
-// A program's error is printed with stack and all fields; of a RunError only the message is.
+// Pulumi prints an error with its stack trace and all fields, but only the message of a RunError.
 function deploy(): OpenNebula {
   const { name, args } = readStackConfig();
   try {
@@ -32,6 +32,6 @@ export const {
   namespace,
 } = frontEnd;
 
-// No secrets, but long: so `up` doesn't print them each time.
+// Not confidential, but marked secret so that `up` doesn't print these long values every time.
 export const prepareCommand = pulumi.secret(frontEnd.prepareCommand);
 export const hostScript = pulumi.secret(frontEnd.hostScript);

@@ -1,17 +1,17 @@
-// Pulumi would compile the whole component in each preview and update, which takes longer than all the rest. So this runs
-// the compiled program, and leaves sources that are newer to a faster compiler.
+// Runs the compiled program if it is up to date, and otherwise the sources through tsx. Pulumi's own TypeScript support would
+// recompile the whole component on every preview and update, which takes longer than everything else.
 const { existsSync, readdirSync, statSync } = require("node:fs");
 const { join } = require("node:path");
 
 const root = join(__dirname, "..");
-// Written last, even if nothing has changed.
+// The compiler writes this file last, even if nothing has changed.
 const compiled = join(root, "bin", ".tsbuildinfo");
 
 function isCompiled() {
   if (!existsSync(compiled)) return false;
   const { mtimeMs } = statSync(compiled);
-  const sources = ["components", "stack"].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((file) => join(folder, file)),
+  const sources = ["components", "stack"].flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true }).map((file) => join(directory, file)),
   );
   return ["index.ts", "tsconfig.json", ...sources.filter((file) => file.endsWith(".ts"))].every(
     (file) => statSync(join(root, file)).mtimeMs <= mtimeMs,
@@ -19,9 +19,10 @@ function isCompiled() {
 }
 
 if (isCompiled()) {
-  require("../bin/stack/quickly.js");
+  require("../bin/cli/lib/evaluate/runtime/stackTracePreload.js");
   module.exports = require("../bin/stack/index.js");
 } else {
   require("tsx/cjs");
+  require("../cli/lib/evaluate/runtime/stackTracePreload.ts");
   module.exports = require("./index.ts");
 }

@@ -4,10 +4,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 export { CodedError, type ErrorCode, GuardError, hasErrorCode } from "./errors";
-export { isOutput } from "./isOutput";
-export { loadLate } from "./lazyRequire";
+export { containsUnknowns, isOutput } from "./outputChecks";
 export { shell } from "./shellQuote";
-export { keepStacksReadable } from "./stackTraceWorkaround";
+export { repairStackTrace } from "./stackTraceWorkaround";
 export { comparedVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
 
 /** Name of this package, as in its package.json. */

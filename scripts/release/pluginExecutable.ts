@@ -8,23 +8,23 @@ import { withTemporaryFolder } from "./tempDir";
 const { platform, arch } = process;
 const executable = `pulumi-resource-${packageName}${platform === "win32" ? ".exe" : ""}`;
 
-/** What Pulumi calls the platforms and processors of Node in the names of archives. */
+/** Pulumi's archive names for Node.js platforms and architectures, where they differ. */
 const pulumiNames = new Map([
   ["win32", "windows"],
   ["x64", "amd64"],
 ]);
 
 /**
- * Writes the component as an executable into the folder, with the files that it reads, and returns its path. It is the
- * Node that runs this, with the compiled package inside, so machines need no Node.
+ * Writes the plugin and its data files to a directory, and returns the path of the executable. It is a single
+ * executable application built from the running Node.js binary, so users don't need Node.js.
  */
-export function writeExecutable(folder: string): string {
+export function writeExecutable(directory: string): string {
   const root = packageRoot();
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   for (const name of ["package.json", "schema.json", "LICENSE", "docker", "release/images.json"]) {
-    cpSync(join(root, name), join(folder, name), { recursive: true });
+    cpSync(join(root, name), join(directory, name), { recursive: true });
   }
-  const file = join(folder, executable);
+  const file = join(directory, executable);
   copyFileSync(process.execPath, file);
   chmodSync(file, 0o755);
   const isMac = platform === "darwin";
@@ -37,12 +37,12 @@ export function writeExecutable(folder: string): string {
       ...["--sentinel-fuse", "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2", ...segment],
     ]);
   });
-  // macOS starts nothing that isn't signed.
+  // macOS only runs signed executables.
   if (isMac) execFileSync("codesign", ["--sign", "-", file]);
   return file;
 }
 
-/** The package and all that it imports, in the form that Node takes into itself. */
+/** Bundles the plugin with its dependencies into a single-executable blob, and returns the blob's path. */
 function writeBlob(root: string, scratch: string): string {
   const main = join(scratch, "host.js");
   buildSync({
@@ -63,28 +63,30 @@ function writeBlob(root: string, scratch: string): string {
   return output;
 }
 
-// Its words are shown only when it fails.
+// The output is only shown on failure.
 function runNode(args: readonly string[]): void {
   execFileSync(process.execPath, args, { stdio: "pipe" });
 }
 
-/** Packs the folder under the name by which Pulumi looks for this platform's executable, and returns its path. */
-export function pack(folder: string, target: string): string {
+/**
+ * Archives a directory under the name that Pulumi expects for this platform's plugin, and returns the archive's path.
+ */
+export function pack(directory: string, target: string): string {
   const { version } = JSON.parse(readFileSync(join(packageRoot(), "package.json"), "utf8")) as {
     version: string;
   };
   const system = [platform, arch].map((name) => pulumiNames.get(name) ?? name).join("-");
   const archive = join(target, `pulumi-resource-${packageName}-v${version}-${system}.tar.gz`);
   mkdirSync(target, { recursive: true });
-  execFileSync("tar", ["-czf", archive, "-C", folder, "."]);
+  execFileSync("tar", ["-czf", archive, "-C", directory, "."]);
   return archive;
 }
 
-/** Writes the archive of this platform into the folder that is named. */
+/** Writes this platform's plugin archive to the given directory. */
 function main([target = "plugins"]: readonly string[]): void {
-  withTemporaryFolder((folder) => {
-    writeExecutable(folder);
-    process.stdout.write(`${pack(folder, target)}\n`);
+  withTemporaryFolder((directory) => {
+    writeExecutable(directory);
+    process.stdout.write(`${pack(directory, target)}\n`);
   });
 }
 

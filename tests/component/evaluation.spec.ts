@@ -5,13 +5,13 @@ import { sideInProcess } from "../support/inProcess";
 import { stepNames } from "../support/plans";
 import { fixture } from "../support/projectFiles";
 
-/** A program of the user's own whose annotations are hashes of names and values that only a deployment gives. */
+/** A custom program whose annotations are hashes of names and values that are known only after deployment. */
 const derivingProgram = fixture("programs/derived.js");
 
 /** Arguments of the program. */
 const derivingArgs = { service: "a", length: 8, team: "a", password: "correct-horse" };
 
-/** What another value of an argument does. */
+/** The steps expected for each change of an argument. */
 const derivingSteps: readonly [change: Partial<typeof derivingArgs>, steps: string[]][] = [
   [{}, []],
   [{ service: "b" }, ["replace ConfigMap of-uid", "replace StatefulSet set"]],
@@ -28,19 +28,19 @@ const derivingSteps: readonly [change: Partial<typeof derivingArgs>, steps: stri
   [{ password: "battery-staple" }, ["replace ConfigMap of-name", "replace Secret secret"]],
 ];
 
-describe("what a program makes of names and values that a deployment gives", () => {
+describe("values derived from generated names and outputs", () => {
   let deployed: Side;
 
-  const sideWith = (args: object): Promise<Side> =>
+  const evaluateWith = (args: object): Promise<Side> =>
     sideInProcess(derivingProgram, { "cloud:args": { ...derivingArgs, ...args } });
 
   before(async () => {
-    deployed = await sideWith({});
+    deployed = await evaluateWith({});
   });
 
   for (const [change, expected] of derivingSteps) {
-    it(`is another one exactly where these are others (${JSON.stringify(change)})`, async () => {
-      const steps = stepsBetween(deployed, await sideWith(change));
+    it(`change exactly when their source is replaced (${JSON.stringify(change)})`, async () => {
+      const steps = stepsBetween(deployed, await evaluateWith(change));
       expect(stepNames({ steps })).to.deep.equal(expected);
     });
   }

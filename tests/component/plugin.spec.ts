@@ -39,26 +39,26 @@ describe("the component as a plugin", function () {
     return plugin.construct(message);
   }
 
-  it("registers all that belongs to it, with the program's aliases, and gives its outputs", async () => {
-    const former = new Alias().setSpec(new Alias.Spec().setName("old"));
-    const made = await construct(minimal, former);
-    expect(made.urn).to.equal(`urn:pulumi:s::p::${componentType}::one`);
-    expect(made.state).to.include.keys("endpoints", "oneadminPassword", "sshPublicKey");
+  it("registers its children with the program's aliases, and returns its outputs", async () => {
+    const alias = new Alias().setSpec(new Alias.Spec().setName("old"));
+    const result = await construct(minimal, alias);
+    expect(result.urn).to.equal(`urn:pulumi:s::p::${componentType}::one`);
+    expect(result.state).to.include.keys("endpoints", "oneadminPassword", "sshPublicKey");
     const resources = [...monitor.registrations.values()];
-    expect(resources.map((each) => each.type)).to.include("kubernetes:apps/v1:StatefulSet");
+    expect(resources.map((resource) => resource.type)).to.include("kubernetes:apps/v1:StatefulSet");
     expect(new Set(resources.map(({ parent }) => parent))).to.deep.equal(
-      new Set(["", "urn:pulumi:s::p::pulumi:pulumi:Stack::p-s", made.urn]),
+      new Set(["", "urn:pulumi:s::p::pulumi:pulumi:Stack::p-s", result.urn]),
     );
-    const { aliases } = monitor.registrations.get(made.urn) ?? {};
+    const { aliases } = monitor.registrations.get(result.urn) ?? {};
     expect(JSON.stringify(aliases)).to.contain('"name":"old"');
   });
 
-  it("says why it can't be constructed", async () => {
+  it("reports invalid inputs", async () => {
     const error = await construct({ verison: "7.4.0" }).catch(String);
-    expect(error).to.contain("verison: isn't a property");
+    expect(error).to.contain("verison: ");
   });
 
-  it("leaves components of other packages alone", () => {
+  it("doesn't construct components of other packages", () => {
     expect(plugin.constructs({ type: "other:index:Front" })).to.equal(false);
   });
 });

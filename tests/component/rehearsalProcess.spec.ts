@@ -1,9 +1,10 @@
 import { expect } from "chai";
 import { rehearse } from "../../cli/lib/evaluate/evaluate";
+import { expectRejection } from "../support/errors";
 import { RehearsalProject } from "../support/rehearsalProject";
 
-// What a program declares, and what is refused, is proven in rehearsal.spec.ts, without a process for each.
-describe("a rehearsal in a process of its own", () => {
+// offlineEvaluation.spec.ts covers results and errors in-process, which is faster.
+describe("offline evaluation in a child process", () => {
   let project: RehearsalProject;
 
   function write(files: Readonly<Record<string, string>>): void {
@@ -25,14 +26,24 @@ describe("a rehearsal in a process of its own", () => {
     expect(project.manifests()).to.have.all.keys("40-configmap-a.yaml");
   });
 
-  it("fails with all that an ES module throws", async () => {
+  it("reports the full message of an error in an ES module", async () => {
     const program = `import "@pulumi/pulumi"; throw new Error("2 problems:\\n  - a at b\\n  - c");`;
     write({ "index.js": program, "package.json": '{ "type": "module" }' });
-    const failure: unknown = await rehearse({ cwd: project.folder }).catch(String);
-    expect(failure).to.equal("Failure: 2 problems:\n  - a at b\n  - c");
+    const { message } = await expectRejection(rehearse({ cwd: project.folder }), "ProgramFailed");
+    expect(message).to.equal("2 problems:\n  - a at b\n  - c");
   });
 
-  it("serves the monitor to TypeScript, which Pulumi's own runner compiles", async () => {
+  it("reports an error in an apply under Pulumi's runner, with and without its stack trace", async () => {
+    write({
+      "index.ts": `import * as pulumi from "@pulumi/pulumi";\npulumi.output(1).apply(() => { throw new Error("too late"); });\n`,
+    });
+    const fail = (traces: boolean) =>
+      expectRejection(rehearse({ cwd: project.folder, traces }), "ProgramFailed");
+    expect((await fail(false)).message).to.equal("too late");
+    expect((await fail(true)).message).to.match(/too late.*index\.ts:2.*applyHelperAsync/s);
+  });
+
+  it("serves the monitor to a TypeScript program under Pulumi's runner", async () => {
     const program = `import * as pulumi from "@pulumi/pulumi";\nexport const a: unknown = pulumi.output("b");\n`;
     write({ "index.ts": program });
     const { outputs } = await rehearse({ cwd: project.folder });

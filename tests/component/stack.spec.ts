@@ -28,7 +28,7 @@ const { config: declared, main } = load(
   main: string;
 };
 
-/** Sets the configuration as the engine does: texts as they are, everything else as JSON. */
+/** Sets the configuration as the engine does: strings verbatim, and all other values as JSON. */
 function configure(config: Config): void {
   const values = Object.entries(config).map(([key, value]) => [
     `project:${key}`,
@@ -51,19 +51,19 @@ async function stackConfig(config: Config): Promise<ReturnType<typeof readStackC
   return result;
 }
 
-/** The settings of a program with these arguments. */
-function resolved(args: object): Promise<unknown> {
+/** Resolves the component's settings for these arguments. */
+function resolveArgs(args: object): Promise<unknown> {
   const settings = new Promise((resolve) => {
     resolve(resolveSettings("one", { version: "7.4.0", image, ...args }));
   });
   return settings.then((found) => valueOf(pulumi.output(found)));
 }
 
-function failureOf(config: Config): Promise<string> {
+function getFailure(config: Config): Promise<string> {
   return stackConfig(config).then(() => "", String);
 }
 
-/** Runs the program of `pulumi up`, as if for the first time. */
+/** Runs a fresh copy of the program that `pulumi up` runs. */
 function deployStack(config: Config): Promise<Deployment<Outputs>> {
   const require = createRequire(__filename);
   return run(() => {
@@ -79,8 +79,8 @@ after(() => {
   pulumi.runtime.setAllConfig({});
 });
 
-describe("configuration of the stack", () => {
-  it("has the component's own defaults", async () => {
+describe("the built-in stack's configuration", () => {
+  it("has the same defaults as the component", async () => {
     const { name, args } = await stackConfig({});
     expect(name).to.equal("opennebula");
     expect(await valueOf(pulumi.output(resolveSettings("one", args)))).to.deep.equal(
@@ -88,10 +88,10 @@ describe("configuration of the stack", () => {
     );
   });
 
-  it("has a key for every argument, and none beside them but the name", () => {
+  it("has a key for every argument, plus only `name`", () => {
     const { properties = {} } = argsSpec();
-    // A declared key must have a value. No hypervisors are something else than none that are managed, the time that the
-    // pods may take follows from their number, and an empty group of the others is something else than none.
+    // A declared key needs a default value, and these have none: an empty `hypervisors` list differs from an unset one,
+    // the start timeout depends on the replica count, and `{}` enables each of the others.
     const undeclared = ["hypervisors", "startTimeoutSeconds", ...emptyCounts];
     expect([...Object.keys(declared), ...undeclared]).to.have.members([
       ...Object.keys(properties),
@@ -99,7 +99,7 @@ describe("configuration of the stack", () => {
     ]);
   });
 
-  it("reaches the component, texts, numbers, switches, groups and lists alike", async () => {
+  it("passes strings, numbers, booleans, objects and lists to the component", async () => {
     const given = {
       version: "7.2",
       replicas: 3,
@@ -110,19 +110,19 @@ describe("configuration of the stack", () => {
     expect((await stackConfig(given)).args).to.deep.include({ ...given, image });
   });
 
-  it("has no hypervisors when the list is empty, and doesn't manage them without a list", async () => {
+  it("distinguishes an empty `hypervisors` list from an unset one", async () => {
     expect((await stackConfig({ hypervisors: [] })).args.hypervisors).to.deep.equal([]);
     expect((await stackConfig({})).args.hypervisors).to.equal(undefined);
   });
 
-  it("takes an empty group as a program does", async () => {
+  it("treats an empty object as the component does", async () => {
     const { properties = {} } = argsSpec();
-    const none = await resolved({});
+    const none = await resolveArgs({});
     for (const [key, { type = "object" }] of Object.entries(properties)) {
       if (type !== "object" || key === "image" || key === "login") continue;
-      const inProgram = await resolved({ [key]: {} }).catch(() => undefined);
+      const inProgram = await resolveArgs({ [key]: {} }).catch(() => undefined);
       const { args } = await stackConfig({ [key]: {} });
-      // What a program refuses is as good as none here, but for those that say what is missing.
+      // An empty object that the component rejects may be dropped here.
       if (inProgram !== undefined && !isDeepStrictEqual(inProgram, none)) {
         expect(args, key).to.have.property(key).that.deep.equals({});
       }
@@ -131,31 +131,28 @@ describe("configuration of the stack", () => {
     expect(args).not.to.include.any.keys(...emptyCounts);
   });
 
-  // A comment below a key isn't a value: somebody would go without the backups that he believes to have.
-  for (const [config, advice] of [
-    [{ vmBackup: "" }, "vmBackup: has nothing below it; write what belongs there or `{}` for"],
-    [
-      { hypervisors: "null" },
-      "hypervisors: has nothing below it; write what belongs there, or take",
-    ],
+  // A key with only a comment below it has no value. Accepting it would silently disable a feature such as backups.
+  for (const [config, hint] of [
+    [{ vmBackup: "" }, "vmBackup: has nothing below it. Write its content or `{}` for"],
+    [{ hypervisors: "null" }, "hypervisors: has nothing below it. Write its content, or remove"],
     [{ restore: "" }, "restore: has nothing below it"],
     [{ backup: { repository: null } }, "backup.repository: has nothing below it"],
     [{ hypervisors: [{ name: "a", powerControl: null }] }, "hypervisors[0].powerControl: has noth"],
     [{ project: { version: "7.4.0" } }, "such as `project:version`"],
   ] as const) {
-    it(`is refused where ${JSON.stringify(config)} says nothing`, async () => {
-      expect(await failureOf(config)).to.contain(advice);
+    it(`rejects ${JSON.stringify(config)} with a hint`, async () => {
+      expect(await getFailure(config)).to.contain(hint);
     });
   }
 
-  it("is refused without a version or a name", async () => {
+  it("requires a version and a name", async () => {
     for (const key of ["version", "name"]) {
-      expect(await failureOf({ [key]: undefined })).to.match(new RegExp(`Missing.*${key}`));
+      expect(await getFailure({ [key]: undefined })).to.match(new RegExp(`Missing.*${key}`));
     }
   });
 });
 
-describe("program of the stack", () => {
+describe("the built-in stack's program", () => {
   it("deploys one front-end under the configured name", async () => {
     const deployment = await deployStack({ name: "cloud" });
     expect(deployment.errors).to.deep.equal([]);
@@ -163,7 +160,7 @@ describe("program of the stack", () => {
     expect(at(inputs, "metadata.namespace")).to.equal("cloud");
   });
 
-  it("tells all outputs of the component, and hides those with the password and long ones", async () => {
+  it("exports all component outputs, and marks passwords and long values as secret", async () => {
     const { result } = await deployStack({});
     expect(result).to.have.all.keys(Object.keys(readSchema().outputs));
     for (const [name, output] of Object.entries(result)) {
@@ -173,29 +170,29 @@ describe("program of the stack", () => {
     }
   });
 
-  it("says what to write for a group that isn't one, without showing a password", async () => {
+  it("lists the valid properties for a string in place of an object, without showing the value", async () => {
     const failure = await deployStack({ credentials: "canary" }).catch(String);
-    expect(failure).to.contain("write `credentials: { oneadminPassword: … }`.");
+    expect(failure).to.match(/credentials: .*oneadminPassword/);
     expect(failure).not.to.contain("canary");
   });
 
-  it("warns of passwords that are readable in the stack's file", async () => {
+  it("warns about plaintext passwords in the stack configuration file", async () => {
     const backup = { password: "the-password-of-backups" };
     const { warnings } = await deployStack({ backup });
     expect(warnings.join("\n")).to.match(
-      /can read backup\.password; .* --secret --path backup\.password/,
+      /contains backup\.password in plaintext.* --secret --path backup\.password/,
     );
     expect(warnings.join("\n")).not.to.contain(backup.password);
-    expect((await deployStack({ backup: {} })).warnings.join("\n")).not.to.contain("can read");
+    expect((await deployStack({ backup: {} })).warnings.join("\n")).not.to.contain("plaintext");
   });
 
-  it("lists every problem of a bad configuration, those of types and unknown names as well", async () => {
+  it("lists every validation problem, including unknown keys", async () => {
     const sizes = await deployStack({ storage: { sizes: "1Gi" } }).catch(String);
-    expect(sizes).to.contain('storage.sizes: isn\'t a property; did you mean "size"?');
+    expect(sizes).to.match(/storage\.sizes: .*`size`/);
     expect(await deployStack({ replcias: 3, hypervisor: [] }).catch(String)).to.match(
-      /replcias: isn't a property; did you mean "replicas"[^]*hypervisor: .* "hypervisors"/,
+      /replcias: .*`replicas`[^]*hypervisor: .*`hypervisors`/,
     );
     const second = await deployStack({ monitorPort: 0, hostname: "a b" }).catch(String);
-    expect(second).to.match(/2 problems[^]*hostname: "a b"[^]*monitorPort: 0/);
+    expect(second).to.match(/2 invalid inputs[^]*hostname: "a b"[^]*monitorPort: 0/);
   });
 });

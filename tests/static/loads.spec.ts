@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { type Names, namesInLibrary, unloadedNames } from "../support/bashNames";
 import { skipWithout } from "../support/skip";
 
-describe("the image's scripts", () => {
+describe("the container image's Bash scripts", () => {
   skipWithout("shfmt");
   let all: ReadonlyMap<string, Names>;
 
@@ -10,7 +10,7 @@ describe("the image's scripts", () => {
     all = await namesInLibrary();
   });
 
-  it("load the files whose functions and constants they use", () => {
+  it("source every file whose functions or constants they use", () => {
     const missing = [...all.keys()].flatMap((file) => {
       const names = unloadedNames(file, all);
       return names.length === 0 ? [] : [`${file}: ${names.sort().join(" ")}`];

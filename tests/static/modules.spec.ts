@@ -6,23 +6,26 @@ import { projectFolder } from "../support/projectFiles";
 
 const docker = join(projectFolder, "docker");
 
-/** What all folders use: it has no module, so that they call it by its own name. */
+/** The shared directory. Its code is in no module, so that other directories use it unqualified. */
 const common = "runtime";
 
-/** A class, module, function or constant of Ruby, and the file that has it. */
+/** A Ruby class, module, method or constant, and the file that defines it. */
 interface Definition {
   readonly line: string;
   readonly name: string;
   readonly file: string;
 }
 
-/** Name of a folder's module: VmBackup for vm-backup. The driver in `login` belongs into OpenNebula's own. */
-function moduleOf(folder: string): string {
-  if (folder === "login") return "OpenNebula";
-  return folder.replaceAll(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase());
+/**
+ * Returns a directory's Ruby module name, such as VmBackup for vm-backup. The `login` driver belongs in the OpenNebula
+ * module.
+ */
+function getModuleName(directory: string): string {
+  if (directory === "login") return "OpenNebula";
+  return directory.replaceAll(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-function rubyFiles(): string[] {
+function listRubyFiles(): string[] {
   return [...imageScripts().values()].filter((file) =>
     /^(#!\/usr\/bin\/ruby|require(_relative)? '|module )/m.test(read(file)),
   );
@@ -30,8 +33,8 @@ function rubyFiles(): string[] {
 
 const read = (file: string): string => readFileSync(file, "utf8");
 
-/** The definitions of a file that are indented by so many spaces. */
-function definitionsIn(file: string, indentation: number): Definition[] {
+/** Lists the definitions in a file at the given indentation. */
+function listDefinitions(file: string, indentation: number): Definition[] {
   const start = " ".repeat(indentation);
   const pattern = new RegExp(`^${start}(?:(?:class|module|def) ([\\w.]+)|([A-Z]\\w*) = ).*`, "gm");
   return [...read(file).matchAll(pattern)].map(([line, name = "", constant = name]) => ({
@@ -41,29 +44,34 @@ function definitionsIn(file: string, indentation: number): Definition[] {
   }));
 }
 
-describe("The Ruby of the image", () => {
-  const files = rubyFiles();
-  const folderOf = (file: string): string => basename(dirname(file));
+describe("the container image's Ruby code", () => {
+  const files = listRubyFiles();
+  const getDirectory = (file: string): string => basename(dirname(file));
 
-  it("is in the module of its folder", () => {
-    const others = files.filter((file) => folderOf(file) !== common);
+  it("is defined in the module named after its directory", () => {
+    const others = files.filter((file) => getDirectory(file) !== common);
     const outside = others.flatMap((file) =>
-      definitionsIn(file, 0).filter(({ line }) => line !== `module ${moduleOf(folderOf(file))}`),
+      listDefinitions(file, 0).filter(
+        ({ line }) => line !== `module ${getModuleName(getDirectory(file))}`,
+      ),
     );
     expect(outside).to.deep.equal([]);
     expect(others).to.have.length.greaterThan(100);
   });
 
-  it("has each name once", () => {
-    const places = new Map<string, Set<string>>();
+  it("defines each name only once", () => {
+    const filesByName = new Map<string, Set<string>>();
     for (const file of files) {
-      const isCommon = folderOf(file) === common;
-      const own = isCommon ? "" : `${moduleOf(folderOf(file))}::`;
-      for (const { name } of definitionsIn(file, isCommon ? 0 : 2)) {
-        places.set(own + name, (places.get(own + name) ?? new Set()).add(relative(docker, file)));
+      const isCommon = getDirectory(file) === common;
+      const prefix = isCommon ? "" : `${getModuleName(getDirectory(file))}::`;
+      for (const { name } of listDefinitions(file, isCommon ? 0 : 2)) {
+        filesByName.set(
+          prefix + name,
+          (filesByName.get(prefix + name) ?? new Set()).add(relative(docker, file)),
+        );
       }
     }
-    const several = [...places].filter(([, all]) => all.size > 1);
-    expect(several.map(([name, all]) => `${name}: ${[...all].join(" ")}`)).to.deep.equal([]);
+    const duplicates = [...filesByName].filter(([, all]) => all.size > 1);
+    expect(duplicates.map(([name, all]) => `${name}: ${[...all].join(" ")}`)).to.deep.equal([]);
   });
 });

@@ -1,5 +1,6 @@
-import { cpSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join, relative } from "node:path";
 import { expect } from "chai";
 import { ownBuildContext } from "../../components/image/buildContext";
 import { outputOf, runCommand } from "../support/command";
@@ -10,11 +11,11 @@ interface PackReport {
   files: { path: string }[];
 }
 
-// npm's answer is a list up to version 11 and keyed by package name since.
-async function packedFiles(): Promise<string[]> {
+// npm prints an array up to version 11, and an object keyed by package name since.
+async function listPackedFiles(): Promise<string[]> {
   const args = ["pack", "--dry-run", "--json", "--ignore-scripts"];
-  const answer: unknown = JSON.parse(await outputOf("npm", args, { cwd: projectFolder }));
-  const reports = Object.values(answer as Record<string, PackReport>);
+  const report: unknown = JSON.parse(await outputOf("npm", args, { cwd: projectFolder }));
+  const reports = Object.values(report as Record<string, PackReport>);
   return reports.flatMap((report) => report.files.map((file) => file.path));
 }
 
@@ -22,12 +23,12 @@ describe("npm package", () => {
   let files: string[];
 
   before(async () => {
-    files = await packedFiles();
+    files = await listPackedFiles();
   });
 
   for (const [what, wanted] of [
     [
-      "what other languages' projects compile anew",
+      "the sources that projects in other languages compile",
       ["PulumiPlugin.yaml", "tsconfig.json", "index.ts", "components/opennebula.ts", "schema.json"],
     ],
     [
@@ -36,34 +37,56 @@ describe("npm package", () => {
         "index.js",
         "index.d.ts",
         "components/opennebula.js",
+        "plugin.js",
         "cli/main.js",
+        "cli/run.js",
+        "cli/lib/util/compileCache.js",
+        "cli/lib/kubernetes/clientNode.mjs",
+        "cli/lib/evaluate/runtime/nodeRunner.js",
+        "cli/lib/evaluate/runtime/stackTracePreload.js",
+        "cli/lib/simulation/program.js",
         "cli/opennebulaDiff.js",
         "cli/opennebulaRehearse.js",
       ].map((file) => `bin/${file}`),
     ],
-    ["what the image is built from", ["docker/Dockerfile", "docker/entrypoint"]],
-    ["what rehearses programs in Python", ["cli/lib/evaluate/runtime/program.py"]],
-    ["what a reader looks for", ["README.md", "LICENSE", "CHANGELOG.md", "package.json"]],
+    ["the container image's build context", ["docker/Dockerfile", "docker/entrypoint"]],
+    ["the runner for Python programs", ["cli/lib/evaluate/runtime/program.py"]],
+    ["the README, license and changelog", ["README.md", "LICENSE", "CHANGELOG.md", "package.json"]],
   ] as const) {
-    it(`brings ${what}`, () => {
+    it(`contains ${what}`, () => {
       expect(files).to.include.members([...wanted]);
     });
   }
 
-  it("makes the same image as a clone", () => {
+  it("has the same image build context as a clone", () => {
     const sources = files.filter((path) => /^docker[/](?![.])/.test(path));
     expect(sources.map((path) => path.slice("docker/".length)).sort()).to.deep.equal(
       ownBuildContext().files.map(({ path }) => path),
     );
   });
 
-  it("leaves out what only this project's own work needs", () => {
-    const own =
-      /^(tests|docs|stack|bin\/stack)\/|^cli\/.+\.ts$|^bin\/cli\/.+\.d\.ts$|\.map$|tsbuildinfo$|^\./;
-    expect(files.filter((path) => own.test(path))).to.deep.equal([]);
+  it("contains every module that its CLI files import", () => {
+    for (const file of files.filter((path) => path.startsWith("bin/cli/"))) {
+      const source = readFileSync(join(projectFolder, file), "utf8");
+      for (const [, specifier = ""] of source.matchAll(/\b(?:require|import)\("(\.[^"]+)"\)/g)) {
+        const target = createRequire(join(projectFolder, file)).resolve(specifier);
+        expect(files, file).to.include(relative(projectFolder, target));
+      }
+    }
   });
 
-  it("says what to do in a clone without the compiler, which NODE_ENV=production leaves out", async () => {
+  it("has a CLI bundle that never loads the Pulumi SDK's or a provider's index", () => {
+    const source = readFileSync(join(projectFolder, "bin/cli/run.js"), "utf8");
+    expect(source.match(/require\("@pulumi\/[a-z-]+"\)/g)).to.equal(null);
+  });
+
+  it("omits development files", () => {
+    const development =
+      /^(tests|docs|stack|bin\/stack)\/|^cli\/.+\.ts$|^bin\/cli\/.+\.d\.ts$|\.map$|tsbuildinfo$|^\./;
+    expect(files.filter((path) => development.test(path))).to.deep.equal([]);
+  });
+
+  it("explains a failed build if NODE_ENV=production has omitted the compiler", async () => {
     const folder = temporaryFolder();
     cpSync(join(projectFolder, "scripts/build.mjs"), join(folder, "scripts/build.mjs"));
     const { code, stderr } = await runCommand("node", [join(folder, "scripts/build.mjs")]);

@@ -2,14 +2,15 @@ import { existsSync, openSync } from "node:fs";
 import { devNull } from "node:os";
 import * as path from "node:path";
 import { warn } from "../terminal/output";
-import { errorText, Failure } from "../util/errors";
+import { errorText, UsageError } from "../util/errors";
 import { allTexts, type Json, mapObject, type JsonObject } from "../util/json";
 import { readProject, type Project } from "../yaml/projectFile";
 import type { ConfigType } from "./config/projectConfig";
 import { neededSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
 import { manifestFiles, type ManifestFile } from "./manifests/files";
-import { listen } from "./monitor/listener";
-import { Findings, Monitor } from "./monitor/mockMonitor";
+import { runWithMonitorServer } from "./monitor";
+import { Findings } from "./monitor/mockMonitor";
+import { checkSdkVersion } from "./monitor/sdk";
 import { imageBuilds, type ImageBuild } from "./resources/imageBuilds";
 import { type Placeholder, placeholdersIn } from "./resources/placeholders";
 import type { Registration } from "./resources/resource";
@@ -18,27 +19,27 @@ import { commandFor, type Launch, placeOf } from "./runtime/languages";
 import { type Ending, reasonIn, run } from "./runtime/runProgram";
 
 export interface RehearsalOptions {
-  /** Stack whose configuration counts. Default: "dev". */
+  /** Stack whose configuration is used. Default: "dev". */
   readonly stack?: string;
-  /** Folder of the project, or one below it. Default: the working directory. */
+  /** The project directory or one of its subdirectories. Default: the working directory. */
   readonly cwd?: string;
-  /** The program's file. Default: what Pulumi.yaml says. */
+  /** Entry point of the program. Default: `main` in Pulumi.yaml. */
   readonly program?: string;
-  /** Write the secrets that the stack's configuration holds in the clear. Default: false. */
+  /** Include plaintext secrets from the stack configuration in the manifests. Default: false. */
   readonly withSecrets?: boolean;
-  /** Keep the stack traces of errors, which takes time. Default: false. */
+  /** Keep the stack traces of errors, which is slower. Default: false. */
   readonly traces?: boolean;
-  /** Key by which generated names and values are compared with those of another rehearsal. Default: they aren't. */
+  /** HMAC key that makes generated names and values comparable between two evaluations. Default: not comparable. */
   readonly key?: string;
-  /** Settings that Pulumi has decrypted, by key with namespace. Default: placeholders stand for encrypted ones. */
+  /** Settings that Pulumi has decrypted, by namespaced key. Default: encrypted settings become placeholders. */
   readonly decrypted?: Readonly<Record<string, string>>;
   /** File descriptor for the program's standard output. Default: 2. */
   readonly output?: number;
-  /** Leave out what the program prints, since it runs again. Default: false. */
+  /** Discard the program's output, for callers that run the program again. Default: false. */
   readonly quiet?: boolean;
 }
 
-/** Result of a rehearsal: everything that a deployment would create. */
+/** Result of an offline evaluation: everything that a deployment would create. */
 export interface Rehearsal {
   readonly project: string;
   readonly projectFolder: string;
@@ -48,7 +49,7 @@ export interface Rehearsal {
   readonly resources: readonly Registration[];
   readonly images: readonly ImageBuild[];
   readonly files: readonly ManifestFile[];
-  /** Stack outputs; a secret one is "[secret]". */
+  /** Stack outputs. Secret outputs are "[secret]". */
   readonly outputs: JsonObject;
   readonly warnings: readonly string[];
   /** The stack imports ESC environments, whose values are missing here. */
@@ -57,97 +58,88 @@ export interface Rehearsal {
   readonly placeholders: readonly Placeholder[];
 }
 
-/** Runs a program to its end. */
+/** Runs a program until it exits. */
 export type Evaluate = (launch: Launch, output: number) => Promise<Ending>;
 
-/** Evaluates a program without Pulumi's engine. */
+/** Evaluates a Pulumi program offline, against a mock resource monitor. */
 export async function rehearse(
   options: RehearsalOptions = {},
-  evaluate: Evaluate = evaluateBeside,
+  runner: Evaluate = runInChildProcess,
 ): Promise<Rehearsal> {
-  const stack = stackName(options.stack ?? "dev");
+  const stack = parseStackName(options.stack ?? "dev");
   const project = readProject(options.cwd ?? process.cwd());
-  const needed = new Map<string, ConfigType>();
+  const requiredSettings = new Map<string, ConfigType>();
   for (;;) {
-    const written = readStackConfig(project, stack, needed);
-    const config = { ...written, values: { ...written.values, ...options.decrypted } };
+    const fromFile = readStackConfig(project, stack, requiredSettings);
+    const config = { ...fromFile, values: { ...fromFile.values, ...options.decrypted } };
     try {
-      return await rehearseWith(config, project, stack, options, evaluate);
+      return await evaluateWithConfig(config, project, stack, options, runner);
     } catch (error) {
-      // Only the program knows which settings it needs from an environment.
-      const setting = config.hasEnvironment ? neededSetting(errorText(error), needed) : undefined;
+      // Only the program knows which settings it expects from an ESC environment. Add a placeholder and retry.
+      const setting = config.hasEnvironment
+        ? neededSetting(errorText(error), requiredSettings)
+        : undefined;
       if (setting === undefined) throw error;
-      needed.set(...setting);
+      requiredSettings.set(...setting);
     }
   }
 }
 
-async function rehearseWith(
+async function evaluateWithConfig(
   config: StackConfig,
   project: Project,
   stack: string,
   options: RehearsalOptions,
-  evaluate: Evaluate,
+  runner: Evaluate,
 ): Promise<Rehearsal> {
   const { withSecrets = false, key, traces = false, quiet = false, program } = options;
   const { folder, entry } = placeOf(project);
   const launch = {
     ...{ project, stack, config: config.values, secretKeys: config.secretKeys },
     ...{ withSecrets, key, traces },
-    // With --program, the project may lack the folder that its own `main` names.
+    // With --program, the directory of the project's `main` may not exist.
     folder: existsSync(folder) ? folder : project.folder,
     program: program === undefined ? entry : path.resolve(program),
   };
   const output = quiet ? openSync(devNull, "w") : (options.output ?? 2);
-  const ending = await evaluate(launch, output);
-  const { findings = new Findings() } = ending;
+  const result = await runner(launch, output);
+  const { findings = new Findings() } = result;
+  findings.warnings.push(...checkSdkVersion(project, path.resolve(launch.folder, launch.program)));
   for (const text of secretSettings(config.values, config.secretKeys)) findings.secrets.add(text);
-  report(quiet ? { ...ending, errorOutput: "" } : ending, findings, traces);
-  return assembled(launch, config, findings);
+  checkResult(quiet ? { ...result, errorOutput: "" } : result, findings, traces);
+  return buildEvaluation(launch, config, findings);
 }
 
-function stackName(given: string): string {
-  // Backends write organization/project/stack.
-  const name = given.slice(given.lastIndexOf("/") + 1);
+function parseStackName(qualified: string): string {
+  // Backends qualify the name as organization/project/stack.
+  const name = qualified.slice(qualified.lastIndexOf("/") + 1);
   if (/^[A-Za-z0-9_.-]{1,100}$/.test(name) && /[A-Za-z0-9]/.test(name)) return name;
-  throw new Failure(`"${given}" isn't a stack name; it takes letters, digits, "-", "_" and ".".`);
+  throw new UsageError(
+    "InvalidStackName",
+    `Invalid stack name "${qualified}". Use only letters, digits, "-", "_" and ".".`,
+  );
 }
 
-/** Runs a program in a separate process, with the monitor there or served from here. */
-async function evaluateBeside(launch: Launch, output: number): Promise<Ending> {
-  const own = commandFor(launch, "");
-  if ("hasMonitor" in own && own.hasMonitor) return run(own, launch, output);
-  const endpoint = await listen();
-  const { address } = endpoint;
-  const command = commandFor(launch, address);
-  const ending =
-    "host" in command
-      ? import("./runtime/languageHost.js").then(({ runByHost }) =>
-          runByHost(command.host, launch, address),
-        )
-      : run(command, launch, output);
-  // The server's modules load while the program starts.
-  const monitor = new Monitor(launch);
-  const serving = import("./monitor/server.js").then(({ serve }) => serve(monitor, endpoint));
-  try {
-    return { ...(await ending), findings: monitor };
-  } finally {
-    (await serving).close();
-  }
+/** Runs a program in a child process. The monitor runs in that process or is served from this one. */
+async function runInChildProcess(launch: Launch, output: number): Promise<Ending> {
+  const direct = commandFor(launch, "");
+  if ("hasMonitor" in direct && direct.hasMonitor) return run(direct, launch, output);
+  return runWithMonitorServer(launch, output);
 }
 
-/** Throws the first error, without secrets in its text. */
-function report({ code, errorOutput }: Ending, findings: Findings, traces: boolean): void {
+/** Throws the program's first error, or forwards its stderr if it succeeded. Secrets are redacted in both cases. */
+function checkResult({ code, errorOutput }: Ending, findings: Findings, traces: boolean): void {
   const [first] = findings.errors;
   if (code === 0 && first === undefined) {
     warn(redacted(errorOutput, findings.secrets));
     return;
   }
   const reason = reasonIn(first ?? errorOutput, traces);
-  throw new Failure(redacted(reason || `the program ended with code ${code}.`, findings.secrets));
+  const message = reason || `The program exited with code ${code}.`;
+  throw new UsageError("ProgramFailed", redacted(message, findings.secrets));
 }
 
-function assembled(
+function buildEvaluation(
   { project, stack, folder }: Launch,
   config: StackConfig,
   findings: Findings,
@@ -155,26 +147,28 @@ function assembled(
   const files = manifestFiles(findings.manifests);
   const outputs = mapObject(findings.stackOutputs, (value) => covered(value, "[secret]"));
   const texts = new Map([
-    ...Object.entries(outputs).map(([key, value]) => [`output ${key}`, textIn(value)] as const),
-    ...files.map(({ file, manifest }) => [file, textIn(manifest.content)] as const),
+    ...Object.entries(outputs).map(
+      ([key, value]) => [`output ${key}`, joinStrings(value)] as const,
+    ),
+    ...files.map(({ file, manifest }) => [file, joinStrings(manifest.content)] as const),
   ]);
-  const warnings = [...config.warnings, ...findings.warnings, ...hollowTexts(texts)];
+  const warnings = [...config.warnings, ...findings.warnings, ...findUndefinedValues(texts)];
   return {
     project: project.name,
     projectFolder: path.resolve(project.folder),
     stack,
-    defaultProvider: providerSettings(config),
+    defaultProvider: getProviderSettings(config),
     resources: [...findings.registrations.values()],
     images: imageBuilds(findings.registrations.values(), folder, project.folder),
     files,
     outputs: Object.fromEntries(Object.entries(outputs).sort(([a], [b]) => (a < b ? -1 : 1))),
     hasEnvironment: config.hasEnvironment,
     warnings: warnings.map((text) => redacted(text, findings.secrets)),
-    placeholders: usedPlaceholders(findings.placeholders, [...texts.values()]),
+    placeholders: filterUsedPlaceholders(findings.placeholders, [...texts.values()]),
   };
 }
 
-function providerSettings({ values, secretKeys }: StackConfig): JsonObject {
+function getProviderSettings({ values, secretKeys }: StackConfig): JsonObject {
   const settings = Object.entries(values).flatMap(([key, value]) => {
     const [namespace, name = ""] = key.split(":");
     const setting = secretKeys.includes(key) ? marked(value) : value;
@@ -183,20 +177,25 @@ function providerSettings({ values, secretKeys }: StackConfig): JsonObject {
   return Object.fromEntries(settings);
 }
 
-function textIn(value: Json): string {
+function joinStrings(value: Json): string {
   return allTexts(value).join("\n");
 }
 
-/** Warns of texts that contain `undefined` in the place of a value. */
-function hollowTexts(texts: ReadonlyMap<string, string>): string[] {
+/** Returns a warning for each manifest or output in which an unknown value was interpolated as `undefined`. */
+function findUndefinedValues(texts: ReadonlyMap<string, string>): string[] {
   return [...texts]
     .filter(([, text]) => /\bundefined\b/.test(text))
-    .map(([name]) => `${name} has a text with a value in it that only a deployment knows.`);
+    .map(([name]) => `${name} has a string that contains a value known only after deployment.`);
 }
 
-function usedPlaceholders(all: readonly Placeholder[], texts: readonly string[]): Placeholder[] {
+function filterUsedPlaceholders(
+  all: readonly Placeholder[],
+  texts: readonly string[],
+): Placeholder[] {
   const used = new Set(texts.flatMap((text) => placeholdersIn(text)));
-  // Two resources may share a text.
-  const found = new Map(all.filter(({ text }) => used.has(text)).map((one) => [one.text, one]));
+  // Two resources may share a placeholder.
+  const found = new Map(
+    all.filter(({ text }) => used.has(text)).map((placeholder) => [placeholder.text, placeholder]),
+  );
   return [...found.values()].sort((a, b) => (a.text < b.text ? -1 : 1));
 }

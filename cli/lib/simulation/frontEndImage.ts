@@ -9,59 +9,62 @@ import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
 import { processorsOf } from "../preflight/cluster/nodes";
 import { Shell } from "../pulumi/cli/subprocess";
 import type { Tools } from "../pulumi/commandContext";
-import { Failure } from "../util/errors";
+import { UsageError } from "../util/errors";
 import type { JsonObject } from "../util/json";
 import { imageOfFrontEnd } from "./manifests";
 
 /** The image of a front-end, and the nodes that can run it. */
 export type ImageArgs = Pick<OpenNebulaArgs, "image" | "scheduling">;
 
-/** The same with the reference by itself. */
-type Provided = ImageArgs & { readonly reference: string };
+/** Image arguments, plus the image reference as a separate field. */
+type ProvidedImage = ImageArgs & { readonly reference: string };
 
-/** The cluster that runs an image. */
+/** The cluster that will run an image. */
 export interface Recipient {
   readonly login: Login;
   readonly nodes: readonly JsonObject[];
-  /** Registry that this machine and the cluster reach. */
+  /** A registry that both the local machine and the cluster can reach. */
   readonly registry: string | undefined;
 }
 
-/** The published image with an OpenNebula. If there is none, it is built here and handed to the cluster. */
+/**
+ * Returns the published image for an OpenNebula version. If there is none, builds the image locally and delivers it to
+ * the cluster.
+ */
 export async function imageFor(
   version: string,
-  to: Recipient,
+  target: Recipient,
   tools: Pick<Tools, "place" | "say">,
   evaluate?: Evaluate,
-): Promise<Provided> {
-  const processor = processorFor(to);
-  const published = processor === "amd64" ? publishedImage(version) : undefined;
-  if (processor !== "amd64") {
-    tools.say("The nodes have ARM processors. OpenNebula calls its packages for these a beta.");
+): Promise<ProvidedImage> {
+  const architecture = selectArchitecture(target);
+  const published = architecture === "amd64" ? publishedImage(version) : undefined;
+  if (architecture !== "amd64") {
+    tools.say("The nodes have ARM CPUs. OpenNebula's ARM packages are in beta.");
   }
-  const build = { platform: `linux/${processor}` };
-  const reference = published ?? (await ownImage(version, build, to, tools, evaluate));
+  const build = { platform: `linux/${architecture}` };
+  const reference = published ?? (await buildAndDeliver(version, build, target, tools, evaluate));
   return {
     reference,
     image: { reference },
-    scheduling: { nodeSelector: { "kubernetes.io/arch": processor } },
+    scheduling: { nodeSelector: { "kubernetes.io/arch": architecture } },
   };
 }
 
-function ownImage(
+function buildAndDeliver(
   version: string,
   { platform }: { readonly platform: string },
-  to: Recipient,
+  target: Recipient,
   { place: { env }, say }: Pick<Tools, "place" | "say">,
   evaluate?: Evaluate,
 ): Promise<string> {
-  const { registry } = to;
+  const { registry } = target;
   const build = { platform, ...(registry === undefined ? { skipPush: true } : { registry }) };
   const provide = async (image: ImageBuild, folder: string): Promise<string> => {
     const runner = new Shell({ env, folder });
-    const delivery = chooseDelivery(image.name, to);
+    const delivery = chooseDelivery(image.name, target);
     const problem = await findDockerProblem(runner, env);
-    if (problem !== undefined) throw new Failure(problem);
+    if (problem !== undefined) throw new UsageError("DockerUnavailable", problem);
     // Docker doesn't pass the proxy variables of the shell to a build.
     const proxy =
       readProxy(env)?.setting && normalizeProxyVariables(env, ["localhost", "127.0.0.1"]);
@@ -71,14 +74,15 @@ function ownImage(
   return imageOfFrontEnd({ version, image: { build } }, provide, evaluate);
 }
 
-/** The kind of processor that the image is for. It refuses a cluster for which OpenNebula has no packages. */
-function processorFor({ login, nodes }: Recipient): "amd64" | "arm64" {
-  const kinds = processorsOf(nodes);
-  if (kinds.length === 0 || kinds.includes("amd64")) return "amd64";
-  if (kinds.includes("arm64")) return "arm64";
-  throw new Failure(
-    `The nodes of ${loginName(login)} have ${kinds.join(" and ")} processors, for which OpenNebula has no packages; choose another ` +
-      "cluster with --context, or name an image that runs there with --image.",
+/** Selects the CPU architecture of the image. Throws if OpenNebula has no packages for any of the nodes. */
+function selectArchitecture({ login, nodes }: Recipient): "amd64" | "arm64" {
+  const architectures = processorsOf(nodes);
+  if (architectures.length === 0 || architectures.includes("amd64")) return "amd64";
+  if (architectures.includes("arm64")) return "arm64";
+  throw new UsageError(
+    "UnsupportedArchitecture",
+    `The nodes of ${loginName(login)} are ${architectures.join(" and ")}, for which OpenNebula has no packages. Choose another ` +
+      "cluster with --context, or pass a compatible image with --image.",
   );
 }
 
@@ -87,8 +91,9 @@ export function chooseDelivery(image: string, { login, nodes, registry }: Recipi
   if (registry !== undefined) return { load: ["docker", "push", "--quiet", image], pin: [] };
   const delivery = planDelivery(image, login, nodes);
   if (delivery !== undefined) return delivery;
-  throw new Failure(
-    `--registry is missing: the image is built on this machine, and ${loginName(login)} gets it only from a registry; name one that ` +
-      "both reach, such as registry.example.net/cloud.",
+  throw new UsageError(
+    "RegistryRequired",
+    `--registry is required: the image is built locally, and ${loginName(login)} can only pull it from a registry. Pass one that ` +
+      "both can reach, such as registry.example.net/cloud.",
   );
 }

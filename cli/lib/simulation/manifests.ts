@@ -1,8 +1,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { extname, join } from "node:path";
+import { join } from "node:path";
 import sshpk from "sshpk";
+import { packageRoot } from "../../../components/util";
 import type { OpenNebulaArgs } from "../../../index";
 import { type Evaluate, rehearse, type Rehearsal } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
@@ -11,48 +12,55 @@ import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../util
 
 const project = "opennebula-simulation";
 
-/** Kinds that a front-end needs to run. The others check and watch it for Pulumi. */
-const needed = ["Namespace", "NetworkPolicy", "Secret", "ConfigMap", "Service", "StatefulSet"];
+/** Kinds that a front-end needs to run. The other objects only serve Pulumi's checks. */
+const requiredKinds = [
+  "Namespace",
+  "NetworkPolicy",
+  "Secret",
+  "ConfigMap",
+  "Service",
+  "StatefulSet",
+];
 
-/** The Kubernetes objects of a front-end whose hypervisors and storage are simulated, in the order of applying. */
+/** Renders the objects of a front-end with simulated hypervisors and ephemeral storage, in apply order. */
 export async function simulatedFrontEnd(
   name: string,
   args: OpenNebulaArgs,
   evaluate?: Evaluate,
 ): Promise<JsonObject[]> {
-  return (await simulatedObjects(name, args, evaluate)).map(withoutVolumes);
+  return (await simulatedObjects(name, args, evaluate)).map(useEmptyDirVolumes);
 }
 
-/** The same, with the volumes of a real one. */
+/** Renders the objects of a front-end with simulated hypervisors and persistent volumes, in apply order. */
 export function simulatedObjects(
   name: string,
   args: object,
   evaluate?: Evaluate,
 ): Promise<JsonObject[]> {
-  return rehearsing(name, args, evaluate, ({ files }) => {
+  return withEvaluation(name, args, evaluate, ({ files }) => {
     const objects = files.map(({ manifest }) => manifest.content);
-    return objects.filter((object) => needed.includes(kindOf(object))).map(simulated);
+    return objects.filter((object) => requiredKinds.includes(kindOf(object))).map(enableSimulation);
   });
 }
 
-/** Gives the build of a front-end's image to `use`, with the folder of its context, which is deleted afterwards. */
+/** Calls `use` with a front-end's image build and a temporary project directory, which is deleted afterwards. */
 export function imageOfFrontEnd<T>(
   args: OpenNebulaArgs,
   use: (build: ImageBuild, folder: string) => Promise<T>,
   evaluate?: Evaluate,
 ): Promise<T> {
-  return rehearsing("image", args, evaluate, ({ images: [build], projectFolder }) => {
-    if (build === undefined) throw new Error("these arguments build no image");
+  return withEvaluation("image", args, evaluate, ({ images: [build], projectFolder }) => {
+    if (build === undefined) throw new Error("These arguments don't build an image.");
     return use(build, projectFolder);
   });
 }
 
-/** Rehearses a front-end in a folder that is deleted after `use`. */
-async function rehearsing<T>(
+/** Evaluates a front-end in a temporary project, which is deleted after `use` returns. */
+async function withEvaluation<T>(
   name: string,
   args: object,
   evaluate: Evaluate | undefined,
-  use: (rehearsal: Rehearsal) => T | Promise<T>,
+  use: (evaluation: Rehearsal) => T | Promise<T>,
 ): Promise<T> {
   const cwd = mkdtempSync(join(tmpdir(), `${project}-`));
   try {
@@ -62,17 +70,17 @@ async function rehearsing<T>(
       "Pulumi.dev.yaml": { config },
     };
     for (const [file, content] of Object.entries(files)) {
-      // JSON is YAML. The folder is the user's alone.
+      // JSON is valid YAML. Only the current user can read the directory.
       writeFileSync(join(cwd, file), JSON.stringify(content));
     }
-    const program = join(__dirname, `program${extname(__filename)}`);
+    const program = join(packageRoot(), "bin/cli/lib/simulation/program.js");
     return await use(await rehearse({ cwd, program, withSecrets: true }, evaluate));
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
 
-/** Keys of a new front-end, which Pulumi would make otherwise. */
+/** Generates the SSH keys of a new front-end, which Pulumi would otherwise create. */
 export function newKeys(): { readonly sshPrivateKey: string; readonly sshHostKey: string } {
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   return {
@@ -81,8 +89,8 @@ export function newKeys(): { readonly sshPrivateKey: string; readonly sshHostKey
   };
 }
 
-/** Makes the pod simulate its drivers. */
-function simulated(object: JsonObject): JsonObject {
+/** Enables the simulated drivers in a StatefulSet's pod. */
+function enableSimulation(object: JsonObject): JsonObject {
   if (kindOf(object) !== "StatefulSet") return object;
   const pod = objectAt(object, "spec", "template", "spec");
   const initContainers = objectsAt(pod, "initContainers").map((container): JsonObject => {
@@ -96,8 +104,8 @@ function simulated(object: JsonObject): JsonObject {
   return withPod(object, { ...pod, initContainers });
 }
 
-/** Makes the pod keep its data only as long as it exists. */
-function withoutVolumes(object: JsonObject): JsonObject {
+/** Replaces a StatefulSet's persistent volumes with `emptyDir` volumes. */
+function useEmptyDirVolumes(object: JsonObject): JsonObject {
   if (kindOf(object) !== "StatefulSet") return object;
   const { volumeClaimTemplates: _, ...spec } = objectAt(object, "spec");
   const pod = objectAt(spec, "template", "spec");
@@ -107,8 +115,11 @@ function withoutVolumes(object: JsonObject): JsonObject {
   return withPod({ ...object, spec }, { ...pod, volumes });
 }
 
-/** A StatefulSet with another specification of its pod. */
-export function withPod(set: JsonObject, pod: JsonObject): JsonObject {
-  const spec = objectAt(set, "spec");
-  return { ...set, spec: { ...spec, template: { ...objectAt(spec, "template"), spec: pod } } };
+/** Returns a copy of a StatefulSet with another pod spec. */
+export function withPod(statefulSet: JsonObject, pod: JsonObject): JsonObject {
+  const spec = objectAt(statefulSet, "spec");
+  return {
+    ...statefulSet,
+    spec: { ...spec, template: { ...objectAt(spec, "template"), spec: pod } },
+  };
 }

@@ -1,14 +1,14 @@
 import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
 import type { Project } from "../../yaml/projectFile";
 
-/** Type of a key: a name, for a list with the type of its items. */
+/** Declared type of a configuration key. `items` is the element type of an array. */
 export type ConfigType = { readonly name: string; readonly items?: ConfigType } | undefined;
 
-/** One key of the project file's `config`. */
+/** A key declared under `config` in Pulumi.yaml. */
 export interface Declaration {
-  /** As written. */
+  /** The key as written in the file. */
   readonly name: string;
-  /** With its namespace. */
+  /** The key with its namespace. */
   readonly key: string;
   readonly type: ConfigType;
   /** Value for stacks that don't set the key. */
@@ -17,46 +17,48 @@ export interface Declaration {
   readonly required: boolean;
 }
 
-/** The keys that a project declares, `key: value` and `key: { type, default }` alike. */
+/** Lists the keys that a project declares, in both forms: `key: value` and `key: { type, default }`. */
 export function declarations(project: Project): Declaration[] {
   return Object.entries(project.config).map(([name, content]) => {
     const key = name.includes(":") ? name : `${project.name}:${name}`;
-    const form = isObject(content) ? content : { default: content };
-    const value = form["value"] ?? form["default"];
+    const declaration = isObject(content) ? content : { default: content };
+    const value = declaration["value"] ?? declaration["default"];
     return {
-      ...{ name, key, value, type: typeOf(form), secret: form["secret"] === true },
+      ...{ name, key, value, type: parseType(declaration), secret: declaration["secret"] === true },
       required: value === undefined && key.startsWith(`${project.name}:`),
     };
   });
 }
 
-function typeOf(form: JsonObject): ConfigType {
-  const name = textAt(form, "type");
+function parseType(declaration: JsonObject): ConfigType {
+  const name = textAt(declaration, "type");
   if (name === undefined) return undefined;
-  const items = form["items"];
-  return { name, items: isObject(items) ? typeOf(items) : undefined };
+  const items = declaration["items"];
+  return { name, items: isObject(items) ? parseType(items) : undefined };
 }
 
-/** The error for a value of the wrong type. It doesn't show the value, which may be a secret. */
+/** Returns an error message if a value has the wrong type. The message omits the value, which may be a secret. */
 export function violation(type: ConfigType, value: Json): string | undefined {
   if (type === undefined || (isObject(value) && "secure" in value)) return undefined;
   switch (type.name) {
     case "integer":
-      return /^-?\d+$/.test(scalar(value)) ? undefined : "must be an integer.";
+      return /^-?\d+$/.test(formatScalar(value)) ? undefined : "must be an integer.";
     case "boolean":
-      return /^(true|false)$/.test(scalar(value)) ? undefined : "must be true or false.";
+      return /^(true|false)$/.test(formatScalar(value)) ? undefined : "must be true or false.";
     case "array":
       if (!Array.isArray(value)) return "must be a list.";
-      return value.map((item) => violation(type.items, item)).find((found) => found !== undefined);
+      return value
+        .map((item) => violation(type.items, item))
+        .find((message) => message !== undefined);
     case "object":
       return isObject(value) ? undefined : "must be a map of keys to values.";
     case "string":
-      return typeof value === "object" ? "must be a text." : undefined;
+      return typeof value === "object" ? "must be a string." : undefined;
     default:
       return undefined;
   }
 }
 
-function scalar(value: Json): string {
+function formatScalar(value: Json): string {
   return typeof value === "object" ? "" : String(value);
 }

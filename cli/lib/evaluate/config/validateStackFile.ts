@@ -1,50 +1,50 @@
 import { unreadSettings } from "../../../../components/util";
-import { Failure } from "../../util/errors";
+import { UsageError } from "../../util/errors";
 import { readSettingsFile } from "../../util/inputLimits";
 import { isObject, type JsonObject } from "../../util/json";
 import { decoded } from "../../yaml/load";
 
-/** Keys of a stack's file beside its settings. */
-const ofPulumi = /^(config|environment|secretsprovider|encryptedkey|encryptionsalt)$/;
+/** Top-level keys that Pulumi reads in a stack configuration file. */
+const pulumiKeys = /^(config|environment|secretsprovider|encryptedkey|encryptionsalt)$/;
 
-/** Refuses a stack's file of which Pulumi would pass over a part without a word. */
+/** Rejects a stack configuration file with sections that Pulumi would silently ignore. */
 export function checkStackShape(
   file: string,
   content: JsonObject,
-  matters: (key: string) => boolean = () => true,
+  isRelevant: (key: string) => boolean = () => true,
 ): void {
-  const refuse = (text: string): never => {
-    throw new Failure(`${file}: ${text}`);
+  const reject = (text: string): never => {
+    throw new UsageError("InvalidStackFile", `${file}: ${text}`);
   };
-  const unknown = Object.keys(content).filter((key) => !ofPulumi.test(key) && matters(key));
-  const outside = unknown.length === 0 ? [] : withoutAnchors(file, unknown);
-  const [first] = outside;
-  const misspelt = outside.find((key) => /^co?nfi?gs?(uration)?$/i.test(key));
-  if (misspelt !== undefined) refuse(`nobody reads \`${misspelt}:\`; write \`config:\` instead.`);
+  const unknown = Object.keys(content).filter((key) => !pulumiKeys.test(key) && isRelevant(key));
+  const misplaced = unknown.length === 0 ? [] : omitAnchorKeys(file, unknown);
+  const [first] = misplaced;
+  const misspelled = misplaced.find((key) => /^co?nfi?gs?(uration)?$/i.test(key));
+  if (misspelled !== undefined) reject(`\`${misspelled}:\` is ignored. Write \`config:\` instead.`);
   const { config } = content;
   if (unknown.includes("runtime")) {
-    refuse("`runtime:` belongs into the project's file, Pulumi.yaml; take it out here.");
+    reject("`runtime:` belongs in the project file, Pulumi.yaml. Remove it here.");
   }
   if (first !== undefined && (config === undefined || config === null)) {
-    refuse(
-      "the settings have no `config:` above them; write it in the first line, and indent the others.",
+    reject(
+      "`config:` is missing above the settings. Add it as the first line, and indent the others.",
     );
   }
   if (first !== undefined) {
-    refuse(`\`${first}:\` isn't below \`config:\`; indent it like the other settings.`);
+    reject(`\`${first}:\` isn't below \`config:\`. Indent it like the other settings.`);
   }
-  if (Array.isArray(config)) refuse("`config:` has a list below it; leave out the hyphens there.");
+  if (Array.isArray(config)) reject("`config:` must be a map, not a list. Remove the hyphens.");
   if (config !== undefined && config !== null && !isObject(config)) {
-    refuse(
-      "`config:` has a text below it; write a colon and a space after each name, such as `replicas: 1`.",
+    reject(
+      "`config:` must be a map, not a string. Write a colon and a space after each name, such as `replicas: 1`.",
     );
   }
-  const unread = unreadSettings(isObject(config) ? Object.keys(config) : []);
-  if (unread.length > 0) refuse(unread.join("\n"));
+  const ignored = unreadSettings(isObject(config) ? Object.keys(config) : []);
+  if (ignored.length > 0) reject(ignored.join("\n"));
 }
 
-/** Leaves out the parts that only have what settings refer to, such as `common: &common`. */
-function withoutAnchors(file: string, keys: readonly string[]): string[] {
+/** Filters out keys that only define YAML anchors, such as `common: &common`. */
+function omitAnchorKeys(file: string, keys: readonly string[]): string[] {
   const parts = decoded(readSettingsFile(file)).split(/^(?=[^\s#])/m);
   return keys.filter(
     (key) => !parts.some((part) => part.startsWith(`${key}:`) && /[\s[{,]&[\w-]+/.test(part)),

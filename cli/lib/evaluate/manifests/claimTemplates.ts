@@ -7,26 +7,31 @@ import { readYaml } from "../../yaml/projectFile";
 import type { ManifestFile } from "./files";
 
 /**
- * Keeps the claims in a StatefulSet as the folder has them: Kubernetes refuses another size there. The claims have manifests of
- * their own, by which they grow.
+ * Keeps each StatefulSet's `volumeClaimTemplates` as previously written to `directory`, because the field is immutable.
+ * The PVCs have separate manifests, through which they are expanded.
  */
-export function withFormerClaims(folder: string, files: readonly ManifestFile[]): ManifestFile[] {
+export function withFormerClaims(
+  directory: string,
+  files: readonly ManifestFile[],
+): ManifestFile[] {
   return files.map((file) => {
     const { content } = file.manifest;
-    const place = path.join(folder, file.file);
-    if (kindOf(content) !== "StatefulSet" || !fs.existsSync(place)) return file;
-    const former = claimsIn(readYaml(place));
-    if (former.length === 0 || namesOf(former) !== namesOf(claimsIn(content))) return file;
-    const spec = { ...objectAt(content, "spec"), volumeClaimTemplates: former };
+    const filePath = path.join(directory, file.file);
+    if (kindOf(content) !== "StatefulSet" || !fs.existsSync(filePath)) return file;
+    const previous = getClaimTemplates(readYaml(filePath));
+    if (previous.length === 0 || joinNames(previous) !== joinNames(getClaimTemplates(content))) {
+      return file;
+    }
+    const spec = { ...objectAt(content, "spec"), volumeClaimTemplates: previous };
     const kept = { ...content, spec };
     return { ...file, manifest: { ...file.manifest, content: kept }, text: toYaml(kept) };
   });
 }
 
-function claimsIn(statefulSet: JsonObject): JsonObject[] {
+function getClaimTemplates(statefulSet: JsonObject): JsonObject[] {
   return objectsAt(statefulSet, "spec", "volumeClaimTemplates");
 }
 
-function namesOf(claims: readonly JsonObject[]): string {
-  return claims.map((claim) => textAt(claim, "metadata", "name") ?? "").join();
+function joinNames(templates: readonly JsonObject[]): string {
+  return templates.map((template) => textAt(template, "metadata", "name") ?? "").join();
 }

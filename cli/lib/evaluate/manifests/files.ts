@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isLabelled, kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
-import { Failure } from "../../util/errors";
+import { UsageError } from "../../util/errors";
 import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
 import { toYaml } from "../../yaml/dump";
 import { finished, type Manifest } from "./render";
 
-/** A manifest under the name of its file. */
+/** A manifest and its file name. */
 export interface ManifestFile {
   readonly file: string;
   readonly urn: string;
@@ -16,11 +16,11 @@ export interface ManifestFile {
   readonly text: string;
 }
 
-// Not .yaml or .json: `kubectl apply -f FOLDER` would read it.
-const listOfFiles = ".rehearsal";
-const ownFile = /^\d\d-[a-z0-9][a-z0-9.-]*\.yaml$/;
+// Index of the written files. Not .yaml or .json, which `kubectl apply -f DIRECTORY` would read.
+const indexFile = ".rehearsal";
+const manifestFileName = /^\d\d-[a-z0-9][a-z0-9.-]*\.yaml$/;
 
-// `kubectl apply -f FOLDER` takes files by name: what others need comes first.
+// `kubectl apply -f DIRECTORY` applies files in name order, so dependencies come first.
 const kindOrder: readonly (readonly string[])[] = [
   ["Namespace"],
   ["CustomResourceDefinition", "PriorityClass", "StorageClass", "RuntimeClass", "IngressClass"],
@@ -32,18 +32,18 @@ const kindOrder: readonly (readonly string[])[] = [
 ];
 const workloads = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob"];
 
-/** Gives each manifest its file, in the order of applying. */
+/** Assigns a file name to each manifest, and sorts the files in apply order. */
 export function manifestFiles(registered: ReadonlyMap<string, Manifest>): ManifestFile[] {
-  const manifests = withPatchesMerged(registered);
-  const names = fileNames(manifests);
+  const manifests = mergePatches(registered);
+  const names = assignFileNames(manifests);
   const files = [...manifests].map(([urn, manifest]) => {
-    return fileOf(names.get(urn) ?? "", urn, manifest);
+    return createFile(names.get(urn) ?? "", urn, manifest);
   });
   return files.sort((a, b) => (a.file < b.file ? -1 : 1));
 }
 
-// A comparison needs no texts, and writing them takes longer than making the objects.
-function fileOf(file: string, urn: string, manifest: Manifest): ManifestFile {
+// Serializes lazily: `diff` needs no YAML, and producing it is slower than building the objects.
+function createFile(file: string, urn: string, manifest: Manifest): ManifestFile {
   let text: string | undefined;
   return {
     ...{ file, urn, manifest },
@@ -54,91 +54,96 @@ function fileOf(file: string, urn: string, manifest: Manifest): ManifestFile {
 }
 
 /**
- * All but the test pod, and the pod that makes a load balancer give an address. Only Pulumi's engine waits for what these find
- * out. Their specs can't change later, and some clusters take no pod without a controller.
+ * Omits the preflight pod and the pod that makes a load balancer assign an address. Only the Pulumi engine waits for
+ * their results, their specs are immutable, and some clusters reject pods without a controller.
  */
 export function appliedByHand(files: readonly ManifestFile[]): ManifestFile[] {
-  const own = { "app.kubernetes.io/name": "opennebula" };
-  const trial = { ...own, "app.kubernetes.io/component": "trial" };
+  const labels = { "app.kubernetes.io/name": "opennebula" };
+  const preflight = { ...labels, "app.kubernetes.io/component": "trial" };
   return files.filter(({ manifest: { content } }) => {
     const isEndpoint = nameOf(content)?.endsWith("-first-endpoint") === true;
-    const isTrial = ["Pod", "Job"].includes(kindOf(content)) && isLabelled(content, trial);
-    return !isTrial && !(isEndpoint && isLabelled(content, own));
+    const isPreflight = ["Pod", "Job"].includes(kindOf(content)) && isLabelled(content, preflight);
+    return !isPreflight && !(isEndpoint && isLabelled(content, labels));
   });
 }
 
-/** Writes the files, and removes those of an earlier run that are obsolete. It never touches other files. */
-export function writeFiles(folder: string, files: readonly ManifestFile[]): void {
-  fs.mkdirSync(folder, { recursive: true });
-  const list = path.join(folder, listOfFiles);
+/** Writes the manifests and deletes obsolete ones from an earlier run. Never touches other files. */
+export function writeFiles(directory: string, files: readonly ManifestFile[]): void {
+  fs.mkdirSync(directory, { recursive: true });
+  const list = path.join(directory, indexFile);
   const earlier = fs.existsSync(list) ? fs.readFileSync(list, "utf8").split("\n") : [];
-  const own = new Set(earlier.filter((name) => ownFile.test(name)));
+  const managed = new Set(earlier.filter((name) => manifestFileName.test(name)));
   const foreign = files.find(
-    ({ file }) => !own.has(file) && fs.existsSync(path.join(folder, file)),
+    ({ file }) => !managed.has(file) && fs.existsSync(path.join(directory, file)),
   );
   if (foreign !== undefined) {
-    throw new Failure(
-      `${path.join(folder, foreign.file)} exists, and no rehearsal wrote it; move it, or choose another folder with --out.`,
+    throw new UsageError(
+      "UnmanagedFile",
+      `${path.join(directory, foreign.file)} exists and wasn't written by this command. Move it, or choose another directory with --out.`,
     );
   }
-  const changed = files.filter((each) => !own.has(each.file) || !isUpToDate(folder, each));
-  const kept = new Set(files.filter((each) => !changed.includes(each)).map(({ file }) => file));
-  for (const name of own) if (!kept.has(name)) fs.rmSync(path.join(folder, name), { force: true });
-  // The list is written first, so that the next run knows the files of an interrupted one.
+  const changed = files.filter(
+    (entry) => !managed.has(entry.file) || !isUpToDate(directory, entry),
+  );
+  const kept = new Set(files.filter((entry) => !changed.includes(entry)).map(({ file }) => file));
+  for (const name of managed) {
+    if (!kept.has(name)) fs.rmSync(path.join(directory, name), { force: true });
+  }
+  // Write the index first, so that the next run recognizes the files of an interrupted run.
   fs.writeFileSync(list, files.map(({ file }) => `${file}\n`).join(""));
   for (const { file, text, manifest } of changed) {
     const mode = manifest.confidential ? 0o600 : 0o644;
-    fs.writeFileSync(path.join(folder, file), text, { mode, flag: "wx" });
+    fs.writeFileSync(path.join(directory, file), text, { mode, flag: "wx" });
   }
 }
 
 // Creating a file takes ten times as long as reading one, and most files don't change.
-function isUpToDate(folder: string, { file, text, manifest }: ManifestFile): boolean {
+function isUpToDate(directory: string, { file, text, manifest }: ManifestFile): boolean {
   if (manifest.confidential) return false;
-  const found = fs.lstatSync(path.join(folder, file), { throwIfNoEntry: false });
+  const found = fs.lstatSync(path.join(directory, file), { throwIfNoEntry: false });
   if (found?.isFile() !== true || (found.mode & 0o777) !== 0o644) return false;
-  return fs.readFileSync(path.join(folder, file), "utf8") === text;
+  return fs.readFileSync(path.join(directory, file), "utf8") === text;
 }
 
 /**
- * One manifest for each object, with all patches of it. It belongs to the resource that declares the object, else to the last
- * patch.
+ * Merges patches into one manifest per object, keyed by the URN of the declaring resource, or else of the last patch.
  */
-function withPatchesMerged(manifests: ReadonlyMap<string, Manifest>): Map<string, Manifest> {
+function mergePatches(manifests: ReadonlyMap<string, Manifest>): Map<string, Manifest> {
   const merged = new Map<string, [urn: string, manifest: Manifest]>();
   // The declaration comes before its patches.
   const isLater = ([urn]: [string, Manifest]): number => Number(isPatch(urn));
   for (const [urn, manifest] of [...manifests].sort((a, b) => isLater(a) - isLater(b))) {
     const { content } = manifest;
     const names = [namespaceOf(content) ?? "", nameOf(content) ?? ""];
-    const identity = [group(content), kindOf(content), ...names].join(" ");
+    const identity = [getApiGroup(content), kindOf(content), ...names].join(" ");
     const [owner, part] = merged.get(identity) ?? [];
     if (owner === undefined || part === undefined) merged.set(identity, [urn, manifest]);
     else if (isPatch(urn)) {
-      merged.set(identity, [isPatch(owner) ? urn : owner, mergedManifest(part, manifest)]);
+      merged.set(identity, [isPatch(owner) ? urn : owner, mergeManifests(part, manifest)]);
     } else {
-      throw new Failure(
+      throw new UsageError(
+        "DuplicateObject",
         `Two resources describe the same object, ${kindOf(content)} ${nameOf(content) ?? ""}: ` +
-          `${label(owner)} and ${label(urn)}; give one of them another name or namespace.`,
+          `${formatResource(owner)} and ${formatResource(urn)}. Give one of them another name or namespace.`,
       );
     }
   }
   return new Map(merged.values());
 }
 
-function mergedManifest(first: Manifest, second: Manifest): Manifest {
+function mergeManifests(first: Manifest, second: Manifest): Manifest {
   const name = nameOf(first.content) ?? "";
   return {
-    content: finished(mergedObject(first.content, second.content), name),
-    shown: finished(mergedObject(first.shown, second.shown), name),
+    content: finished(mergeObjects(first.content, second.content), name),
+    shown: finished(mergeObjects(first.shown, second.shown), name),
     confidential: first.confidential || second.confidential,
   };
 }
 
-function mergedObject(first: JsonObject, second: JsonObject): JsonObject {
+function mergeObjects(first: JsonObject, second: JsonObject): JsonObject {
   const entries = Object.entries(second).map(([key, value]): [string, Json] => {
     const other = first[key];
-    return [key, isObject(other) && isObject(value) ? mergedObject(other, value) : value];
+    return [key, isObject(other) && isObject(value) ? mergeObjects(other, value) : value];
   });
   return { ...first, ...Object.fromEntries(entries) };
 }
@@ -148,47 +153,47 @@ function isPatch(urn: string): boolean {
   return type.startsWith("kubernetes:", type.lastIndexOf("$") + 1) && type.endsWith("Patch");
 }
 
-// The shortest unique name: the namespace and the API group are added only where needed.
-function fileNames(manifests: ReadonlyMap<string, Manifest>): Map<string, string> {
+// Picks the shortest unique file name: the namespace and the API group are added only where needed.
+function assignFileNames(manifests: ReadonlyMap<string, Manifest>): Map<string, string> {
   const all = [...manifests].map(([urn, { content }]) => {
     const namespace = namespaceOf(content);
-    const parts = [[], [namespace], [namespace, group(content)]];
-    return { urn, names: parts.map((each) => fileName(content, each)) };
+    const parts = [[], [namespace], [namespace, getApiGroup(content)]];
+    return { urn, names: parts.map((entry) => buildFileName(content, entry)) };
   });
-  const times = new Map<string, number>();
+  const counts = new Map<string, number>();
   for (const key of all.flatMap(({ names }) => names.map((name, form) => `${form} ${name}`))) {
-    times.set(key, (times.get(key) ?? 0) + 1);
+    counts.set(key, (counts.get(key) ?? 0) + 1);
   }
   const shortest = (names: readonly string[]): string | undefined =>
-    names.find((name, form) => times.get(`${form} ${name}`) === 1) ?? names.at(-1);
+    names.find((name, form) => counts.get(`${form} ${name}`) === 1) ?? names.at(-1);
   const chosen = all.map(({ urn, names }) => [urn, shortest(names) ?? ""] as const);
-  const isTaken = (file: string): boolean => chosen.filter((each) => each[1] === file).length > 1;
-  // Such as a role "a:b" beside one "a-b".
-  const longer = (urn: string, file: string): string =>
+  const isTaken = (file: string): boolean => chosen.filter((entry) => entry[1] === file).length > 1;
+  // Names can still collide after sanitizing, such as "a:b" and "a-b".
+  const addHash = (urn: string, file: string): string =>
     file.replace(/yaml$/, `${createHash("sha256").update(urn).digest("hex").slice(0, 8)}.yaml`);
-  return new Map(chosen.map(([urn, file]) => [urn, isTaken(file) ? longer(urn, file) : file]));
+  return new Map(chosen.map(([urn, file]) => [urn, isTaken(file) ? addHash(urn, file) : file]));
 }
 
-function fileName(content: JsonObject, parts: readonly (string | undefined)[]): string {
+function buildFileName(content: JsonObject, parts: readonly (string | undefined)[]): string {
   const kind = kindOf(content);
   const known = [kind, ...parts, nameOf(content) ?? ""].filter((part) => part !== undefined);
-  return `${rank(kind)}-${known
+  return `${getOrderPrefix(kind)}-${known
     .join("-")
     .toLowerCase()
     .replace(/[^a-z0-9.-]+/g, "-")}.yaml`;
 }
 
-function rank(kind: string): string {
+function getOrderPrefix(kind: string): string {
   const found = kindOrder.findIndex((kinds) => kinds.includes(kind));
   if (found >= 0) return `${String(found)}0`.padStart(2, "0");
   return workloads.includes(kind) ? "80" : "90";
 }
 
-function group(content: JsonObject): string {
+function getApiGroup(content: JsonObject): string {
   return /^(.+)\//.exec(textAt(content, "apiVersion") ?? "")?.[1] ?? "core";
 }
 
-function label(urn: string): string {
+function formatResource(urn: string): string {
   const [, , type = "", name = ""] = urn.split("::");
   return `${type.slice(type.lastIndexOf(":") + 1)} "${name}"`;
 }

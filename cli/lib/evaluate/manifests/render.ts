@@ -24,11 +24,11 @@ import {
 
 /** A Kubernetes object as it would be applied. */
 export interface Manifest {
-  /** As it is written. */
+  /** The object that is written to disk. */
   readonly content: JsonObject;
-  /** As it is shown: no secret in it in any case. */
+  /** The object for display, which never contains secrets. */
   readonly shown: JsonObject;
-  /** `content` holds secrets in the clear. */
+  /** True if `content` contains plaintext secrets. */
   readonly confidential: boolean;
 }
 
@@ -42,8 +42,8 @@ const clusterScoped = new Set(
 );
 
 /**
- * Renders a resource as the object that would be applied. `generatedName` is for an object without a name. Default: a
- * name with a hash of its content.
+ * Renders a resource as the object that would be applied. An unnamed object gets `generatedName`, or else a name with a
+ * hash of its content.
  */
 export function manifestOf(
   request: Request,
@@ -51,27 +51,27 @@ export function manifestOf(
   namespace: string | undefined,
   generatedName?: string,
 ): Manifest {
-  const subject = subjectOf(request);
-  const base = withoutEmptyValues(withClaimKinds(withDefaults(request.inputs, namespace)));
+  const subject = getPlaceholderSubject(request);
+  const base = omitEmptyEnvValues(addClaimTemplateKinds(applyDefaults(request.inputs, namespace)));
   const hidden = conceal(base, subject);
   const open = withSecrets ? reveal(base, subject) : hidden;
   const confidential = withSecrets && JSON.stringify(open) !== JSON.stringify(hidden);
-  const name = nameOf(open) ?? generatedName ?? automaticName(request, open, confidential);
+  const name = nameOf(open) ?? generatedName ?? generateName(request, open, confidential);
   const content = finished(open, name);
   const shown = confidential ? finished(hidden, name) : content;
   return { content, shown, confidential };
 }
 
-/** The name in an object's placeholders: the object's own, if it is known already. */
-function subjectOf(request: Request): string {
+/** Returns the name used in an object's placeholders: `metadata.name` if known, otherwise the resource name. */
+function getPlaceholderSubject(request: Request): string {
   const name = objectAt(request.inputs, "metadata")["name"];
   return typeof name === "string" && name !== "" ? name : request.name;
 }
 
-function withDefaults(inputs: JsonObject, namespace: string | undefined): JsonObject {
+function applyDefaults(inputs: JsonObject, namespace: string | undefined): JsonObject {
   const given = objectAt(inputs, "metadata");
   if (isSecret(given)) return inputs;
-  const metadata = withoutPulumi(given);
+  const metadata = omitPulumiAnnotations(given);
   const isScoped = !clusterScoped.has(textAt(inputs, "kind") ?? "");
   const known = textAt(metadata, "namespace") ?? (isScoped ? namespace : undefined);
   return {
@@ -80,20 +80,26 @@ function withDefaults(inputs: JsonObject, namespace: string | undefined): JsonOb
   };
 }
 
-/** Kubernetes adds these to claim templates, and Argo CD would find a difference at each look. */
-function withClaimKinds(object: JsonObject): JsonObject {
-  const claims = objectsAt(object, "spec", "volumeClaimTemplates");
-  if (claims.length === 0) return object;
+/**
+ * Adds `apiVersion` and `kind` to `volumeClaimTemplates`, as the API server does. Otherwise Argo CD reports permanent
+ * drift.
+ */
+function addClaimTemplateKinds(object: JsonObject): JsonObject {
+  const templates = objectsAt(object, "spec", "volumeClaimTemplates");
+  if (templates.length === 0) return object;
   const kind = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
-  const volumeClaimTemplates = claims.map((claim) => ({ ...kind, ...claim }));
+  const volumeClaimTemplates = templates.map((template) => ({ ...kind, ...template }));
   return { ...object, spec: { ...objectAt(object, "spec"), volumeClaimTemplates } };
 }
 
-/** Kubernetes leaves out the empty value of a variable, and Argo CD would find a difference here as well. */
-function withoutEmptyValues(object: JsonObject): JsonObject {
+/**
+ * Drops empty `value` fields of environment variables, as the API server does. Otherwise Argo CD reports permanent
+ * drift.
+ */
+function omitEmptyEnvValues(object: JsonObject): JsonObject {
   return mapObject(object, (member, key) => {
-    if (!Array.isArray(member)) return isObject(member) ? withoutEmptyValues(member) : member;
-    const items = member.map((item) => (isObject(item) ? withoutEmptyValues(item) : item));
+    if (!Array.isArray(member)) return isObject(member) ? omitEmptyEnvValues(member) : member;
+    const items = member.map((item) => (isObject(item) ? omitEmptyEnvValues(item) : item));
     if (key !== "env") return items;
     return items.map((item) => {
       const { value, ...rest } = asObject(item);
@@ -103,7 +109,7 @@ function withoutEmptyValues(object: JsonObject): JsonObject {
 }
 
 // Removes annotations that only the provider reads, and `annotations` itself if nothing is left in it.
-function withoutPulumi(metadata: JsonObject): JsonObject {
+function omitPulumiAnnotations(metadata: JsonObject): JsonObject {
   const { annotations, ...rest } = metadata;
   if (annotations === undefined || isSecret(annotations)) return metadata;
   const kept = Object.entries(objectAt(metadata, "annotations")).filter(
@@ -118,31 +124,35 @@ function conceal(object: JsonObject, subject: string): JsonObject {
 }
 
 function reveal(object: JsonObject, subject: string): JsonObject {
-  // A value that contains a placeholder is replaced as a whole: the image's `prepare` role refuses values that begin with one.
+  // Replace a value that contains a placeholder entirely: the image's `prepare` command only rejects values that start
+  // with one.
   const open = (path: readonly string[], value: string): string =>
     value.includes(placeholderPrefix) ? placeholder(subject, ...path) : value;
   return asObject(revealed(mapSecretData(object, open)));
 }
 
-/** Changes the values of a Secret; other objects stay as they are. */
+/** Maps the values of a Secret. Returns other objects unchanged. */
 function mapSecretData(
   object: JsonObject,
   change: (path: readonly string[], value: string) => string,
 ): JsonObject {
   if (object["kind"] !== "Secret") return object;
-  const encoded: typeof change = (path, value) => {
+  const changeBase64: typeof change = (path, value) => {
     const text = Buffer.from(value, "base64").toString("latin1");
     return Buffer.from(change(path, text), "latin1").toString("base64");
   };
   return mapObject(object, (value, key) => {
-    const changeText = key === "stringData" ? change : key === "data" ? encoded : undefined;
+    const changeText = key === "stringData" ? change : key === "data" ? changeBase64 : undefined;
     if (changeText === undefined) return value;
     return mapScalars(value, [], (path, scalar) => changeText(path, String(scalar)));
   });
 }
 
-/** What another name stands for. The labels of a Secret change with each version, and people make Secrets by hand. */
-function namedBy(content: JsonObject): JsonObject {
+/**
+ * Returns the fields that determine an automatic name. For Secrets and ConfigMaps, labels are excluded: they change
+ * with each version, and users create Secrets manually under that name.
+ */
+function getHashedFields(content: JsonObject): JsonObject {
   const kind = textAt(content, "kind") ?? "";
   if (kind !== "Secret" && kind !== "ConfigMap") return content;
   const named: JsonObject = { kind };
@@ -152,17 +162,17 @@ function namedBy(content: JsonObject): JsonObject {
   return named;
 }
 
-function automaticName(request: Request, content: JsonObject, confidential: boolean): string {
+function generateName(request: Request, content: JsonObject, confidential: boolean): string {
   const stem = textAt(content, "metadata", "generateName") ?? `${request.name}-`;
-  const text = JSON.stringify(ordered(namedBy(content)));
-  // A name is public: from a fast hash in it, a weak password could be guessed.
+  const text = JSON.stringify(ordered(getHashedFields(content)));
+  // Names are public, so a fast hash would allow brute-forcing a weak password.
   const hash = confidential
     ? scryptSync(text, "name of a secret", 4, { N: 2 ** 14 })
     : createHash("sha256").update(text).digest();
   return stem + hash.toString("hex").slice(0, 8);
 }
 
-/** An object under its name, with its keys in one order. */
+/** Sets an object's name and sorts its keys into canonical order. */
 export function finished(object: JsonObject, name: string): JsonObject {
   const { generateName: _, ...metadata } = objectAt(object, "metadata");
   return asObject(

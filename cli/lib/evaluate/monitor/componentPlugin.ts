@@ -11,7 +11,10 @@ import { answerTo } from "./promisify";
 import { fromStruct } from "./protoStruct";
 import { optionsOf, transformable } from "./registration";
 
-/** This package as a plugin: it constructs components for programs in other languages, in a separate process. */
+/**
+ * Runs this package as a provider plugin in a child process, to construct the component for programs in other
+ * languages.
+ */
 export class Plugin {
   private service: Service | undefined;
   private client: Promise<ResourceProviderClient> | undefined;
@@ -25,21 +28,21 @@ export class Plugin {
     ],
   ) {}
 
-  /** True for components of this package. */
+  /** Returns true for component types of this package. */
   constructs({ type }: Pick<Request, "type">): boolean {
     return type.startsWith(`${packageName}:`);
   }
 
-  /** Constructs a component with its resources; `changed` is its registration after the transforms. */
+  /** Constructs a component and its children. `transformed` is the registration after transforms. */
   async construct(
     message: RegisterResourceRequest,
-    changed = transformable(message),
+    transformed = transformable(message),
   ): Promise<Deployed> {
     this.client ??= this.start();
     const client = await this.client;
-    const asked = this.requestFor(message, changed).setMonitorendpoint(await this.monitor());
-    const answer = await answerTo<ConstructResponse>((done) => client.construct(asked, done));
-    return { urn: answer.getUrn(), id: undefined, state: fromStruct(answer.getState()) };
+    const request = this.requestFor(message, transformed).setMonitorendpoint(await this.monitor());
+    const response = await answerTo<ConstructResponse>((done) => client.construct(request, done));
+    return { urn: response.getUrn(), id: undefined, state: fromStruct(response.getState()) };
   }
 
   stop(): void {
@@ -47,40 +50,42 @@ export class Plugin {
   }
 
   private async start(): Promise<ResourceProviderClient> {
-    // The monitor receives its log and its errors.
+    // The plugin sends its logs and errors to the monitor.
     const address = await this.monitor();
     const [file, ...args] = this.command;
     this.service = await startService(file, [...args, address], this.site.folder);
     return new ResourceProviderClient(this.service.address, credentials.createInsecure());
   }
 
-  private requestFor(message: RegisterResourceRequest, changed: TransformRequest) {
+  private requestFor(message: RegisterResourceRequest, transformed: TransformRequest) {
     const { project, stack, config, secretKeys } = this.site;
-    const options = optionsOf(changed);
-    const asked = new ConstructRequest()
+    const options = optionsOf(transformed);
+    const request = new ConstructRequest()
       .setProject(project.name)
       .setStack(stack)
       .setOrganization("organization")
       .setDryrun(true)
       .setConfigsecretkeysList([...secretKeys])
-      .setType(changed.getType())
-      .setName(changed.getName())
-      .setParent(changed.getParent())
-      .setInputs(changed.getProperties())
+      .setType(transformed.getType())
+      .setName(transformed.getName())
+      .setParent(transformed.getParent())
+      .setInputs(transformed.getProperties())
       .setDependenciesList(message.getDependenciesList())
       .setAliasesList(options.getAliasesList())
       .setDeletedwith(options.getDeletedWith())
       .setAcceptsOutputValues(true);
-    if (options.hasProtect()) asked.setProtect(options.getProtect() === true);
-    if (options.hasRetainOnDelete()) asked.setRetainondelete(options.getRetainOnDelete() === true);
-    for (const [key, value] of Object.entries(config)) asked.getConfigMap().set(key, value);
+    if (options.hasProtect()) request.setProtect(options.getProtect() === true);
+    if (options.hasRetainOnDelete()) {
+      request.setRetainondelete(options.getRetainOnDelete() === true);
+    }
+    for (const [key, value] of Object.entries(config)) request.getConfigMap().set(key, value);
     message.getProvidersMap().forEach((reference, name) => {
-      asked.getProvidersMap().set(name, reference);
+      request.getProvidersMap().set(name, reference);
     });
-    message.getPropertydependenciesMap().forEach((found, name) => {
+    message.getPropertydependenciesMap().forEach((source, name) => {
       const dependencies = new ConstructRequest.PropertyDependencies();
-      asked.getInputdependenciesMap().set(name, dependencies.setUrnsList(found.getUrnsList()));
+      request.getInputdependenciesMap().set(name, dependencies.setUrnsList(source.getUrnsList()));
     });
-    return asked;
+    return request;
   }
 }

@@ -14,19 +14,20 @@ import type { Transforms } from "./transforms";
 /** Handles one gRPC call. */
 export type Handler = (
   message: never,
-  done: (error: { code: number; details: string } | null, answer?: object) => void,
+  done: (error: { code: number; details: string } | null, response?: object) => void,
 ) => void;
 
-// Features of the engine's monitor that an SDK asks for. offlineEvaluation is ours: it tells the component not to contact a cluster.
+// Monitor features that SDKs query. `offlineEvaluation` is specific to this package: it stops the component from
+// contacting a cluster.
 const features =
   "secrets resourceReferences outputValues aliasSpecs deletedWith replaceWith replacementTrigger transforms " +
   "invokeTransforms parameterization resourceHooks errorHooks offlineEvaluation";
 
-// The oldest supported SDK reads a provider's message here.
-const InvokeAnswer =
+// The oldest supported SDK expects the provider's `InvokeResponse` here.
+const InvokeResponseClass =
   "ResourceInvokeResponse" in resource ? resource.ResourceInvokeResponse : InvokeResponse;
 
-/** Handlers of the resource monitor, by the names of their calls. */
+/** Creates the handlers of the ResourceMonitor service, keyed by RPC name. */
 export function answersOf(
   monitor: Monitor,
   plugin: Plugin,
@@ -34,17 +35,17 @@ export function answersOf(
 ): Record<string, Handler> {
   const empty = unary(() => undefined);
   return {
-    ...lookups(monitor),
+    ...createLookupHandlers(monitor),
     registerResource: unary(async (message: resource.RegisterResourceRequest) => {
-      const changed = await transforms.applied(message);
-      const request = requestOf(message, changed);
+      const transformed = await transforms.applied(message);
+      const request = requestOf(message, transformed);
       const { urn, id, state } = !message.getRemote()
         ? monitor.register(request)
         : plugin.constructs(request)
-          ? await monitor.blamed(plugin.construct(message, changed))
+          ? await monitor.blamed(plugin.construct(message, transformed))
           : monitor.registerAlone(request);
-      const answer = new resource.RegisterResourceResponse().setUrn(urn).setId(id ?? "");
-      return answer.setObject(stateIn(changed.getProperties(), request.inputs, state));
+      const response = new resource.RegisterResourceResponse().setUrn(urn).setId(id ?? "");
+      return response.setObject(toStateStruct(transformed.getProperties(), request.inputs, state));
     }),
     registerResourceOutputs: unary((message: resource.RegisterResourceOutputsRequest) => {
       monitor.outputs(message.getUrn(), fromStruct(message.getOutputs()));
@@ -57,33 +58,33 @@ export function answersOf(
     registerResourceHook: empty,
     registerErrorHook: empty,
     signalAndWaitForShutdown: empty,
-    // The SDK then asks for each feature.
+    // The SDK then falls back to `supportsFeature`.
     getDeploymentInfo: (_, done) => {
       done({ code: unimplementedStatus, details: "" });
     },
   };
 }
 
-function lookups(monitor: Monitor) {
+function createLookupHandlers(monitor: Monitor) {
   return {
     supportsFeature: unary((message: resource.SupportsFeatureRequest) => {
       const isKnown = features.split(" ").includes(message.getId());
       return new resource.SupportsFeatureResponse().setHassupport(isKnown);
     }),
     invoke: unary(async (message: resource.ResourceInvokeRequest) => {
-      const found = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
-      return new InvokeAnswer().setReturn(toStruct(found));
+      const result = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
+      return new InvokeResponseClass().setReturn(toStruct(result));
     }),
     call: unary(async (message: resource.ResourceCallRequest) => {
-      const found = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
-      return new CallResponse().setReturn(toStruct(found));
+      const result = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
+      return new CallResponse().setReturn(toStruct(result));
     }),
     readResource: unary((message: resource.ReadResourceRequest) => {
       const inputs = fromStruct(message.getProperties());
       const [type, name, parent] = [message.getType(), message.getName(), message.getParent()];
-      const found = monitor.read({ type, name, parent, inputs }, message.getId());
-      const answer = new resource.ReadResourceResponse().setUrn(found.urn);
-      return answer.setProperties(toStruct(found.state));
+      const result = monitor.read({ type, name, parent, inputs }, message.getId());
+      const response = new resource.ReadResourceResponse().setUrn(result.urn);
+      return response.setProperties(toStruct(result.state));
     }),
     registerPackage: unary((message: resource.RegisterPackageRequest) =>
       new resource.RegisterPackageResponse().setRef(message.getName()),
@@ -91,32 +92,32 @@ function lookups(monitor: Monitor) {
   };
 }
 
-// Most of a state equals the inputs, so their message is reused.
-function stateIn(given = new Struct(), inputs: JsonObject, state: JsonObject): Struct {
-  const fields = given.getFieldsMap();
+// Reuses the inputs message, since most of the state equals the inputs.
+function toStateStruct(struct = new Struct(), inputs: JsonObject, state: JsonObject): Struct {
+  const fields = struct.getFieldsMap();
   for (const key of Object.keys(inputs)) if (!(key in state)) fields.del(key);
   for (const [key, value] of Object.entries(state)) {
     if (value !== inputs[key]) fields.set(key, Value.fromJavaScript(value));
   }
-  return given;
+  return struct;
 }
 
-// The SDK formats each answer for its debug log, which isn't shown here.
+// The SDK stringifies each response for its debug log, which is discarded here.
 const noDebugText = { toString: () => "" };
 
 // gRPC's codes UNKNOWN and UNIMPLEMENTED.
 const unknownStatus = 2;
 const unimplementedStatus = 12;
 
-/** Makes a handler from a function that returns the answer, if it has any, or throws. */
-export function unary(answerTo: (message: never) => unknown): Handler {
-  // No timers: a hundred front-ends make two thousand calls.
+/** Wraps a function that returns a response, returns nothing or throws as a unary gRPC handler. */
+export function unary(respond: (message: never) => unknown): Handler {
+  // No timers: 100 front-ends make 2,000 calls.
   return (message, done) => {
     Promise.resolve(message)
-      .then(answerTo)
+      .then(respond)
       .then(
-        (answer) => {
-          done(null, Object.assign(answer ?? new Empty(), noDebugText));
+        (response) => {
+          done(null, Object.assign(response ?? new Empty(), noDebugText));
         },
         (error: unknown) => {
           done({ code: unknownStatus, details: errorText(error) });

@@ -19,36 +19,36 @@ import { placeholder, secretTexts, wholeSecrets } from "../resources/secrets";
 import { unknownValue, withoutOutputValues } from "../resources/signatures";
 import { publicKeyAnswer } from "./tlsInvoke";
 
-/** The stack that is rehearsed, as its program, the monitor and plugins know it. */
+/** The stack under evaluation, as seen by the program, the monitor and plugins. */
 export interface Site {
   readonly project: Pick<Project, "name">;
   readonly stack: string;
   /** Working directory of the program. */
   readonly folder: string;
-  /** The stack's configuration, by keys with namespaces. It includes settings of the default providers. */
+  /** The stack configuration by namespaced key, including settings of the default providers. */
   readonly config: Readonly<Record<string, string>>;
   readonly secretKeys: readonly string[];
-  /** Write the secrets that the configuration holds in the clear. */
+  /** Include plaintext secrets from the configuration in the manifests. */
   readonly withSecrets: boolean;
-  /** Key by which generated names and values are compared with those of another rehearsal. Default: they aren't. */
+  /** HMAC key that makes generated names and values comparable between two evaluations. Default: not comparable. */
   readonly key?: string | undefined;
 }
 
-/** Declarations of a program, with warnings and errors. */
+/** The resources, outputs, warnings and errors recorded from a program. */
 export class Findings {
   readonly registrations = new Map<string, Registration>();
   readonly manifests = new Map<string, Manifest>();
   readonly placeholders: Placeholder[] = [];
   readonly secrets = new Set<string>();
   readonly warnings: string[] = [];
-  /** Errors, the first cause first. */
+  /** Error messages, root cause first. */
   readonly errors: string[] = [];
   stackOutputs: JsonObject = {};
 }
 
 /**
- * Takes the place of the engine. A program's SDK tells it of each resource; it keeps that as a finding, and answers as a
- * deployment would, with placeholders for what only a provider knows.
+ * Replaces the engine's resource monitor. Records each registered resource and responds as a deployment would, with
+ * placeholders for values that only a provider knows.
  */
 export class Monitor extends Findings {
   constructor(readonly site: Site) {
@@ -69,10 +69,10 @@ export class Monitor extends Findings {
     );
   }
 
-  /** Registers a component that only a plugin could construct. */
+  /** Registers a remote component of another package, without its children. */
   registerAlone(request: Request): Deployed {
     this.warnings.push(
-      `${className(request.type)} ${request.name} is constructed by a plugin of its own: what belongs to it isn't shown.`,
+      `${className(request.type)} ${request.name} is constructed by another plugin, so its child resources aren't shown.`,
     );
     return { ...this.register(request), state: {} };
   }
@@ -89,37 +89,42 @@ export class Monitor extends Findings {
       return { urn, id: "", state: this.registrations.get(urn)?.state ?? {} };
     }
     this.warnings.push(
-      `The program calls ${token}: only a provider knows the answer, so it is empty here.`,
+      `The program calls ${token}, which requires a provider, so the result is empty.`,
     );
     return {};
   }
 
-  /** Answers for an existing object that the program reads. Only its name is known. */
-  read(asked: Lookup, id: string): Deployed {
+  /**
+   * Handles a read of an existing resource (`get`). Only the name is known, unless the program also declares the
+   * object.
+   */
+  read(lookup: Lookup, id: string): Deployed {
     const [name = "", namespace = "default"] = id.split("/").reverse();
-    const isKubernetes = asked.type.startsWith("kubernetes:");
+    const isKubernetes = lookup.type.startsWith("kubernetes:");
     const known: JsonObject = isKubernetes
-      ? (this.declared(asked.type, name, namespace) ?? { metadata: { name, namespace } })
+      ? (this.declared(lookup.type, name, namespace) ?? { metadata: { name, namespace } })
       : {};
-    const urn = this.urn(asked);
-    const state = { ...asked.inputs, ...known };
+    const urn = this.urn(lookup);
+    const state = { ...lookup.inputs, ...known };
     const rest = { provider: "", custom: true, sources: {}, secretOutputs: [], aliases: [] };
-    this.registrations.set(urn, { ...asked, ...rest, urn, existing: true, inputs: {}, state });
+    this.registrations.set(urn, { ...lookup, ...rest, urn, existing: true, inputs: {}, state });
     return { urn, id, state };
   }
 
-  /** The program's own object of a name, as it is declared; a ConfigMap without data has none yet. */
+  /** Returns the state of an object that the program itself declares. A ConfigMap without data gets an empty `data`. */
   private declared(type: string, name: string, namespace: string): JsonObject | undefined {
-    const own = [...this.registrations.values()].find((one) => {
-      const metadata = objectAt(one.state, "metadata");
+    const declared = [...this.registrations.values()].find((resource) => {
+      const metadata = objectAt(resource.state, "metadata");
       const isNamed = metadata["name"] === name && metadata["namespace"] === namespace;
-      return one.type === type && !one.existing && isNamed;
+      return resource.type === type && !resource.existing && isNamed;
     });
-    return own && (type.endsWith(":ConfigMap") ? { data: {}, ...own.state } : own.state);
+    return (
+      declared && (type.endsWith(":ConfigMap") ? { data: {}, ...declared.state } : declared.state)
+    );
   }
 
-  register(asked: Request): Deployed {
-    const given = { ...asked, inputs: withoutOutputValues(asked.inputs) };
+  register(received: Request): Deployed {
+    const given = { ...received, inputs: withoutOutputValues(received.inputs) };
     this.keepSecrets(given.inputs);
     const urn = this.urn(given);
     const inputs = given.custom ? this.knownInputs(given) : given.inputs;
@@ -141,7 +146,7 @@ export class Monitor extends Findings {
     if (!type.startsWith("kubernetes:")) return undefined;
     if (!textAt(inputs, "apiVersion") || !textAt(inputs, "kind") || "items" in inputs) {
       this.warnings.push(
-        `${type} ${name} stands for objects that only its provider knows: they are not written.`,
+        `${type} ${name} expands to objects that only its provider knows, so they aren't written.`,
       );
       return undefined;
     }
@@ -158,33 +163,37 @@ export class Monitor extends Findings {
     if (kindOf(inputs) === "Secret") return;
     for (const path of wholeSecrets(inputs)) {
       this.warnings.push(
-        `${className(type)} ${name}: ${path} is secret as a whole, so placeholders stand for all of it and the object can't be applied.`,
+        `${className(type)} ${name}: ${path} is secret as a whole, so it is replaced by placeholders and the object can't be applied.`,
       );
     }
   }
 
-  /** True if the provider changes the content in place instead of replacing the object, as its settings may say. */
+  /** Returns true if the provider is configured to update this ConfigMap or Secret in place instead of replacing it. */
   private changesInPlace(request: Request): boolean {
     const kind = kindOf(request.inputs);
     if (!/^(ConfigMap|Secret)$/.test(kind) || request.inputs["immutable"] === true) return false;
     return this.kubernetesSetting(request, `enable${kind}Mutable`) === "true";
   }
 
-  /** A setting of the resource's Kubernetes provider. */
+  /** Returns a setting of the resource's Kubernetes provider. */
   private kubernetesSetting(request: Request, name: string): string | undefined {
-    const own = this.registrations.get(providerUrn(request));
-    return own === undefined ? this.site.config[`kubernetes:${name}`] : textAt(own.inputs, name);
+    const provider = this.registrations.get(providerUrn(request));
+    return provider === undefined
+      ? this.site.config[`kubernetes:${name}`]
+      : textAt(provider.inputs, name);
   }
 
-  /** The inputs with placeholders for the outputs of unknown providers. */
+  /** Replaces unknown inputs with placeholders named after the resources that they depend on. */
   private knownInputs({ inputs, sources }: Request): JsonObject {
-    // Most inputs have none, and copying them would take more time than everything else.
+    // Most inputs have no unknowns, and copying them would dominate the run time.
     if (!JSON.stringify(inputs).includes(unknownValue)) return inputs;
     return mapObject(inputs, (value, key) => {
       const owners = (sources[key] ?? []).map((urn) => this.registrations.get(urn));
-      const made = owners.filter((owner) => owner?.custom === true && !isAnswered(owner));
-      const names = made.map((owner) => owner?.name ?? "").sort();
-      const meaning = made.map((owner) => `${className(owner?.type ?? "")} ${owner?.name ?? ""}`);
+      const unresolved = owners.filter((owner) => owner?.custom === true && !isAnswered(owner));
+      const names = unresolved.map((owner) => owner?.name ?? "").sort();
+      const meaning = unresolved.map(
+        (owner) => `${className(owner?.type ?? "")} ${owner?.name ?? ""}`,
+      );
       return this.known(value, names.length > 0 ? names : [key], meaning.sort().join(" or "));
     });
   }
@@ -203,7 +212,7 @@ export class Monitor extends Findings {
     return urnOf(request, this.site.stack, this.site.project.name);
   }
 
-  /** Keeps the reason of a failure, which the program's own error may not contain. */
+  /** Records the cause of a rejection, which the program's error may not include. */
   async blamed<T>(done: Promise<T>): Promise<T> {
     try {
       return await done;

@@ -1,14 +1,14 @@
 import type { ServiceError } from "@grpc/grpc-js";
-import { Failure } from "../../util/errors";
+import { UsageError } from "../../util/errors";
 
 /** Turns a gRPC call with a callback into a promise. */
-export function answerTo<Answer>(
-  call: (done: (error: ServiceError | null, answer: Answer) => void) => unknown,
-): Promise<Answer> {
+export function answerTo<Response>(
+  call: (done: (error: ServiceError | null, response: Response) => void) => unknown,
+): Promise<Response> {
   return new Promise((resolve, reject) => {
-    call((error, answer) => {
-      if (error === null) resolve(answer);
-      else reject(new Failure(error.details));
+    call((error, response) => {
+      if (error === null) resolve(response);
+      else reject(new UsageError("RpcFailed", error.details));
     });
   });
 }

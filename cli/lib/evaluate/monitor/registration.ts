@@ -7,7 +7,7 @@ import {
 import type { Alias, Request } from "../resources/resource";
 import { fromStruct } from "./protoStruct";
 
-/** A registration as transforms get it: it has the same options under other names. */
+/** Converts a registration to the request that transforms receive, which has the same options under other names. */
 export function transformable(message: RegisterResourceRequest): TransformRequest {
   const byUrn = message.getAliasurnsList().map((urn) => new AliasMessage().setUrn(urn));
   const options = new TransformResourceOptions()
@@ -19,9 +19,9 @@ export function transformable(message: RegisterResourceRequest): TransformReques
     .setReplacementTrigger(message.getReplacementTrigger())
     .setReplaceWithList(message.getReplaceWithList())
     .setDeletedWith(message.getDeletedwith());
-  const deletedFirst = message.getDeletebeforereplace();
-  const isDefined = deletedFirst || message.getDeletebeforereplacedefined();
-  if (isDefined) options.setDeleteBeforeReplace(deletedFirst);
+  const deleteBeforeReplace = message.getDeletebeforereplace();
+  const isDefined = deleteBeforeReplace || message.getDeletebeforereplacedefined();
+  if (isDefined) options.setDeleteBeforeReplace(deleteBeforeReplace);
   if (message.hasProtect()) options.setProtect(message.getProtect() === true);
   if (message.hasRetainondelete()) options.setRetainOnDelete(message.getRetainondelete() === true);
   return new TransformRequest()
@@ -33,28 +33,28 @@ export function transformable(message: RegisterResourceRequest): TransformReques
     .setOptions(options);
 }
 
-/** The options in a message for transforms. */
+/** Returns the resource options of a transform request. */
 export function optionsOf(message: TransformRequest): TransformResourceOptions {
   return message.getOptions() ?? new TransformResourceOptions();
 }
 
-/** Reads a resource from its registration; `changed` is what transforms have made of that. */
+/** Converts a registration message to a resource request. `transformed` is the registration after transforms. */
 export function requestOf(
   message: RegisterResourceRequest,
-  changed = transformable(message),
+  transformed = transformable(message),
 ): Request {
-  const options = optionsOf(changed);
+  const options = optionsOf(transformed);
   const sources: Record<string, readonly string[]> = {};
   message.getPropertydependenciesMap().forEach((dependencies, name) => {
     sources[name] = dependencies.getUrnsList();
   });
   return {
-    type: changed.getType(),
-    name: changed.getName(),
-    parent: changed.getParent(),
+    type: transformed.getType(),
+    name: transformed.getName(),
+    parent: transformed.getParent(),
     provider: options.getProvider(),
-    custom: changed.getCustom(),
-    inputs: fromStruct(changed.getProperties()),
+    custom: transformed.getCustom(),
+    inputs: fromStruct(transformed.getProperties()),
     sources,
     secretOutputs: options.getAdditionalSecretOutputsList(),
     lifecycle: {
@@ -67,17 +67,17 @@ export function requestOf(
       isProtected: options.hasProtect() ? options.getProtect() : undefined,
       isRetained: options.hasRetainOnDelete() ? options.getRetainOnDelete() : undefined,
     },
-    aliases: options.getAliasesList().map(aliasOf),
+    aliases: options.getAliasesList().map(toAlias),
   };
 }
 
-function aliasOf(message: AliasMessage): Alias {
+function toAlias(message: AliasMessage): Alias {
   const spec = message.getSpec();
   if (spec === undefined) return { urn: message.getUrn() };
-  const isElsewhere = spec.hasParenturn() || spec.getNoparent();
+  const hasParent = spec.hasParenturn() || spec.getNoparent();
   return {
     name: spec.getName(),
     type: spec.getType(),
-    ...(isElsewhere ? { parent: spec.getParenturn() } : {}),
+    ...(hasParent ? { parent: spec.getParenturn() } : {}),
   };
 }

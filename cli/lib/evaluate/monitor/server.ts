@@ -23,16 +23,16 @@ import type { Monitor } from "./mockMonitor";
 import { schemaOf } from "./schemaLoader";
 import { Transforms } from "./transforms";
 
-/** Serves the engine's gRPC protocol for programs in any language, with the monitor behind it. */
+/** Serves the engine's gRPC services, backed by the mock monitor, for programs in any language. */
 export async function serve(
   monitor: Monitor,
   endpoint?: Endpoint,
 ): Promise<{ readonly address: string; close(): void }> {
   const server = new Server({ "grpc.max_receive_message_length": -1 });
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
-  const reached = endpoint ?? (await listen());
-  const { address, sockets } = reached;
-  reached.connect((socket) => {
+  const listener = endpoint ?? (await listen());
+  const { address, sockets } = listener;
+  listener.connect((socket) => {
     injector.injectConnection(socket);
   });
   const transforms = new Transforms(monitor);
@@ -40,9 +40,12 @@ export async function serve(
   const schemas = {
     getSchema: unary((message: GetSchemaRequest) => monitor.blamed(schemaOf(message, address))),
   };
-  server.addService(EngineService, served(engine(monitor)));
-  server.addService(LoaderService, served(schemas));
-  server.addService(ResourceMonitorService, served(answersOf(monitor, plugin, transforms)));
+  server.addService(EngineService, toImplementation(createEngineHandlers(monitor)));
+  server.addService(LoaderService, toImplementation(schemas));
+  server.addService(
+    ResourceMonitorService,
+    toImplementation(answersOf(monitor, plugin, transforms)),
+  );
   const close = (): void => {
     plugin.stop();
     transforms.close();
@@ -52,17 +55,19 @@ export async function serve(
   return { address, close };
 }
 
-function served(handlers: Readonly<Record<string, Handler>>): UntypedServiceImplementation {
-  const entries = Object.entries(handlers).map(([name, answerTo]) => {
+function toImplementation(
+  handlers: Readonly<Record<string, Handler>>,
+): UntypedServiceImplementation {
+  const entries = Object.entries(handlers).map(([name, handler]) => {
     const handle: handleUnaryCall<never, object> = ({ request }, done) => {
-      answerTo(request, done);
+      handler(request, done);
     };
     return [name, handle];
   });
   return Object.fromEntries(entries) as UntypedServiceImplementation;
 }
 
-function engine(monitor: Monitor): Record<string, Handler> {
+function createEngineHandlers(monitor: Monitor): Record<string, Handler> {
   let root = "";
   return {
     log: unary((message: LogRequest) => {

@@ -2,18 +2,21 @@ import { textAt, type JsonObject } from "../../util/json";
 import { placeholderPrefix, placeholder } from "../resources/secrets";
 
 /**
- * Answers getPublicKey of the tls provider: manifests contain public keys. For the placeholder of an encrypted private key
- * it returns another placeholder.
+ * Implements the TLS provider's `getPublicKey`, because manifests contain public keys. Returns a placeholder if the
+ * private key is one.
  */
 export async function publicKeyAnswer(inputs: JsonObject): Promise<JsonObject> {
   const key = textAt(inputs, "privateKeyOpenssh") ?? textAt(inputs, "privateKeyPem") ?? "";
-  const stoodFor = key.split("\n").find((line) => line.startsWith(placeholderPrefix));
-  if (stoodFor !== undefined) {
+  const keyPlaceholder = key.split("\n").find((line) => line.startsWith(placeholderPrefix));
+  if (keyPlaceholder !== undefined) {
     return {
-      publicKeyOpenssh: placeholder("public-key-of", stoodFor.slice(placeholderPrefix.length)),
+      publicKeyOpenssh: placeholder(
+        "public-key-of",
+        keyPlaceholder.slice(placeholderPrefix.length),
+      ),
     };
   }
-  // Loading the library takes a tenth of the start, and only a user's own keys need it.
+  // Imported lazily: sshpk takes a tenth of the start-up time, and only user-supplied keys need it.
   const { default: sshpk } = await import("sshpk");
   const parsed = sshpk.parsePrivateKey(key, "auto").toPublic();
   parsed.comment = "";

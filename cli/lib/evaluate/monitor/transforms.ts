@@ -14,7 +14,7 @@ import type { Monitor } from "./mockMonitor";
 import { answerTo } from "./promisify";
 import { optionsOf, transformable } from "./registration";
 
-/** Runs the transforms of a program, which are functions in the program's own process. */
+/** Runs a program's resource transforms, which are callbacks in the program's process. */
 export class Transforms {
   private readonly clients = new Map<string, CallbacksClient>();
   private readonly ofStack: Callback[] = [];
@@ -22,23 +22,25 @@ export class Transforms {
 
   constructor(private readonly monitor: Monitor) {}
 
-  /** Adds one for every resource of the stack. */
+  /** Adds a stack transform, which applies to every resource. */
   add(callback: Callback): void {
     this.ofStack.push(callback);
   }
 
-  /** A registration after the transforms of the resource, of its parents and of the stack, in the engine's order. */
+  /** Applies the transforms of the resource, its ancestors and the stack, in the engine's order. */
   async applied(message: RegisterResourceRequest): Promise<TransformRequest> {
     const { registrations } = this.monitor;
     const request = this.inheriting(transformable(message));
     const [type, name, parent] = [message.getType(), message.getName(), message.getParent()];
     const urn = this.monitor.urn({ type, name, parent });
-    const own = message.getTransformsList();
-    // Resources that a plugin registers get the transforms that the program gave to the component.
-    if (own.length > 0) this.byUrn.set(urn, own);
+    const transforms = message.getTransformsList();
+    // Resources that a plugin registers inherit the transforms that the program passed to the component.
+    if (transforms.length > 0) this.byUrn.set(urn, transforms);
     const owners = [urn];
-    let above = registrations.get(parent);
-    for (; above !== undefined; above = registrations.get(above.parent)) owners.push(above.urn);
+    let ancestor = registrations.get(parent);
+    for (; ancestor !== undefined; ancestor = registrations.get(ancestor.parent)) {
+      owners.push(ancestor.urn);
+    }
     const callbacks = owners.flatMap((owner) => this.byUrn.get(owner) ?? []);
     for (const callback of [...callbacks, ...this.ofStack]) {
       await this.monitor.blamed(this.run(callback, request));
@@ -68,17 +70,17 @@ export class Transforms {
       .setToken(callback.getToken())
       .setRequest(request.serializeBinary());
     const client = this.client(callback.getTarget());
-    const found = await answerTo<CallbackInvokeResponse>((done) => client.invoke(message, done));
-    const answer = TransformResponse.deserializeBinary(found.getResponse_asU8());
-    if (answer.hasProperties()) request.setProperties(answer.getProperties());
-    if (answer.hasOptions()) request.setOptions(answer.getOptions());
+    const reply = await answerTo<CallbackInvokeResponse>((done) => client.invoke(message, done));
+    const response = TransformResponse.deserializeBinary(reply.getResponse_asU8());
+    if (response.hasProperties()) request.setProperties(response.getProperties());
+    if (response.hasOptions()) request.setOptions(response.getOptions());
   }
 
   private client(target: string): CallbacksClient {
     const client = this.clients.get(target);
     if (client !== undefined) return client;
-    const made = new CallbacksClient(target, credentials.createInsecure());
-    this.clients.set(target, made);
-    return made;
+    const created = new CallbacksClient(target, credentials.createInsecure());
+    this.clients.set(target, created);
+    return created;
   }
 }

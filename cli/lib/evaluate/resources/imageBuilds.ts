@@ -4,10 +4,10 @@ import { asObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from 
 import type { Registration } from "./resource";
 import { covered, placeholderPrefix, revealed } from "./secrets";
 
-/** Stands for the value of a secret build argument in `ImageBuild.args`. */
+/** Replaces the value of a secret build argument in `ImageBuild.args`. */
 export const maskedArgument = "[secret]";
 
-/** Key of the known values of secret build arguments. A symbol, so that no JSON output has them. */
+/** Key for the plaintext values of secret build arguments. A symbol, so that JSON output omits them. */
 export const secretArguments = Symbol("secretArguments");
 
 /** One image that a deployment would build. */
@@ -25,26 +25,26 @@ export interface ImageBuild {
 }
 
 const buildReaders: Readonly<Record<string, (inputs: JsonObject) => ImageBuild>> = {
-  "docker:index/image:Image": classicBuild,
-  "docker-build:index:Image": buildkitBuild,
+  "docker:index/image:Image": parseDockerBuild,
+  "docker-build:index:Image": parseBuildKitBuild,
 };
 
-/** The image builds among the resources, in the order of their names. Contexts are relative to `folder`. */
+/** Lists the image builds among the resources, sorted by name. Build contexts are relative to `projectDir`. */
 export function imageBuilds(
   registrations: Iterable<Registration>,
-  program: string,
-  folder: string,
+  programDir: string,
+  projectDir: string,
 ): ImageBuild[] {
   const builds: ImageBuild[] = [];
-  const fromFolder = (context: string): string => {
-    // Else it's a URL.
-    const place = path.resolve(program, context);
-    return existsSync(place) ? path.relative(folder, place) || "." : context;
+  const toRelative = (context: string): string => {
+    // A context that doesn't exist on disk is a URL.
+    const resolved = path.resolve(programDir, context);
+    return existsSync(resolved) ? path.relative(projectDir, resolved) || "." : context;
   };
   for (const registration of registrations) {
     const readBuild = buildReaders[registration.type];
     if (readBuild === undefined) continue;
-    // Credentials are left out by name as well: not every program marks them.
+    // Registry credentials are never read, since not every program marks them as secret.
     const build = readBuild(asObject(covered(registration.inputs, maskedArgument)));
     const secrets = Object.entries(readBuild(asObject(revealed(registration.inputs))).args).filter(
       ([key, value]) => build.args[key] === maskedArgument && !value.includes(placeholderPrefix),
@@ -54,23 +54,23 @@ export function imageBuilds(
     );
   }
   builds.sort((a, b) => (a.name < b.name ? -1 : 1));
-  return builds.map((build) => ({ ...build, context: fromFolder(build.context) }));
+  return builds.map((build) => ({ ...build, context: toRelative(build.context) }));
 }
 
-function classicBuild(inputs: JsonObject): ImageBuild {
+function parseDockerBuild(inputs: JsonObject): ImageBuild {
   return {
     name: textAt(inputs, "imageName") ?? "",
     context: textAt(inputs, "build", "context") ?? ".",
     dockerfile: textAt(inputs, "build", "dockerfile"),
     platform: textAt(inputs, "build", "platform"),
     network: textAt(inputs, "build", "network"),
-    args: argumentsOf(objectAt(inputs, "build", "args")),
+    args: parseBuildArgs(objectAt(inputs, "build", "args")),
     registry: textAt(inputs, "registry", "server"),
     push: inputs["skipPush"] !== true,
   };
 }
 
-function buildkitBuild(inputs: JsonObject): ImageBuild {
+function parseBuildKitBuild(inputs: JsonObject): ImageBuild {
   const [registry] = objectsAt(inputs, "registries");
   return {
     name: textsAt(inputs, "tags")[0] ?? "",
@@ -78,13 +78,13 @@ function buildkitBuild(inputs: JsonObject): ImageBuild {
     dockerfile: textAt(inputs, "dockerfile", "location"),
     platform: textsAt(inputs, "platforms").join(", ") || undefined,
     network: textAt(inputs, "network"),
-    args: argumentsOf(objectAt(inputs, "buildArgs")),
+    args: parseBuildArgs(objectAt(inputs, "buildArgs")),
     registry: textAt(registry, "address"),
     push: inputs["push"] === true,
   };
 }
 
-function argumentsOf(values: JsonObject): Record<string, string> {
+function parseBuildArgs(values: JsonObject): Record<string, string> {
   const entries = Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
   return Object.fromEntries(
     entries.map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),

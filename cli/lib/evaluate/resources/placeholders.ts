@@ -13,16 +13,16 @@ import {
   wrapAsKey,
 } from "./secrets";
 
-/** A text that stands for a value that only a deployment creates, and its meaning. */
+/** A string that replaces a value known only after deployment, with a description of that value. */
 export interface Placeholder {
   readonly text: string;
   readonly meaning: string;
 }
 
-/** The end of a placeholder by which a value is compared with that of another rehearsal. */
+/** Matches the identity hash at the end of a placeholder, by which two evaluations are compared. */
 export const identityEnd = /-of-[0-9a-f]{8}(?![0-9a-f])/g;
 
-/** The answer to the registration of a resource. */
+/** The mock response to a resource registration. */
 export interface Answer {
   readonly id: string;
   readonly state: JsonObject;
@@ -33,7 +33,7 @@ const keyPair = ["Openssh", "Pem"].flatMap((form) => [`privateKey${form}`, `publ
 const certificate = ["certPem", "validityStartTime", "validityEndTime"];
 const fingerprints = ["publicKeyFingerprintMd5", "publicKeyFingerprintSha256"];
 
-/** Outputs that providers compute, by type. Those of other types are unknown to the program, as in any preview. */
+/** Provider-computed outputs that get placeholders, by resource type. Other outputs stay unknown, as in any preview. */
 export const outputsByType: Readonly<Record<string, readonly string[]>> = {
   "random:index/randomBytes:RandomBytes": ["base64", "hex"],
   "random:index/randomId:RandomId": ["b64Std", "b64Url", "dec", "hex"],
@@ -49,97 +49,102 @@ export const outputsByType: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Answers for a resource: its inputs, and a placeholder for each output that is known to come from its provider. With an
- * `identity`, what is generated differs where the resource is another one.
+ * Builds the response for a resource: its inputs, plus a placeholder for each known provider-computed output. With
+ * `identity`, generated values change whenever the resource would be replaced.
  */
 export function answerFor(
   request: Request,
   manifest: Manifest | undefined,
   identity?: string,
 ): Answer {
-  const answer =
+  const response =
     manifest === undefined
-      ? providerAnswer(request, identity)
-      : kubernetesAnswer(request, manifest, identity);
-  const state = { ...answer.state };
+      ? buildProviderResponse(request, identity)
+      : buildKubernetesResponse(request, manifest, identity);
+  const state = { ...response.state };
   for (const key of request.secretOutputs) {
     const value = state[key];
     if (value !== undefined && !isSecret(value)) state[key] = marked(value);
   }
-  return { ...answer, state };
+  return { ...response, state };
 }
 
-function kubernetesAnswer(request: Request, manifest: Manifest, identity?: string): Answer {
+function buildKubernetesResponse(request: Request, manifest: Manifest, identity?: string): Answer {
   const name = nameOf(manifest.content) ?? request.name;
   const namespace = namespaceOf(manifest.content) ?? "default";
   const given = request.inputs["metadata"] ?? null;
-  // The UID of other objects stays unknown: by the UID of a Service, the front-end sees whether its namespace exists.
+  // Other objects keep an unknown UID: the component uses a Service's UID to detect whether its namespace exists.
   const hasPods = identity !== undefined && "template" in objectAt(manifest.content, "spec");
   const uid: JsonObject = hasPods ? { uid: identity } : {};
   const metadata = isSecret(given) ? given : { ...asObject(given), name, namespace, ...uid };
-  const placeholders = addresses(manifest.content, name);
+  const placeholders = buildAddressPlaceholders(manifest.content, name);
   const status = placeholders.map(({ text }) => ({ hostname: text }));
   return {
     id: `${namespace}/${name}`,
     state: {
       ...request.inputs,
       metadata,
-      ...(publishes(manifest.content) ? { status: { loadBalancer: { ingress: status } } } : {}),
+      ...(hasLoadBalancerStatus(manifest.content)
+        ? { status: { loadBalancer: { ingress: status } } }
+        : {}),
     },
     placeholders,
   };
 }
 
-function publishes(object: JsonObject): boolean {
+function hasLoadBalancerStatus(object: JsonObject): boolean {
   return ["Service", "Ingress"].includes(kindOf(object));
 }
 
 // The reserved domain `invalid` never resolves, so a forgotten placeholder fails at once.
-const balancerDomain = ".load-balancer.invalid";
-// Only at the beginning of a word: tried at each letter of a long one, it would take the square of its length.
-const balancerAddress = /(?<![a-z0-9.-])[a-z0-9.-]+\.load-balancer\.invalid/;
+const loadBalancerDomain = ".load-balancer.invalid";
+// The lookbehind anchors the match at the start of a word, which avoids quadratic time on long words.
+const loadBalancerHost = /(?<![a-z0-9.-])[a-z0-9.-]+\.load-balancer\.invalid/;
 
-/** Placeholders in a text: of values, and of addresses. */
+/** Finds all value and load balancer placeholders in a string. */
 export function placeholdersIn(text: string): string[] {
-  const both = new RegExp(`${placeholderText.source}|${balancerAddress.source}`, "g");
+  const both = new RegExp(`${placeholderText.source}|${loadBalancerHost.source}`, "g");
   return text.match(both) ?? [];
 }
 
-/** True if a value contains something that only a deployment creates. */
+/** Returns true if a value contains a placeholder. */
 export function isMade(value: unknown): boolean {
   const text = JSON.stringify(value ?? null);
-  return text.includes(placeholderPrefix) || text.includes(balancerDomain);
+  return text.includes(placeholderPrefix) || text.includes(loadBalancerDomain);
 }
 
-/** A text with the balancer's real address in the place of the placeholder; undefined where it's needed and unknown. */
+/**
+ * Substitutes the real load balancer address for its placeholder. Returns undefined if the address is needed but
+ * unknown.
+ */
 export function withBalancer(text: string, address: string | undefined): string | undefined {
-  if (!balancerAddress.test(text)) return text;
-  return address && text.replace(balancerAddress, isIPv6(address) ? `[${address}]` : address);
+  if (!loadBalancerHost.test(text)) return text;
+  return address && text.replace(loadBalancerHost, isIPv6(address) ? `[${address}]` : address);
 }
 
-function addresses(object: JsonObject, name: string): Placeholder[] {
+function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder[] {
   const kind = kindOf(object);
-  const isBalanced = kind === "Service" && objectAt(object, "spec")["type"] === "LoadBalancer";
-  if (!isBalanced && kind !== "Ingress") return [];
-  const owner = sharedBy(object) ?? name;
-  const text = owner + balancerDomain;
+  const isLoadBalancer = kind === "Service" && objectAt(object, "spec")["type"] === "LoadBalancer";
+  if (!isLoadBalancer && kind !== "Ingress") return [];
+  const owner = findFrontEndName(object) ?? name;
+  const text = owner + loadBalancerDomain;
   return [{ text, meaning: `address that the cluster gives to ${kind} ${owner}` }];
 }
 
-// A front-end may have two Services, which must get one address.
-function sharedBy(object: JsonObject): string | undefined {
+// A front-end may have two Services, which must share one address.
+function findFrontEndName(object: JsonObject): string | undefined {
   const labels = objectAt(object, "metadata", "labels");
   return labels["app.kubernetes.io/managed-by"] === packageName
     ? textAt(labels, "app.kubernetes.io/instance")
     : undefined;
 }
 
-function providerAnswer(request: Request, identity?: string): Answer {
-  const known = imageState(request);
+function buildProviderResponse(request: Request, identity?: string): Answer {
+  const known = buildImageOutputs(request);
   const missing = (outputsByType[request.type] ?? []).filter(
     (key) => !(key in request.inputs) && !(key in known),
   );
-  const made = missing.map((key) => ({
+  const generated = missing.map((key) => ({
     key,
     text: placeholder(request.name, key, ...(identity ? ["of", identity] : [])),
     meaning: `${key} of ${className(request.type)} ${request.name}`,
@@ -149,9 +154,11 @@ function providerAnswer(request: Request, identity?: string): Answer {
     state: {
       ...request.inputs,
       ...known,
-      ...Object.fromEntries(made.map(({ key, text }) => [key, formatOutput(request, key, text)])),
+      ...Object.fromEntries(
+        generated.map(({ key, text }) => [key, formatOutput(request, key, text)]),
+      ),
     },
-    placeholders: made,
+    placeholders: generated,
   };
 }
 
@@ -160,25 +167,25 @@ function formatOutput({ parent }: Request, key: string, text: string): string {
   return key.startsWith("privateKey") && !parent.includes(componentType) ? wrapAsKey(text) : text;
 }
 
-/** True if the outputs of a type have placeholders. Outputs of other types are unknown. */
+/** Returns true if the outputs of a resource type get placeholders. Outputs of other types are unknown. */
 export function isAnswered({ type }: Pick<Request, "type">): boolean {
   return type in outputsByType || /^docker(-build)?:/.test(type);
 }
 
-// The digest of an image exists only after the build, so manifests have its tag instead.
-function imageState({ type, inputs }: Request): JsonObject {
+// An image's digest exists only after the build, so manifests use its tag instead.
+function buildImageOutputs({ type, inputs }: Request): JsonObject {
   switch (type) {
     case "docker:index/image:Image":
-      return named(inputs["imageName"], ["repoDigest", "baseImageName"]);
+      return fillKeys(inputs["imageName"], ["repoDigest", "baseImageName"]);
     case "docker:index/remoteImage:RemoteImage":
-      return named(inputs["name"], ["repoDigest"]);
+      return fillKeys(inputs["name"], ["repoDigest"]);
     case "docker-build:index:Image":
-      return named(listAt(inputs, "tags")[0], ["ref"]);
+      return fillKeys(listAt(inputs, "tags")[0], ["ref"]);
     default:
       return {};
   }
 }
 
-function named(name: Json | undefined, keys: readonly string[]): JsonObject {
+function fillKeys(name: Json | undefined, keys: readonly string[]): JsonObject {
   return name === undefined ? {} : Object.fromEntries(keys.map((key) => [key, name]));
 }

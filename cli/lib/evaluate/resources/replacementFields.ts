@@ -33,37 +33,42 @@ const replacingFields: Readonly<Record<string, readonly string[]>> = {
   StorageClass: ["parameters", "provisioner"],
 };
 
-/** Fields of an object whose change replaces it. `changesInPlace` if its provider changes its content in place. */
+/**
+ * Lists the fields whose change replaces an object. `changesInPlace` exempts the data of mutable ConfigMaps and
+ * Secrets.
+ */
 export function fixedFields(inputs: JsonObject, changesInPlace = false): string[] {
-  const own = replacingFields[textAt(inputs, "kind") ?? ""] ?? [];
-  const fixed = changesInPlace ? own.filter((field) => !contentFields.includes(field)) : own;
-  return ["metadata.name", "metadata.namespace", ...fixed];
+  const ofKind = replacingFields[textAt(inputs, "kind") ?? ""] ?? [];
+  const immutable = changesInPlace
+    ? ofKind.filter((field) => !contentFields.includes(field))
+    : ofKind;
+  return ["metadata.name", "metadata.namespace", ...immutable];
 }
 
-/** True if a resource's values are made from its inputs, so that other inputs make other values. */
+/** Returns true if any input change regenerates the resource's values. */
 export function isMadeWhole(type: string): boolean {
   return /^(random:index\/|tls:index\/privateKey:)/.test(type);
 }
 
 /**
- * A digest of everything whose change replaces a resource. As a part of generated values, it makes two rehearsals
- * differ exactly where an update would. The key keeps secrets from being guessed by it.
+ * Returns an HMAC of all inputs whose change replaces a resource. Embedded in generated values, it makes two
+ * evaluations differ exactly where an update would. The key prevents guessing secrets from the hash.
  */
 export function identityOf(
   { type, inputs, changesInPlace, lifecycle }: Registration,
   key: string,
 ): string {
   const { ignored = [] } = lifecycle ?? {};
-  const open = asObject(revealed(inputs));
-  const fields = fixedFields(open, changesInPlace);
+  const plain = asObject(revealed(inputs));
+  const fields = fixedFields(plain, changesInPlace);
   const parts = type.startsWith("kubernetes:")
-    ? fields.map((field) => [field, valueAt(open, ...field.split(".")) ?? null] as const)
+    ? fields.map((field) => [field, valueAt(plain, ...field.split(".")) ?? null] as const)
     : isMadeWhole(type)
-      ? Object.entries(open)
+      ? Object.entries(plain)
       : [];
-  const counting = parts.filter(
+  const relevant = parts.filter(
     ([field]) => !ignored.some((path) => `${field}.`.startsWith(`${path}.`)),
   );
-  const text = JSON.stringify(ordered(Object.fromEntries(counting)));
+  const text = JSON.stringify(ordered(Object.fromEntries(relevant)));
   return createHmac("sha256", key).update(text).digest("hex").slice(0, 8);
 }

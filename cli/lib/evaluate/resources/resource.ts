@@ -1,13 +1,13 @@
 import type { Json, JsonObject } from "../../util/json";
 
-/** A former identity of a resource: its URN, or the parts that were different. */
+/** A previous identity of a resource: its URN, or the parts of the URN that differed. */
 export type Alias =
   | { readonly urn: string }
   | {
-      /** Empty if it is the same as now; so is the type. */
+      /** Empty if unchanged, as is `type`. */
       readonly name: string;
       readonly type: string;
-      /** URN of the former parent, empty if there was none. Default: the present parent. */
+      /** URN of the previous parent, or empty if there was none. Default: the current parent. */
       readonly parent?: string;
     };
 
@@ -15,44 +15,43 @@ export type Alias =
 export interface Lifecycle {
   /** `ignoreChanges`: paths of inputs whose changes are ignored. */
   readonly ignored?: readonly string[];
-  /** `replaceOnChanges`: paths of inputs whose changes replace it. */
+  /** `replaceOnChanges`: paths of inputs whose changes replace the resource. */
   readonly replacing?: readonly string[];
-  /** `replacementTrigger`: a changed value replaces it. */
+  /** `replacementTrigger`: a value whose change replaces the resource. */
   readonly trigger?: Json;
-  /** `replaceWith`: URNs of resources with which it is replaced. */
+  /** `replaceWith`: URNs of resources whose replacement also replaces this resource. */
   readonly replacedWith?: readonly string[];
-  /** `deletedWith`: URN of the resource whose deletion deletes it; empty without one. */
+  /** `deletedWith`: URN of the resource whose deletion also deletes this resource, or empty. */
   readonly deletedWith?: string;
-  /** `deleteBeforeReplace`. Default: its provider decides. */
+  /** `deleteBeforeReplace`. Default: the provider decides. */
   readonly deletedFirst?: boolean;
-  /** `protect`: an update that would delete it fails. */
+  /** `protect`: an update that would delete the resource fails. */
   readonly isProtected?: boolean;
-  /** `retainOnDelete`: it stays in the cluster when it leaves the stack. */
+  /** `retainOnDelete`: the object stays in the cluster when the resource is removed from the stack. */
   readonly isRetained?: boolean;
 }
 
-/** A resource on its way to the monitor. */
+/** A request to register a resource with the monitor. */
 export interface Request {
   readonly type: string;
   readonly name: string;
   readonly parent: string;
   readonly provider: string;
   readonly custom: boolean;
-  /** Inputs with the marks of secrets where the program put them. */
+  /** The inputs, with secrets wrapped in Pulumi's secret signature. */
   readonly inputs: JsonObject;
-  /** URNs of the resources that an input depends on, by the input's name. */
+  /** URNs of the resources that each input depends on. */
   readonly sources: Readonly<Record<string, readonly string[]>>;
-  /** Outputs that the program wants to be secret. */
+  /** The `additionalSecretOutputs` option. */
   readonly secretOutputs: readonly string[];
   readonly lifecycle?: Lifecycle;
-  /** Its former identities. */
   readonly aliases: readonly Alias[];
 }
 
 /** A lookup of an existing resource. */
 export type Lookup = Pick<Request, "type" | "name" | "parent" | "inputs">;
 
-/** A resource after its deployment. */
+/** The monitor's response to a registration or a read. */
 export interface Deployed {
   readonly urn: string;
   readonly id: string | undefined;
@@ -62,37 +61,37 @@ export interface Deployed {
 /** A resource that the program declared. */
 export interface Registration extends Request {
   readonly urn: string;
-  /** The program reads it and doesn't manage it. */
+  /** True if the program only reads the resource (`get`). */
   readonly existing: boolean;
-  /** Its provider changes its content in place instead of replacing it. */
+  /** True if the provider updates the object's data in place instead of replacing the object. */
   readonly changesInPlace?: boolean;
   /** The outputs that the program receives. */
   readonly state: JsonObject;
-  /** What a component has registered as its outputs. */
+  /** The outputs that a component has registered. */
   readonly outputs?: JsonObject;
 }
 
-/** The last part of a type's token: the class. */
+/** Returns the class name, which is the last part of a type token. */
 export function className(type: string): string {
   return type.slice(type.lastIndexOf(":") + 1);
 }
 
-/** URN of a resource's provider; empty for the default provider. */
+/** Returns the URN of a resource's provider, or "" for the default provider. */
 export function providerUrn({ provider }: Pick<Request, "provider">): string {
   return provider.slice(0, provider.lastIndexOf("::"));
 }
 
-/** Former URNs of a resource, in the order of lookup. The parent's aliases aren't considered. */
+/** Resolves a resource's aliases to URNs, in lookup order. The parent's aliases aren't considered. */
 export function formerUrns(resource: Registration, stack: string, project: string): string[] {
   return resource.aliases.map((alias) => {
     if ("urn" in alias) return alias.urn;
     const { name, type, parent = resource.parent } = alias;
-    const former = { name: name || resource.name, type: type || resource.type, parent };
-    return urnOf(former, stack, project);
+    const previous = { name: name || resource.name, type: type || resource.type, parent };
+    return urnOf(previous, stack, project);
   });
 }
 
-/** A resource's URN, as the engine makes one. */
+/** Builds a resource's URN as the engine does. */
 export function urnOf(
   { type, name, parent }: Pick<Request, "type" | "name" | "parent">,
   stack: string,

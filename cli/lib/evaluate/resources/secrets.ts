@@ -9,17 +9,17 @@ import {
 } from "../../util/json";
 import { signatureKey, signatures } from "./signatures";
 
-/** Prefix of every placeholder for a secret; the image's `prepare` role refuses such values. */
+/** Prefix of every placeholder. The image's `prepare` command rejects secrets that start with it. */
 export const placeholderPrefix = "placeholder-for-";
 
-/** Finds them in a text. */
+/** Matches placeholders in a string. */
 export const placeholderText = /placeholder-for-[A-Za-z0-9_.-]+/g;
 
 export function placeholder(...parts: readonly string[]): string {
   return placeholderPrefix + parts.join("-").replace(/[^A-Za-z0-9._-]+/g, "-");
 }
 
-/** The placeholder for an encrypted setting. That for a private key looks like one, since programs check the format. */
+/** Returns the placeholder for an encrypted setting. Private keys get PEM armor, since programs validate the format. */
 export function settingPlaceholder(name: string): string {
   const text = placeholder(name);
   return /(private|ssh|host)[-_]?key$/i.test(name) ? wrapAsKey(text) : text;
@@ -30,7 +30,7 @@ export function wrapAsKey(text: string): string {
   return `-----BEGIN PRIVATE KEY-----\n${text}\n-----END PRIVATE KEY-----`;
 }
 
-/** Marks a value as secret, as the engine does in its answers. */
+/** Wraps a value in Pulumi's secret signature, as the engine does in its responses. */
 export function marked(value: Json): JsonObject {
   return { [signatureKey]: signatures.secret, value };
 }
@@ -39,28 +39,28 @@ export function isSecret(value: Json): boolean {
   return isObject(value) && value[signatureKey] === signatures.secret;
 }
 
-function secretOf(value: Json): Json | undefined {
+function unwrapSecret(value: Json): Json | undefined {
   return isSecret(value) ? (valueAt(value, "value") ?? null) : undefined;
 }
 
-/** The value without its marks, secrets in the clear. */
+/** Unwraps all secrets in a value to plaintext. */
 export function revealed(value: Json): Json {
   return replaced(value, (secret) => revealed(secret));
 }
 
-/** The value with `cover` in the place of each secret. */
-export function covered(value: Json, cover: string): Json {
-  return replaced(value, () => cover);
+/** Replaces each secret in a value with `mask`. */
+export function covered(value: Json, mask: string): Json {
+  return replaced(value, () => mask);
 }
 
-/** The value with a placeholder in the place of each secret scalar: keys and lists stay what they are. */
+/** Replaces each secret scalar with a placeholder, and preserves the structure of maps and lists. */
 export function concealed(value: Json, subject: string): Json {
   return replaced(value, (secret, path) =>
     mapScalars(secret, path, (inner) => placeholder(subject, ...inner.slice(-1))),
   );
 }
 
-/** Paths of secret lists and maps: an object with placeholders for them can't be applied. */
+/** Returns the paths of secrets that aren't strings. An object with placeholders at such paths can't be applied. */
 export function wholeSecrets(value: Json): string[] {
   const paths: string[] = [];
   replaced(value, (secret, path) => {
@@ -72,8 +72,8 @@ export function wholeSecrets(value: Json): string[] {
 }
 
 /**
- * The secret strings in a value. One secret member makes a whole map secret, so this omits what is public by nature and would
- * garble messages if it were masked: booleans, the user name next to a password, and placeholders.
+ * Collects the secret strings in a value. One secret member makes a whole map secret, so this omits what is public by
+ * nature and would garble messages if it were masked: booleans, the user name next to a password, and placeholders.
  */
 export function secretTexts(value: Json): string[] {
   const found: string[] = [];
@@ -86,7 +86,7 @@ export function secretTexts(value: Json): string[] {
   return found.filter((text) => !text.startsWith(placeholderPrefix));
 }
 
-/** Secret texts of a configuration, including each text in secret lists and maps. */
+/** Collects the secret strings of a stack configuration, including those nested in secret lists and maps. */
 export function secretSettings(
   values: Readonly<Record<string, string>>,
   secretKeys: readonly string[],
@@ -99,34 +99,34 @@ export function secretSettings(
   return secret.flatMap((text) => secretTexts([marked(text), marked(inner(text))]));
 }
 
-/** The value with each scalar changed, except null. */
+/** Maps every scalar except null, unwrapping secrets on the way. */
 export function mapScalars(
   value: Json,
   path: readonly string[],
   change: (path: readonly string[], scalar: boolean | number | string) => Json,
 ): Json {
-  const changed = (part: Json, inner: readonly string[]): Json | undefined => {
-    const secret = secretOf(part);
+  const visit = (part: Json, inner: readonly string[]): Json | undefined => {
+    const secret = unwrapSecret(part);
     if (secret !== undefined) return mapScalars(secret, inner, change);
     return typeof part === "object" ? undefined : change(inner, part);
   };
-  return replaceIn(value, changed, path);
+  return replaceIn(value, visit, path);
 }
 
-/** The value with something else in the place of each secret. */
+/** Replaces each secret in a value with the result of `replace`. */
 export function replaced(
   value: Json,
   replace: (secret: Json, path: readonly string[]) => Json,
 ): Json {
-  // Most values have none, and copying them would take more time than everything else.
+  // Most values have no secrets, and copying them would dominate the run time.
   if (!holds(value, isSecret)) return value;
   return replaceIn(value, (part, path) => {
-    const secret = secretOf(part);
+    const secret = unwrapSecret(part);
     return secret === undefined ? undefined : replace(secret, path);
   });
 }
 
-/** A message with the known secrets masked, also single lines of them. */
+/** Masks the known secrets in a message, including single lines of multi-line secrets. */
 export function redacted(text: string, secrets: Iterable<string>): string {
   const patterns = [...secrets]
     .flatMap((secret) => [secret, ...secret.split("\n")])

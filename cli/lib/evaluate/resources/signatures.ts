@@ -8,13 +8,13 @@ import {
   valueAt,
 } from "../../util/json";
 
-/** The mark of the SDK and the engine for a value that only an update knows. */
+/** Pulumi's wire sentinel for a value that is unknown until the update. */
 export const unknownValue = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-/** The SDK marks an object that isn't a map by this key. */
+/** Key under which Pulumi's wire format tags special objects, such as secrets and assets. */
 export const signatureKey = "4dabf18193072939515e22adb298388d";
 
-/** Kinds of such objects, by the key's value. */
+/** Values of `signatureKey`, by kind of object. */
 export const signatures = {
   secret: "1b47061264138c4ac30d75fd1eb44270",
   outputValue: "d0e6a833031e9bbcd3f4e8bde6ca49a4",
@@ -24,20 +24,20 @@ export const signatures = {
 } as const;
 
 /**
- * The inputs with each output value as what it holds: a value, a secret or an unknown. Components of other packages,
- * and functions, get their inputs as output values.
+ * Unwraps each serialized output value to a plain value, a secret or the unknown sentinel. Remote components and
+ * functions receive their inputs as output values.
  */
 export function withoutOutputValues(inputs: JsonObject): JsonObject {
-  return asObject(resolved(inputs));
+  return asObject(unwrap(inputs));
 }
 
-function resolved(value: Json): Json {
+function unwrap(value: Json): Json {
   return replaceIn(value, (part) => {
-    // Most inputs have none: copying them would take more time than everything else.
+    // Most inputs have no output values, and copying them would dominate the run time.
     if (!holds(part, isOutputValue)) return part;
     if (!isObject(part) || !isOutputValue(part)) return undefined;
-    const held = "value" in part ? resolved(part["value"] ?? null) : unknownValue;
-    return part["secret"] === true ? { [signatureKey]: signatures.secret, value: held } : held;
+    const inner = "value" in part ? unwrap(part["value"] ?? null) : unknownValue;
+    return part["secret"] === true ? { [signatureKey]: signatures.secret, value: inner } : inner;
   });
 }
 

@@ -1,22 +1,29 @@
 import { withoutGit } from "../../util/git";
 
-// Rights of the job of GitHub or GitLab that runs this, and the files by which a program changes the job's later steps.
-const ofJobs =
+// Credentials of the surrounding GitHub or GitLab job, and the files through which a program could alter the job's
+// later steps.
+const ciJobVariables =
   /^(ACTIONS_.+|(GITHUB|GH|GITLAB)_(.+_)?(TOKEN|PAT)|GITHUB_(ENV|PATH|OUTPUT|STATE|STEP_SUMMARY)|CI_(.+_)?(TOKEN|JWT|PASSWORD)(_.+)?|CI_REPOSITORY_URL)$/i;
 
-const others =
+const credentialVariables =
   /(TOKEN|SECRET|PASSWORD|PASSPHRASE|CREDENTIALS?|ACCESS_KEY(_ID)?|API_?KEY|_AUTH)(_FILE|_URI)?$|^(DOCKER_AUTH_CONFIG|SSH_AUTH_SOCK)$/i;
 
-/** Takes the place of a credential. A program that only passes it on declares the same as with the real one. */
+/**
+ * Replaces a credential. A program that only passes the value on declares the same resources as with the real
+ * credential.
+ */
 const placeholder = "not-shown-to-this-program";
 
 /**
- * The environment in which a program runs. None needs the rights of the job that rehearses it. One that is compared with
- * another may be a stranger's, and gets no other credentials either. A program that asks git is told of its own checkout.
+ * Returns the environment for an evaluated program, without CI job credentials or Git variables that point to another
+ * checkout. A program under comparison may be untrusted, so its other credentials are masked as well.
  */
 export function programEnvironment(env: NodeJS.ProcessEnv, isCompared = false): NodeJS.ProcessEnv {
-  const left = Object.entries(withoutGit(env)).filter(([name]) => !ofJobs.test(name));
+  const remaining = Object.entries(withoutGit(env)).filter(([name]) => !ciJobVariables.test(name));
   return Object.fromEntries(
-    left.map(([name, value]) => [name, isCompared && others.test(name) ? placeholder : value]),
+    remaining.map(([name, value]) => [
+      name,
+      isCompared && credentialVariables.test(name) ? placeholder : value,
+    ]),
   );
 }

@@ -2,20 +2,23 @@ import type * as pulumi from "@pulumi/pulumi";
 import { Plugin } from "../monitor/componentPlugin";
 import { answersOf } from "../monitor/handlers";
 import type { Monitor } from "../monitor/mockMonitor";
+import { checkMockApi } from "../monitor/sdk";
 import { Transforms } from "../monitor/transforms";
 
-/** Runs a program in this process, with the monitor in the place of the engine's. */
+/** Runs a program in this process, with the mock monitor in place of the engine's. */
 export async function runInProcess(
   program: () => unknown,
   sdk: typeof pulumi,
   monitor: Monitor,
 ): Promise<void> {
+  checkMockApi(sdk.runtime);
   const { project, stack } = monitor.site;
-  sdk.runtime.setMockOptions(clientOf(monitor), project.name, stack, true, "organization");
-  const noting = (texts: string[]) => (text: string) => Promise.resolve(void texts.push(text));
+  sdk.runtime.setMockOptions(createClient(monitor), project.name, stack, true, "organization");
+  const appendTo = (messages: string[]) => (text: string) =>
+    Promise.resolve(void messages.push(text));
   // Debug and info messages aren't shown.
   const silent = (): Promise<void> => Promise.resolve();
-  const [warn, error] = [noting(monitor.warnings), noting(monitor.errors)];
+  const [warn, error] = [appendTo(monitor.warnings), appendTo(monitor.errors)];
   Object.assign(sdk.log, { debug: silent, info: silent, warn, error });
   await sdk.runtime.runInPulumiStack(async () => {
     const exported = await program();
@@ -23,8 +26,8 @@ export async function runInProcess(
   });
 }
 
-/** The client that the SDK gets instead of a connection to the engine. */
-function clientOf(monitor: Monitor): object {
+/** Creates the monitor client that the SDK uses instead of a gRPC connection. */
+function createClient(monitor: Monitor): object {
   const address = async (): Promise<string> => {
     const { serve } = await import("../monitor/server.js");
     return (await serve(monitor)).address;

@@ -1,4 +1,3 @@
-import "../../util/compileCache";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -7,41 +6,31 @@ import { serialize } from "node:v8";
 import type * as pulumi from "@pulumi/pulumi";
 import { Monitor, type Site } from "../monitor/mockMonitor";
 import { runInProcess } from "./inProcess";
-import { defer } from "./lazyRequire";
 import { findingsStream } from "./runProgram";
 
-// Rehearses a JavaScript program with the monitor in the same process. Pulumi's own runner takes twice the time: it
-// attaches a debugger, loads tracing and connects to the monitor over the network.
+// Entry point of the child process that evaluates a JavaScript program against an in-process monitor. Pulumi's runner takes
+// twice as long: it attaches a debugger, loads tracing and connects to the monitor over gRPC.
 
-// The SDK needs them only to deploy a program's own functions, and they are almost half of its loading time.
-function deferUnused(load: NodeJS.Require): void {
-  const own = createRequire(load.resolve("@pulumi/pulumi/package.json"));
-  defer(own, "@npmcli/arborist", { __esModule: true });
-  defer(own, "typescript");
-}
-
-async function exportsOf(program: string): Promise<unknown> {
+async function importProgram(program: string): Promise<unknown> {
   const loaded = (await import(pathToFileURL(program).href)) as Record<string, unknown>;
   return "default" in loaded ? loaded["default"] : loaded;
 }
 
 async function run(program: string): Promise<void> {
-  const [site] = (await once(process, "message")) as [Site];
-  const monitor = new Monitor(site);
-  // The program may have another copy of the SDK than this package.
-  const load = createRequire(program);
-  deferUnused(load);
-  const sdk = load("@pulumi/pulumi") as typeof pulumi;
+  const [context] = (await once(process, "message")) as [Site];
+  const monitor = new Monitor(context);
+  // The program may use a different copy of the SDK than this package.
+  const sdk = createRequire(program)("@pulumi/pulumi") as typeof pulumi;
   const fail = (error: unknown): void => {
     monitor.errors.push(error instanceof Error ? (error.stack ?? error.message) : String(error));
     process.exit(1);
   };
   process.on("uncaughtException", fail).on("unhandledRejection", fail);
-  // The program may end the process, which then can't send messages any longer.
+  // Write synchronously on exit: the program may call `process.exit`, after which IPC messages are lost.
   process.once("exit", () => {
     writeFileSync(findingsStream, serialize(monitor));
   });
-  await runInProcess(() => exportsOf(program), sdk, monitor);
+  await runInProcess(() => importProgram(program), sdk, monitor);
 }
 
 const [, , program = ""] = process.argv;

@@ -2,18 +2,18 @@ import { spawn } from "node:child_process";
 import { Socket } from "node:net";
 import { basename } from "node:path";
 import { outputOf } from "../../terminal/output";
-import { Failure } from "../../util/errors";
+import { UsageError } from "../../util/errors";
 
 /** A process that serves one of Pulumi's gRPC protocols. */
 export interface Service {
   /** Host and port. */
   readonly address: string;
-  /** Its error output so far. */
+  /** Returns the process's stderr so far. */
   errorOutput(): string;
   stop(): void;
 }
 
-/** Starts a service. It prints its port first; everything after that goes to our error output. */
+/** Starts a plugin process, which prints its port first. All later stdout is forwarded to this process's stderr. */
 export function startService(
   file: string,
   args: readonly string[],
@@ -27,18 +27,21 @@ export function startService(
   };
   process.once("exit", stop);
   let errorOutput = "";
-  child.stderr.on("data", (part: Buffer) => {
-    errorOutput += part.toString();
+  child.stderr.on("data", (chunk: Buffer) => {
+    errorOutput += chunk.toString();
   });
   return new Promise((resolve, reject) => {
     child.once("error", reject).once("close", () => {
       reject(
-        new Failure(`${basename(file)} ended before it printed its port. ${errorOutput}`.trim()),
+        new UsageError(
+          "PluginExited",
+          `${basename(file)} exited before printing its port. ${errorOutput}`.trim(),
+        ),
       );
     });
     child.stdout.once("data", (line: Buffer) => {
       child.stdout.pipe(outputOf(process.stderr), { end: false });
-      // The service doesn't keep this process running; a pending call does.
+      // Only a pending call keeps this process alive, not the plugin itself.
       child.unref();
       for (const pipe of [child.stdout, child.stderr]) if (pipe instanceof Socket) pipe.unref();
       resolve({

@@ -1,4 +1,4 @@
-"""Runs a Pulumi program in Python against the monitor that the environment names."""
+"""Runs a Pulumi program in Python against the mock monitor at PULUMI_MONITOR."""
 
 import asyncio
 import logging
@@ -10,7 +10,7 @@ import pulumi
 
 folder, program = sys.argv[1:3]
 sys.argv = [program]
-# The program can import modules from its own folder, as with `python -m`.
+# The program can import modules from its directory, as with `python -m`.
 sys.path[0] = folder
 
 pulumi.runtime.set_all_config(
@@ -28,7 +28,7 @@ pulumi.runtime.configure(
         dry_run=True,
     )
 )
-# Unfinished tasks of a failed program aren't worth a warning.
+# Suppress warnings about the unfinished tasks of a failed program.
 logging.getLogger("asyncio").setLevel(logging.CRITICAL)
 
 loop = asyncio.new_event_loop()

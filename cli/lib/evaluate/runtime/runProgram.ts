@@ -2,80 +2,75 @@ import { spawn } from "node:child_process";
 import { Readable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
 import { deserialize } from "node:v8";
-import { Failure } from "../../util/errors";
+import { UsageError } from "../../util/errors";
 import { limits } from "../../util/inputLimits";
 import type { Findings, Site } from "../monitor/mockMonitor";
 import type { Command } from "./languages";
 
-/** End of a program. */
+/** The result of running a program. */
 export interface Ending {
   readonly code: number;
-  /** Its error output. */
+  /** The program's stderr. */
   readonly errorOutput: string;
-  /** What it declared; undefined if it crashed, or if the monitor is elsewhere. */
+  /** What the program declared. Undefined if the program crashed, or if the monitor runs in another process. */
   readonly findings?: Findings | undefined;
 }
 
-/** File descriptor to which a program with the monitor in its own process writes its findings at the end. */
+/** File descriptor to which a program with an in-process monitor writes its record on exit. */
 export const findingsStream = 4;
 
-/** Runs a program to its end. Its standard output goes to the file descriptor `output`. */
+/** Runs a program until it exits. Its stdout goes to the file descriptor `output`. */
 export function run(
   { file, args, env, hasMonitor }: Command,
-  site: Site,
+  context: Site,
   output: number,
 ): Promise<Ending> {
-  const begun = performance.now();
+  const startedAt = performance.now();
   const child = spawn(file, [...args], {
-    cwd: site.folder,
+    cwd: context.folder,
     env,
     stdio: ["ignore", output, "pipe", ...(hasMonitor ? ["ipc" as const, "pipe" as const] : [])],
     serialization: "advanced",
-    timeout: limits.program * 60_000,
+    timeout: limits.programMinutes * 60_000,
   });
   const stop = (): void => {
     child.kill();
   };
   process.once("exit", stop);
   let errorOutput = "";
-  child.stderr?.on("data", (part: Buffer) => {
-    if (errorOutput.length < limits.errorOutput) errorOutput += part.toString();
+  child.stderr?.on("data", (chunk: Buffer) => {
+    if (errorOutput.length < limits.errorOutput) errorOutput += chunk.toString();
   });
-  const found: Buffer[] = [];
+  const chunks: Buffer[] = [];
   const stream = child.stdio[findingsStream];
-  if (stream instanceof Readable) stream.on("data", (part: Buffer) => found.push(part));
-  // The program may have ended.
-  if (hasMonitor) child.send(site, () => undefined);
+  if (stream instanceof Readable) stream.on("data", (chunk: Buffer) => chunks.push(chunk));
+  // Ignore send errors: the program may have exited already.
+  if (hasMonitor) child.send(context, () => undefined);
   return new Promise((resolve, reject) => {
     child.once("error", (error) => {
       const isMissing = "code" in error && error.code === "ENOENT";
-      reject(isMissing ? missing(file) : error);
+      const message = `The program requires ${file}, which isn't installed. Install it, or add it to PATH.`;
+      reject(isMissing ? new UsageError("RuntimeNotFound", message) : error);
     });
     child.once("close", (code) => {
       process.off("exit", stop);
-      if (performance.now() - begun >= limits.program * 60_000) {
-        errorOutput = `The program didn't end within ${limits.program} minutes.`;
+      if (performance.now() - startedAt >= limits.programMinutes * 60_000) {
+        errorOutput = `The program didn't finish within ${limits.programMinutes} minutes.`;
       }
-      resolve({ code: code ?? 1, errorOutput, findings: findingsIn(Buffer.concat(found)) });
+      resolve({ code: code ?? 1, errorOutput, findings: parseRecord(Buffer.concat(chunks)) });
     });
   });
 }
 
-function findingsIn(bytes: Buffer): Findings | undefined {
+function parseRecord(bytes: Buffer): Findings | undefined {
   return bytes.length === 0 ? undefined : (deserialize(bytes) as Findings);
 }
 
-function missing(file: string): Failure {
-  return new Failure(
-    `The program needs ${file}, which isn't installed; install it, or put it on PATH.`,
-  );
-}
-
-// A line of a trace, as Node, Java and .NET write it. A message may have lines that begin with "at", too.
+// A stack frame as Node.js, Java and .NET print it. Lines of a message may also start with "at".
 const frame =
   /^\s+at (?:.+:\d+:\d+\)?|.+ \((?:<anonymous>|native|index \d+)\)|[\w.$<>[\]`/]+\(.*\)(?: in .+:line \d+)?)$/;
 
-/** The message of an error, without its stack trace. */
+/** Extracts the error message from a program's output. With `traces`, the stack trace is kept. */
 export function reasonIn(text: string, traces: boolean): string {
   const plain = stripVTControlCharacters(text).trim();
   if (traces) return plain;
@@ -88,8 +83,8 @@ export function reasonIn(text: string, traces: boolean): string {
     .replace(/^(?:Uncaught )?\[?[A-Za-z.$]*(?:Error|Exception): /, "");
   const [first = ""] = message.split("\n");
   if (first.startsWith("Cannot find module")) return first;
-  return first.startsWith('Unknown file extension ".ts"') ? `${first}; ${hint}` : message;
+  return first.startsWith('Unknown file extension ".ts"') ? `${first}. ${hint}` : message;
 }
 
 const hint =
-  "name a loader in Pulumi.yaml (runtime.options.nodeargs: --import=tsx), or compile the program and name the result with --program.";
+  "Set a loader in Pulumi.yaml (runtime.options.nodeargs: --import=tsx), or compile the program and pass the output with --program.";

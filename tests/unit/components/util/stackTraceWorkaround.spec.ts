@@ -1,23 +1,37 @@
 import { inspect } from "node:util";
 import { expect } from "chai";
-import { readableStack } from "../../../../components/util/stackTraceWorkaround";
+import { repairStackTrace } from "../../../../components/util/stackTraceWorkaround";
 
-describe("the stack of an error", () => {
-  const line = "    at applyHelperAsync (/project/node_modules/@pulumi";
+describe("repairStackTrace", () => {
+  const frame = "    at applyHelperAsync (/project/node_modules/@pulumi";
+  const createError = (path: string, cause?: Error): Error =>
+    Object.assign(new Error("x", { cause }), {
+      stack: `Error: x\n${frame}${path}\n    at a (/project/b.js:1:2)`,
+    });
 
-  it("names the package's folder, which Pulumi's source maps leave out", () => {
-    const error = new Error("x");
-    error.stack = readableStack(
-      `Error: x\n${line}/output.ts:519:25)\n    at a (/project/b.js:1:2)`,
-    );
-    expect(error.stack).to.contain(`${line}/pulumi/output.ts:519:25)\n    at a`);
-    // With the other path, this takes all memory.
+  it("adds the package name that Pulumi's source maps omit, in an error and its cause", () => {
+    const cause = createError("/output.ts:519:25)");
+    const error = createError("/output.ts:519:25)", cause);
+    repairStackTrace(error);
+    for (const { stack } of [error, cause]) {
+      expect(stack).to.contain(`${frame}/pulumi/output.ts:519:25)\n    at a`);
+    }
+    // Runs out of memory with the original path.
     expect(inspect(error, { colors: true })).to.contain("applyHelperAsync");
   });
 
+  it("terminates on a cycle of causes", () => {
+    const error = createError("/output.ts:519:25)");
+    error.cause = error;
+    repairStackTrace(error);
+    expect(error.stack).to.contain("/pulumi/output.ts");
+  });
+
   for (const path of ["/pulumi/output.js:1:2)", "/kubernetes/core/v1/secret.js:1:2)"]) {
-    it(`stays as it is with ${path}`, () => {
-      expect(readableStack(line + path)).to.equal(line + path);
+    it(`leaves @pulumi${path} unchanged`, () => {
+      const error = createError(path);
+      repairStackTrace(error);
+      expect(error.stack).to.equal(createError(path).stack);
     });
   }
 });

@@ -6,6 +6,7 @@ import {
   type StackConfig,
 } from "../../../../../cli/lib/evaluate/config/stackConfig";
 import { readProject, type Project } from "../../../../../cli/lib/yaml/projectFile";
+import { expectError } from "../../../../support/errors";
 import { scratchForEach } from "../../../../support/scratch";
 
 const declared = `
@@ -26,7 +27,7 @@ config:
   kubernetes:context: { value: kind }
 `;
 
-describe("the stack's configuration", () => {
+describe("readStackConfig", () => {
   const folder = scratchForEach();
   const project = (): Project => readProject(folder.path);
 
@@ -58,14 +59,14 @@ describe("the stack's configuration", () => {
     });
   });
 
-  it("takes keys with the project's name, without it and in the old form", () => {
+  it("accepts keys with a namespace, without one, and in the legacy form", () => {
     const { values } = read("config: { sample:needed: x, size: 5, sample:config:plain: old }");
     expect(values["sample:needed"]).to.equal("x");
     expect(values["sample:size"]).to.equal("5");
     expect(values["sample:plain"]).to.equal("old");
   });
 
-  it("puts a placeholder in the place of what is encrypted, however deep", () => {
+  it("replaces encrypted values with placeholders at any depth", () => {
     const { values, secretKeys } = read(
       "config: { needed: { secure: AAAB }, size: { secure: AAAD }, group: { user: me, keys: [{ secure: AAAC }] } }",
     );
@@ -76,52 +77,52 @@ describe("the stack's configuration", () => {
     );
   });
 
-  it("says which stacks there are", () => {
+  it("lists the existing stacks if the stack has no configuration file", () => {
     folder.write("Pulumi.prod.yaml");
-    expect(() => readStackConfig(project(), "dev")).to.throw(
-      /There is no stack "dev".*There is: prod; choose one with --stack\./,
-    );
+    const { message } = expectError(() => readStackConfig(project(), "dev"), "StackNotFound");
+    expect(message).to.match(/"dev".*--stack: prod\./);
   });
 
-  it("does with the defaults where a project has no stack files", () => {
+  it("uses the defaults if the project has no stack configuration files", () => {
     folder.write("Pulumi.yaml", "name: sample\nruntime: nodejs\nconfig: { a: b }\n");
     expect(readStackConfig(project(), "dev").values).to.deep.equal({ "sample:a": "b" });
   });
 
-  it("refuses the clear text of a secret whose type is declared", () => {
+  it("rejects a plaintext value for a typed key that is declared secret", () => {
     const secret = "config: { a: { type: string, secret: true } }\n";
     folder.write("Pulumi.yaml", `name: sample\nruntime: nodejs\n${secret}`);
-    expect(() => read("config: { a: canary }")).to.throw(
-      /- a: is declared as a secret, but its value isn't encrypted; .*"pulumi config set --secret a"/,
-    );
-    expect(() => read("config: { a: canary }")).not.to.throw(/canary/);
+    const { message } = expectError(() => read("config: { a: canary }"), "InvalidStackConfig");
+    expect(message)
+      .to.match(/- a: .*"pulumi config set --secret a"/)
+      .and.not.to.contain("canary");
     expect(read("config: { a: { secure: AAAB } }").secretKeys).to.deep.equal(["sample:a"]);
   });
 
-  it("has placeholders for what only an ESC environment has", () => {
+  it("uses placeholders for values that only an ESC environment provides", () => {
     const { values, secretKeys, warnings } = read("environment: [base]\nconfig: { size: 5 }\n");
     expect(values).to.include({ "sample:needed": "placeholder-for-needed", "sample:size": "5" });
     expect(secretKeys).to.deep.equal(["sample:hidden"]);
     expect(warnings.join()).to.match(
-      /Pulumi\.dev\.yaml imports ESC environments, .* Placeholders stand for needed\.$/,
+      /Pulumi\.dev\.yaml imports ESC environments, .* for needed\.$/,
     );
   });
 
-  it("has a value of the type that a program needs, where it names a setting itself", () => {
-    const lacks = "Missing required configuration variable 'sample:count'\n\tplease set a value";
-    const missing = neededSetting(lacks, new Map());
+  it("infers the type of a placeholder from the SDK's configuration errors", () => {
+    const missingError =
+      "Missing required configuration variable 'sample:count'\n\tplease set a value";
+    const missing = neededSetting(missingError, new Map());
     expect(missing).to.deep.equal(["sample:count", undefined]);
     const known = new Map(missing && [missing]);
-    expect(neededSetting(lacks, known)).to.equal(undefined);
+    expect(neededSetting(missingError, known)).to.equal(undefined);
     const kinds = { number: "1", boolean: "false", JSON: "{}" };
     for (const [kind, text] of Object.entries(kinds)) {
-      const refusal = `Configuration 'sample:count' value 'x' is not a valid ${kind}`;
-      const typed = new Map([neededSetting(refusal, known) ?? ["", undefined]]);
+      const typeError = `Configuration 'sample:count' value 'x' is not a valid ${kind}`;
+      const typed = new Map([neededSetting(typeError, known) ?? ["", undefined]]);
       expect(read("environment: [base]", typed).values).to.include({ "sample:count": text });
     }
   });
 
-  it("is read in UTF-8 and UTF-16", () => {
+  it("reads UTF-8 and UTF-16 files", () => {
     const text = "\ufeffconfig: { needed: é }\r\n";
     const little = Buffer.from(text, "utf16le");
     for (const bytes of [text, little, Buffer.from(little).swap16()]) {
@@ -130,29 +131,47 @@ describe("the stack's configuration", () => {
   });
 
   const wrong = "plain: [a], size: much, enabled: 7, names: me, group: [], sizes: [[1, a]]";
-  for (const [title, stack, told, hidden = "canary"] of [
+  for (const [title, stack, code, facts, hidden = "canary"] of [
     [
-      "a setting with and without its prefix",
+      "a key both with and without its namespace",
       "config: { sample:needed: canary, needed: b }",
-      /`sample:needed` and `needed` are the same setting; leave out one of the two/,
+      "DuplicateSetting",
+      /`sample:needed` and `needed`/,
     ],
-    ["settings outside of `config`", "sample:needed: canary", /have no `config:` above them/],
     [
-      "every wrong value at once",
+      "settings outside `config`",
+      "sample:needed: canary",
+      "InvalidStackFile",
+      /`config:` is missing/,
+    ],
+    [
+      "all invalid values at once",
       `config: { ${wrong} }`,
-      /stack "dev".*plain: must be a text.*size: must be an integer\..*enabled: must be true or false\..*names: must be a list\..*group: must be a map.*sizes: must be an integer.*needed: has no value and no default/s,
+      "InvalidStackConfig",
+      /stack "dev".*plain: must be a string.*size: must be an integer\..*enabled: must be true or false\..*names: must be a list\..*group: must be a map.*sizes: must be an integer.*needed: has no value and no default/s,
       "much",
     ],
-    ["a file that can't be parsed", "config:\n  password: [canary\n", /Pulumi\.dev\.yaml/],
-    ["other encodings", Buffer.from("config: { a: é }", "latin1"), /dev\.yaml: .* UTF-8; save it/],
+    [
+      "a file that can't be parsed",
+      "config:\n  password: [canary\n",
+      "InvalidYaml",
+      /Pulumi\.dev\.yaml/,
+    ],
+    [
+      "other encodings",
+      Buffer.from("config: { a: é }", "latin1"),
+      "InvalidYaml",
+      /dev\.yaml: .* UTF-8/,
+    ],
   ] as const) {
-    it(`refuses ${title}, and shows no value`, () => {
-      const refusal = expect(() => read(stack)).to.throw(told);
-      refusal.with.property("message").that.does.not.contain(hidden);
+    it(`rejects ${title} without showing a value`, () => {
+      expect(expectError(() => read(stack), code).message)
+        .to.match(facts)
+        .and.not.to.contain(hidden);
     });
   }
 });
 
-it("a project has a file Pulumi.yaml", () => {
-  expect(() => readProject(tmpdir())).to.throw(/There is no Pulumi\.yaml in/);
+it("readProject rejects a directory outside any Pulumi project", () => {
+  expectError(() => readProject(tmpdir()), "ProjectNotFound");
 });

@@ -8,6 +8,7 @@ import {
 } from "../../../../../cli/lib/evaluate/manifests/files";
 import type { Manifest } from "../../../../../cli/lib/evaluate/manifests/render";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
+import { expectError } from "../../../../support/errors";
 import { scratchForEach } from "../../../../support/scratch";
 
 function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manifest {
@@ -21,8 +22,8 @@ function files(...manifests: Manifest[]): ManifestFile[] {
 
 const names = (...manifests: Manifest[]): string[] => files(...manifests).map(({ file }) => file);
 
-describe("the names of manifests", () => {
-  it("sort in the order of applying", () => {
+describe("manifest file names", () => {
+  it("sort in apply order", () => {
     const kinds = ["StatefulSet", "Ingress", "Service", "PersistentVolumeClaim", "Secret"];
     const all = [...kinds, "ServiceAccount", "Namespace"];
     expect(names(...all.map((kind) => manifest(kind, { name: "a" })))).to.deep.equal([
@@ -36,7 +37,7 @@ describe("the names of manifests", () => {
     ]);
   });
 
-  it("leave out the test pod, which only Pulumi's engine waits for", () => {
+  it("omit the preflight pod, which only the Pulumi engine waits for", () => {
     const labelled = (component: string) =>
       manifest("Pod", {
         name: component,
@@ -49,7 +50,7 @@ describe("the names of manifests", () => {
     expect(applied.map(({ file }) => file)).to.deep.equal(["80-pod-other.yaml"]);
   });
 
-  it("differ for objects whose names only differ in signs that files don't have", () => {
+  it("stay unique for object names that differ only in special characters", () => {
     const roles = ["a:b", "a-b"].map((name) => manifest("ClusterRole", { name }));
     const services = [
       { name: "a", namespace: "x" },
@@ -60,7 +61,7 @@ describe("the names of manifests", () => {
     expect(new Set(found).size, found.join()).to.equal(5);
   });
 
-  it("have the namespace and the group only where it takes them", () => {
+  it("include the namespace and API group only where needed", () => {
     const found = names(
       manifest("Service", { name: "a", namespace: "x" }),
       manifest("Service", { name: "a", namespace: "y" }),
@@ -75,11 +76,10 @@ describe("the names of manifests", () => {
     ]);
   });
 
-  it("can't be given twice", () => {
-    const twin = manifest("Service", { name: "a", namespace: "x" });
-    expect(() => names(twin, twin)).to.throw(
-      /Two resources describe the same object, Service a: t "r0" and t "r1"/,
-    );
+  it("can't be assigned to two resources that declare the same object", () => {
+    const service = manifest("Service", { name: "a", namespace: "x" });
+    const { message } = expectError(() => names(service, service), "DuplicateObject");
+    expect(message).to.contain('Service a: t "r0" and t "r1"');
   });
 
   const urn = "urn:pulumi:dev::p::component$kubernetes:core/v1:Namespace";
@@ -87,15 +87,18 @@ describe("the names of manifests", () => {
     `${urn}${name}`,
     manifest("Namespace", { name: "a", labels }),
   ];
-  const [own, first] = [part("::own", { b: "1" }), part("Patch::first", { a: "1", b: "1" })];
+  const [declaration, first] = [
+    part("::own", { b: "1" }),
+    part("Patch::first", { a: "1", b: "1" }),
+  ];
   const second = part("Patch::second", { a: "2" });
 
   for (const [title, parts, owner] of [
-    ["of several patches, of which the later one has its way", [first, second], second],
-    ["of who declares the object and who completes it", [own, second], own],
-    ["of the same, in any order", [second, own], own],
+    ["several patches, of which the later wins", [first, second], second],
+    ["a declaration and a later patch", [declaration, second], declaration],
+    ["a patch and a later declaration", [second, declaration], declaration],
   ] as const) {
-    it(`are one ${title}`, () => {
+    it(`refer to one merged manifest for ${title}`, () => {
       const [merged, ...others] = manifestFiles(new Map(parts));
       expect(others).to.be.empty;
       expect(merged).to.include({ file: "00-namespace-a.yaml", urn: owner[0] });
@@ -104,16 +107,16 @@ describe("the names of manifests", () => {
   }
 });
 
-describe("the folder of manifests", () => {
+describe("writeManifestFiles", () => {
   const folder = scratchForEach();
-  const textOf = (name: string): string => readFileSync(folder.at(name), "utf8");
+  const readText = (name: string): string => readFileSync(folder.at(name), "utf8");
   const write = (...manifests: Manifest[]): void => {
     writeFiles(folder.path, files(...manifests));
   };
   const [service, secret] = ["Service", "Secret"].map((kind) => manifest(kind, { name: "a" }));
   if (service === undefined || secret === undefined) throw new Error("no manifests");
 
-  it("loses the files of an earlier run, and keeps those of others", () => {
+  it("deletes obsolete files of an earlier run and keeps unmanaged files", () => {
     folder.write("60-service-mine.yaml", "kind: Mine\n");
     write(service, secret);
     write(service);
@@ -124,36 +127,37 @@ describe("the folder of manifests", () => {
     ]);
   });
 
-  it("is left alone when a file of somebody else's is in the way", () => {
+  it("writes nothing if an unmanaged file has a manifest's name", () => {
     folder.write("60-service-a.yaml", "kind: Mine\n");
-    expect(() => {
+    const { message } = expectError(() => {
       write(service, secret);
-    }).to.throw(/60-service-a\.yaml exists, and no rehearsal wrote it/);
-    expect(textOf("60-service-a.yaml")).to.equal("kind: Mine\n");
+    }, "UnmanagedFile");
+    expect(message).to.contain("60-service-a.yaml");
+    expect(readText("60-service-a.yaml")).to.equal("kind: Mine\n");
     expect(existsSync(folder.at("40-secret-a.yaml"))).to.equal(false);
   });
 
-  it("never loses a file that only the list names", () => {
+  it("never deletes other files that the index lists", () => {
     folder.write("out/.rehearsal", "../outside.yaml\nPulumi.yaml\n");
     const others = ["outside.yaml", "out/Pulumi.yaml"].map((name) => folder.write(name));
     writeFiles(folder.at("out"), []);
     expect(others.filter((file) => !existsSync(file))).to.deep.equal([]);
   });
 
-  it("leaves files alone that are as they should be, and makes the others anew", () => {
+  it("skips up-to-date files and rewrites changed or missing ones", () => {
     const inode = (): number => statSync(folder.at("60-service-a.yaml")).ino;
     write(service, secret);
     const before = inode();
     folder.write("40-secret-a.yaml", "kind: Changed\n");
     write(service, secret);
     expect(inode()).to.equal(before);
-    expect(textOf("40-secret-a.yaml")).to.contain("kind: Secret");
+    expect(readText("40-secret-a.yaml")).to.contain("kind: Secret");
     rmSync(folder.at("60-service-a.yaml"));
     write(service, secret);
-    expect(textOf("60-service-a.yaml")).to.contain("kind: Service");
+    expect(readText("60-service-a.yaml")).to.contain("kind: Service");
   });
 
-  it("keeps secrets from other users", () => {
+  it("makes files with secrets readable only by their owner", () => {
     const mode = (file: string): number => statSync(folder.at(file)).mode & 0o777;
     write({ ...secret, confidential: false });
     write(secret, service);

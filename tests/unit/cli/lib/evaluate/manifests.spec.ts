@@ -15,8 +15,8 @@ const manifest = (inputs: JsonObject, withSecrets = false, namespace?: string): 
 const content = (inputs: JsonObject, namespace?: string): JsonObject =>
   manifest(inputs, false, namespace).content;
 
-describe("a manifest", () => {
-  it("has its keys in one order", () => {
+describe("renderManifest", () => {
+  it("sorts keys into canonical order", () => {
     const object = content({
       metadata: { labels: { b: "1", a: "2" }, name: "n" },
       data: { z: "", a: "" },
@@ -26,7 +26,7 @@ describe("a manifest", () => {
     );
   });
 
-  it("loses what is for the provider alone", () => {
+  it("removes pulumi.com annotations", () => {
     const annotated = (more: JsonObject): unknown =>
       content({
         metadata: { name: "n", annotations: { "pulumi.com/skipAwait": "true", ...more } },
@@ -35,7 +35,7 @@ describe("a manifest", () => {
     expect(annotated({})).to.deep.equal(metadata);
   });
 
-  it("gets a name of its content where the program gives none", () => {
+  it("derives the name of an unnamed object from its content", () => {
     const name = (data: JsonObject): string | undefined => nameOf(content({ data }));
     expect(name({ a: "b", c: "d" })).to.match(/^thing-[0-9a-f]{8}$/);
     expect(name({ a: "b", c: "d" })).to.equal(name({ c: "d", a: "b" }));
@@ -44,14 +44,14 @@ describe("a manifest", () => {
     expect(nameOf(content({ data: { a: "b" }, ...labelled }))).to.equal(name({ a: "b" }));
   });
 
-  it("has claim templates as Kubernetes shows them", () => {
+  it("adds apiVersion and kind to volumeClaimTemplates, as Kubernetes does", () => {
     const claims = [{ metadata: { name: "data" } }];
     const { spec } = content({ kind: "StatefulSet", spec: { volumeClaimTemplates: claims } });
     const kind = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
     expect(spec).to.deep.equal({ volumeClaimTemplates: [{ ...kind, ...claims[0] }] });
   });
 
-  it("leaves out the empty values of variables, as Kubernetes does", () => {
+  it("omits empty values of environment variables, as Kubernetes does", () => {
     const containers = (env: JsonObject[]): JsonObject => ({
       template: { spec: { containers: [{ env }] } },
     });
@@ -65,7 +65,7 @@ describe("a manifest", () => {
     expect(spec).to.deep.equal(containers([{ name: "A" }, ...env.slice(1)]));
   });
 
-  it("gets the default namespace, unless it has one or needs none", () => {
+  it("applies the default namespace only to namespaced objects without one", () => {
     const namespace = (inputs: JsonObject): unknown =>
       objectAt(content(inputs, "home"), "metadata")["namespace"];
     expect(namespace({ metadata })).to.equal("home");
@@ -73,7 +73,7 @@ describe("a manifest", () => {
     expect(namespace({ kind: "Namespace", metadata })).to.equal(undefined);
   });
 
-  it("hides secrets, and every value of a Secret, whether the program marked it or not", () => {
+  it("hides marked secrets and every value of a Secret", () => {
     const encoded = (text: string): string => Buffer.from(text).toString("base64");
     const made = content({ metadata, data: { open: "a", closed: marked("hunter22") } });
     expect(made["data"]).to.deep.equal({ open: "a", closed: "placeholder-for-n-closed" });
@@ -87,25 +87,25 @@ describe("a manifest", () => {
     });
   });
 
-  const secretOf = (stringData: JsonObject, more: JsonObject = {}): Manifest =>
+  const renderSecret = (stringData: JsonObject, more: JsonObject = {}): Manifest =>
     manifest({ kind: "Secret", stringData: marked(stringData), ...more }, true);
 
-  it("holds the secrets of the configuration when they are asked for", () => {
+  it("includes secrets from the configuration on request", () => {
     const data = { clear: "hunter22", made: "user:placeholder-for-password-result" };
-    const found = secretOf(data, { metadata });
+    const found = renderSecret(data, { metadata });
     const written = { clear: "hunter22", made: "placeholder-for-n-made" };
     expect(found.content["stringData"]).to.deep.equal(written);
     expect(JSON.stringify(found.shown)).not.to.contain("hunter22");
     expect(found.confidential).to.equal(true);
   });
 
-  it("isn't confidential without a secret in the clear", () => {
-    expect(secretOf({ made: "placeholder-for-x" }, { metadata }).confidential).to.equal(false);
+  it("marks a manifest without plaintext secrets as not confidential", () => {
+    expect(renderSecret({ made: "placeholder-for-x" }, { metadata }).confidential).to.equal(false);
     expect(manifest({ data: { a: "b" } }, true).confidential).to.equal(false);
   });
 
-  it("has the same automatic name where it is shown and where it is written", () => {
-    const found = secretOf({ key: "hunter22" });
+  it("uses the same generated name in the displayed and the written manifest", () => {
+    const found = renderSecret({ key: "hunter22" });
     expect(found.shown["metadata"]).to.deep.equal(found.content["metadata"]);
   });
 });

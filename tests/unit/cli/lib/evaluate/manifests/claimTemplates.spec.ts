@@ -4,10 +4,10 @@ import { toYaml } from "../../../../../../cli/lib/yaml/dump";
 import { load } from "../../../../../../cli/lib/yaml/jsYaml";
 import { scratchForEach } from "../../../../../support/scratch";
 
-describe("the StatefulSet of a folder with manifests", () => {
+describe("preserveClaimTemplates", () => {
   const folder = scratchForEach();
 
-  const written = (name: string, storage: string) => {
+  const buildFile = (name: string, storage: string) => {
     const spec = { resources: { requests: { storage } } };
     const content = {
       kind: "StatefulSet",
@@ -17,11 +17,11 @@ describe("the StatefulSet of a folder with manifests", () => {
     return { file: "80-statefulset-one.yaml", urn: "", manifest, text: toYaml(content) };
   };
 
-  it("keeps the size of its claims, which Kubernetes lets nobody change there", () => {
+  it("keeps the previously written size, because volumeClaimTemplates is immutable", () => {
     const [before, after, other] = [
-      written("data", "20Gi"),
-      written("data", "30Gi"),
-      written("disks", "30Gi"),
+      buildFile("data", "20Gi"),
+      buildFile("data", "30Gi"),
+      buildFile("disks", "30Gi"),
     ];
     expect(withFormerClaims(folder.path, [after])).to.deep.equal([after]);
     folder.write(before.file, before.text);

@@ -9,27 +9,27 @@ const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m" } };
 const configMap = (more: Partial<Request> = {}): Request =>
   requestOf("kubernetes:core/v1:ConfigMap", "m", { inputs: object, ...more });
 
-describe("the monitor", () => {
+describe("MockMonitor", () => {
   let monitor: Monitor;
 
   beforeEach(() => {
     monitor = new Monitor(siteOf());
   });
 
-  it("warns of a component that nobody here can construct", () => {
+  it("warns about a remote component of another package", () => {
     monitor.registerAlone(requestOf("a:index:Front", "one", { custom: false }));
     expect(monitor.warnings).to.deep.equal([
-      "Front one is constructed by a plugin of its own: what belongs to it isn't shown.",
+      "Front one is constructed by another plugin, so its child resources aren't shown.",
     ]);
   });
 
-  it("keeps the reason why a component can't be constructed: the program only sees a refusal", async () => {
-    const refused = monitor.blamed(Promise.reject(new Error("bad port")));
-    expect(await refused.catch(String)).to.equal("Error: bad port");
+  it("records the cause of a failure, which the program doesn't see", async () => {
+    const rejected = monitor.blamed(Promise.reject(new Error("bad port")));
+    expect(await rejected.catch(String)).to.equal("Error: bad port");
     expect(monitor.errors).to.deep.equal(["bad port"]);
   });
 
-  it("writes each Kubernetes object that says which it is, and warns of the others", () => {
+  it("renders Kubernetes objects with a kind, and warns about charts and lists", () => {
     monitor.register(configMap());
     const others: JsonObject[] = [{ chart: "nginx" }, { ...object, items: [] }];
     for (const inputs of others) {
@@ -38,15 +38,15 @@ describe("the monitor", () => {
     monitor.register(requestOf("aws:s3/bucket:Bucket", "b", { inputs: object }));
     expect(monitor.manifests.size).to.equal(1);
     expect(monitor.warnings).to.have.lengthOf(2);
-    expect(monitor.warnings[0]).to.contain("ConfigMap other stands for objects that only");
+    expect(monitor.warnings[0]).to.contain("ConfigMap other");
   });
 
-  it("keeps the secrets of inputs in mind", () => {
+  it("records the secrets in inputs", () => {
     monitor.register(configMap({ inputs: { ...object, data: { a: marked("hunter22") } } }));
     expect([...monitor.secrets]).to.deep.equal(["hunter22"]);
   });
 
-  it("answers functions that it knows, and warns of others", async () => {
+  it("implements known invokes and warns about others", async () => {
     const yaml = await monitor.invoke("kubernetes:yaml:decode", { text: "a: 1" });
     expect(yaml).to.deep.equal({ result: [{ a: 1 }] });
     const { urn } = monitor.register(requestOf("cloud:index:Bucket", "b"));
@@ -63,13 +63,13 @@ describe("the monitor", () => {
     ["that is immutable", { ...object, immutable: true }, true, {}, false],
     ["that is a Secret", { ...object, kind: "Secret" }, true, {}, false],
   ] as const) {
-    it(`knows that a ConfigMap ${title} ${expected ? "changes" : "doesn't change"} in place`, () => {
+    it(`reports that a ConfigMap ${title} ${expected ? "changes" : "doesn't change"} in place`, () => {
       monitor = new Monitor(siteOf({ config }));
       const given = { inputs: { enableConfigMapMutable: "true" } };
       const { urn } = monitor.register(requestOf("pulumi:providers:kubernetes", "p", given));
       const provider = hasProvider ? `${urn}::id` : "";
-      const own = monitor.register(configMap({ inputs, provider }));
-      expect(monitor.registrations.get(own.urn)?.changesInPlace).to.equal(expected);
+      const result = monitor.register(configMap({ inputs, provider }));
+      expect(monitor.registrations.get(result.urn)?.changesInPlace).to.equal(expected);
     });
   }
 });

@@ -20,10 +20,10 @@ import { registrationOf, siteOf } from "../../../../../support/resources";
 
 const stack = "urn:pulumi:dev::cloud";
 const parent = `${stack}::a:b:Parent::above`;
-const registration = (name: string, above = ""): RegisterResourceRequest =>
-  new RegisterResourceRequest().setType("a:b:C").setName(name).setParent(above);
+const registration = (name: string, parentUrn = ""): RegisterResourceRequest =>
+  new RegisterResourceRequest().setType("a:b:C").setName(name).setParent(parentUrn);
 
-describe("an alias of a resource", () => {
+describe("resource aliases", () => {
   const spec = (name: string, type = ""): Alias.Spec =>
     new Alias.Spec().setName(name).setType(type);
   for (const [alias, urn] of [
@@ -34,7 +34,7 @@ describe("an alias of a resource", () => {
     [spec("old").setNoparent(true), "a:b:C::old"],
     [spec("").setParenturn(`${stack}::pulumi:pulumi:Stack::cloud-dev`), "a:b:C::new"],
   ] as const) {
-    it(`leads to ${urn}`, () => {
+    it(`resolve to ${urn}`, () => {
       const message = registration("new", parent);
       message.setAliasesList([alias instanceof Alias ? alias : new Alias().setSpec(alias)]);
       const resource: Registration = { ...registrationOf("", ""), ...requestOf(message) };
@@ -43,8 +43,8 @@ describe("an alias of a resource", () => {
   }
 });
 
-describe("what belongs to a component", () => {
-  it("is protected and kept as that is, unless it says otherwise", async () => {
+describe("a child resource of a component", () => {
+  it("inherits protect, retainOnDelete and deletedWith unless it overrides them", async () => {
     const monitor = new Monitor(siteOf());
     const transforms = new Transforms(monitor);
     const lifecycle = { isProtected: true, isRetained: true, deletedWith: "urn:other" };
@@ -54,17 +54,17 @@ describe("what belongs to a component", () => {
     expect(found.lifecycle).to.include({ ...lifecycle, isRetained: false });
   });
 
-  it("is transformed as the program said of the component, though a plugin registers it", async () => {
+  it("gets the component's transforms even if a plugin registers it", async () => {
     const seen: string[] = [];
     const server = new Server();
     server.addService(CallbacksService, {
       invoke: (
         { request }: { request: CallbackInvokeRequest },
-        done: (error: null, answer: CallbackInvokeResponse) => void,
+        done: (error: null, response: CallbackInvokeResponse) => void,
       ) => {
         seen.push(TransformRequest.deserializeBinary(request.getRequest_asU8()).getName());
-        const answer = new TransformResponse().serializeBinary();
-        done(null, new CallbackInvokeResponse().setResponse(answer));
+        const response = new TransformResponse().serializeBinary();
+        done(null, new CallbackInvokeResponse().setResponse(response));
       },
     });
     const port = await new Promise<number>((resolve) => {
@@ -79,7 +79,7 @@ describe("what belongs to a component", () => {
     try {
       const callback = new Callback().setTarget(`127.0.0.1:${port}`).setToken("a");
       await transforms.applied(registration("front").setTransformsList([callback]));
-      // The plugin registers the component itself, and then what is in it.
+      // The plugin registers the component itself, and then its children.
       await register(registration("child", await register(registration("front"))));
       expect(seen).to.deep.equal(["front", "front", "child"]);
     } finally {

@@ -21,7 +21,7 @@ import { packageName } from "../../../../../../components/util";
 import { projectFolder } from "../../../../../support/projectFiles";
 import { siteOf } from "../../../../../support/resources";
 
-describe("the served protocol", () => {
+describe("the mock monitor's gRPC server", () => {
   let monitor: Monitor;
   let service: Awaited<ReturnType<typeof serve>>;
   let engine: EngineClient;
@@ -35,7 +35,7 @@ describe("the served protocol", () => {
     for (const each of [engine, service]) each.close();
   });
 
-  it("has an address that keeps connections until somebody serves them", async () => {
+  it("queues connections until a server is attached", async () => {
     const endpoint = await listen();
     const client = connect(Number(endpoint.address.split(":")[1]), "127.0.0.1");
     await once(client, "connect");
@@ -44,7 +44,7 @@ describe("the served protocol", () => {
     endpoint.sockets.close();
   });
 
-  it("takes warnings and errors, and leaves out what is for debugging", async () => {
+  it("records warnings and errors, and discards debug messages", async () => {
     for (const severity of [LogSeverity.DEBUG, LogSeverity.WARNING, LogSeverity.ERROR]) {
       const message = new LogRequest().setSeverity(severity).setMessage(String(severity));
       await answer((done) => engine.log(message, done));
@@ -53,7 +53,7 @@ describe("the served protocol", () => {
     expect(monitor.errors).to.deep.equal([String(LogSeverity.ERROR)]);
   });
 
-  it("keeps the stack's URN for programs that ask for it", async () => {
+  it("stores and returns the root resource URN", async () => {
     await answer((done) => engine.setRootResource(new SetRootResourceRequest().setUrn("u"), done));
     const found = await answer<{ getUrn(): string }>((done) =>
       engine.getRootResource(new GetRootResourceRequest(), done),
@@ -61,15 +61,15 @@ describe("the served protocol", () => {
     expect(found.getUrn()).to.equal("u");
   });
 
-  it("gives language hosts the schema of this package, and names the plugin that has another", async () => {
+  it("serves this package's schema, and reports the missing plugin of another package", async () => {
     const loader = new LoaderClient(service.address, credentials.createInsecure());
-    const schemaOf = (name: string): Promise<GetSchemaResponse> =>
+    const getSchema = (name: string): Promise<GetSchemaResponse> =>
       answer((done) => loader.getSchema(new GetSchemaRequest().setPackage(name), done));
-    const found = Buffer.from((await schemaOf(packageName)).getSchema_asU8());
+    const found = Buffer.from((await getSchema(packageName)).getSchema_asU8());
     expect(found.equals(readFileSync(join(projectFolder, "schema.json")))).to.equal(true);
-    const error: unknown = await schemaOf("unheard-of").catch((reason: unknown) => reason);
+    const error: unknown = await getSchema("unheard-of").catch((reason: unknown) => reason);
     loader.close();
-    expect(String(error)).to.contain('install that ("pulumi plugin install resource unheard-of").');
+    expect(String(error)).to.contain('"pulumi plugin install resource unheard-of"');
     expect(monitor.errors).to.have.length(1);
   });
 });

@@ -16,7 +16,7 @@ const image = (type: string) => (inputs: JsonObject) => registrationOf(type, "i"
 const classic = image("docker:index/image:Image");
 const buildkit = image("docker-build:index:Image");
 
-describe("the images that a deployment builds", () => {
+describe("listImageBuilds", () => {
   const folder = scratchForEach();
 
   function builds(...resources: Registration[]): ImageBuild[] {
@@ -24,7 +24,7 @@ describe("the images that a deployment builds", () => {
     return imageBuilds(resources, folder.at("stack"), folder.path);
   }
 
-  it("are those of both providers, by name, and no other resource", () => {
+  it("lists the builds of both Docker providers by name, and no other resources", () => {
     const found = builds(
       buildkit({ tags: ["b"] }),
       classic({ imageName: "a" }),
@@ -35,19 +35,23 @@ describe("the images that a deployment builds", () => {
 
   const build = { context: "docker", registry: "registry.example.net", push: true };
 
-  it("have what Docker's provider is told", () => {
-    const told = { dockerfile: "../docker/Dockerfile", platform: "linux/arm64", network: "host" };
+  it("reads the inputs of the docker provider", () => {
+    const settings = {
+      dockerfile: "../docker/Dockerfile",
+      platform: "linux/arm64",
+      network: "host",
+    };
     const inputs = {
       imageName: "a",
-      build: { ...told, context: "../docker", args: { Z: "1", A: true } },
+      build: { ...settings, context: "../docker", args: { Z: "1", A: true } },
       registry: { server: "registry.example.net" },
     };
-    const expected = { ...build, ...told, name: "a", args: { A: "true", Z: "1" } };
+    const expected = { ...build, ...settings, name: "a", args: { A: "true", Z: "1" } };
     expect(builds(classic(inputs))).to.deep.equal([expected]);
     expect(builds(classic({ imageName: "a", skipPush: true }))[0]?.push).to.equal(false);
   });
 
-  it("have what BuildKit's provider is told", () => {
+  it("reads the inputs of the docker-build provider", () => {
     const inputs = {
       tags: ["a", "b"],
       platforms: ["linux/amd64", "linux/arm64"],
@@ -58,25 +62,25 @@ describe("the images that a deployment builds", () => {
       network: "none",
       registries: [{ address: "registry.example.net" }],
     };
-    const told = { dockerfile: "file", platform: "linux/amd64, linux/arm64", network: "none" };
-    const expected = { ...build, ...told, name: "a", args: { A: "1" } };
+    const settings = { dockerfile: "file", platform: "linux/amd64, linux/arm64", network: "none" };
+    const expected = { ...build, ...settings, name: "a", args: { A: "1" } };
     expect(builds(buildkit(inputs))).to.deep.equal([expected]);
   });
 
-  it("keep a context that is no folder as it is written", () => {
+  it("keeps a build context that isn't a directory unchanged", () => {
     const context = "https://git.example.net/images.git#main";
     expect(builds(classic({ imageName: "a", build: { context } }))[0]?.context).to.equal(context);
     expect(builds(classic({ imageName: "a" }))[0]?.context).to.equal("stack");
   });
 
-  it("show no secret among their arguments", () => {
+  it("masks secret build arguments", () => {
     const args = { TOKEN: marked("canary"), ARCH: "amd64" };
     const [found] = builds(classic({ imageName: "a", build: { args } }));
     expect(found?.args).to.deep.equal({ ARCH: "amd64", TOKEN: "[secret]" });
     expect(JSON.stringify(found)).not.to.contain("canary");
   });
 
-  it("are built with their secret arguments in Docker's environment", async () => {
+  it("passes secret build arguments to Docker through the environment", async () => {
     const args = { https_proxy: marked("canary"), TOKEN: marked(placeholder("token")) };
     folder.write("bin/docker", '#!/bin/sh\necho "$* $https_proxy $TOKEN" >called\n', 0o755);
     const shell = new Shell({ folder: folder.path, env: { PATH: folder.at("bin"), TOKEN: "own" } });

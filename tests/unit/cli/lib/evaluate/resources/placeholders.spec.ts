@@ -9,19 +9,19 @@ import { isSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { requestOf } from "../../../../../support/resources";
 
-const answerTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>
+const respondTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>
   answerFor(requestOf(type, "one", { inputs, secretOutputs }), undefined);
 
-describe("the answer to a resource", () => {
-  it("has a placeholder for what its provider makes, marked where the program wants it secret", () => {
+describe("buildMockResponse", () => {
+  it("uses placeholders for provider-computed outputs, and honors additionalSecretOutputs", () => {
     const type = "random:index/randomPassword:RandomPassword";
-    const { state, placeholders } = answerTo(type, { length: 16 }, ["result"]);
+    const { state, placeholders } = respondTo(type, { length: 16 }, ["result"]);
     expect(state).to.include({ length: 16, bcryptHash: "placeholder-for-one-bcryptHash" });
     expect(isSecret(state["result"] ?? null)).to.equal(true);
     expect(placeholders.map(({ meaning }) => meaning)).to.include("result of RandomPassword one");
   });
 
-  it("has the address of a load balancer, one for both Services of a front-end", () => {
+  it("gives both Services of a front-end the same load balancer address", () => {
     const labels = {
       "app.kubernetes.io/managed-by": "opennebula-kubernetes",
       "app.kubernetes.io/instance": "one",
@@ -41,15 +41,15 @@ describe("the answer to a resource", () => {
     expect(JSON.stringify(state["status"])).to.contain('"hostname":"one.load-balancer.invalid"');
   });
 
-  it("leaves out what nobody here knows: it is unknown to the program", () => {
-    expect(answerTo("cloud:index:Bucket", { a: 1 }).state).to.deep.equal({ a: 1 });
+  it("leaves the outputs of other resource types unknown", () => {
+    expect(respondTo("cloud:index:Bucket", { a: 1 }).state).to.deep.equal({ a: 1 });
     expect(isAnswered({ type: "cloud:index:Bucket" })).to.equal(false);
     expect(isAnswered({ type: "docker:index/image:Image" })).to.equal(true);
   });
 });
 
-describe("a placeholder", () => {
-  it("is found in texts, of values and of addresses", () => {
+describe("placeholder detection", () => {
+  it("finds value and address placeholders in a string", () => {
     const text = "a placeholder-for-one-key, http://one.load-balancer.invalid:80/ and no more";
     expect(placeholdersIn(text)).to.deep.equal([
       "placeholder-for-one-key",
@@ -57,7 +57,7 @@ describe("a placeholder", () => {
     ]);
   });
 
-  it("tells a value that only a deployment makes", () => {
+  it("detects a placeholder nested in a value", () => {
     expect(isMade({ a: ["one.load-balancer.invalid"] })).to.equal(true);
     expect(isMade({ a: "one.example.net" })).to.equal(false);
   });

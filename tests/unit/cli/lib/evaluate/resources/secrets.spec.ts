@@ -19,14 +19,14 @@ import {
 } from "../../../../../../cli/lib/evaluate/resources/signatures";
 import type { Json } from "../../../../../../cli/lib/util/json";
 
-describe("secrets on the wire", () => {
+describe("secrets in Pulumi's wire format", () => {
   const value = {
     open: 1,
     list: ["a", marked("b")],
     deep: marked({ key: "c", more: ["d", 5, null] }),
   };
 
-  it("are replaced one by one, with all around them left as it is", () => {
+  it("are concealed scalar by scalar, preserving the structure", () => {
     expect(concealed(value, "thing")).to.deep.equal({
       open: 1,
       list: ["a", "placeholder-for-thing-1"],
@@ -37,7 +37,7 @@ describe("secrets on the wire", () => {
     });
   });
 
-  it("are covered as a whole", () => {
+  it("are masked as a whole", () => {
     expect(covered(value, "[secret]")).to.deep.equal({
       open: 1,
       list: ["a", "[secret]"],
@@ -45,15 +45,15 @@ describe("secrets on the wire", () => {
     });
   });
 
-  it("are revealed, marks in marks included", () => {
+  it("are revealed, including nested secrets", () => {
     expect(revealed(marked({ a: marked("b") }))).to.deep.equal({ a: "b" });
   });
 
-  it("are all found", () => {
+  it("are collected at any depth", () => {
     expect(secretTexts(value)).to.deep.equal(["b", "c", "d", "5"]);
   });
 
-  it("are what a configuration encrypts, calls a secret, or names like one", () => {
+  it("include settings that are encrypted, declared secret or named like a secret", () => {
     const values = { open: "a", sealed: '{"inner":"canary"}', dbPassword: "[hunter22" };
     expect(secretSettings(values, ["sealed"])).to.have.members([
       values.sealed,
@@ -63,11 +63,11 @@ describe("secrets on the wire", () => {
     expect(secretSettings({ token: placeholder("token") }, [])).to.deep.equal([]);
   });
 
-  it("have placeholders that are good names", () => {
+  it("get placeholders without special characters", () => {
     expect(placeholder("my thing", "a/b:c")).to.equal("placeholder-for-my-thing-a-b-c");
   });
 
-  it("keep the form of a key where a setting's name says that it is one", () => {
+  it("get PEM-armored placeholders if the setting is named like a private key", () => {
     for (const name of ["sshPrivateKey", "cloud:sshHostKey", "host-key"]) {
       expect(settingPlaceholder(name), name).to.match(
         /^-----BEGIN PRIVATE KEY-----\nplaceholder-for-\S+\n-----END PRIVATE KEY-----$/,
@@ -95,7 +95,7 @@ describe("secrets on the wire", () => {
     );
   });
 
-  it("are taken out of texts, line by line where they have several", () => {
+  it("are redacted from messages, including single lines of multi-line secrets", () => {
     const twice = redacted("it was hunter22, twice: hunter22", ["hunter22"]);
     expect(twice).to.equal("it was [secret], twice: [secret]");
     const line = redacted("bad line: MIIEvQIB", ["-----BEGIN-----\nMIIEvQIB\n"]);
@@ -109,8 +109,8 @@ const output = (more: Record<string, Json>): Json => ({
   ...more,
 });
 
-describe("the SDK's marks", () => {
-  it("are those of the installed SDK", () => {
+describe("Pulumi's wire signatures", () => {
+  it("match those of the installed SDK", () => {
     expect([signatureKey, unknownValue]).to.deep.equal([rpc.specialSigKey, rpc.unknownValue]);
     expect(Object.values(signatures)).to.deep.equal([
       ...[rpc.specialSecretSig, rpc.specialOutputValueSig, rpc.specialResourceSig],
@@ -118,7 +118,7 @@ describe("the SDK's marks", () => {
     ]);
   });
 
-  it("of output values give way to what they hold, however deep", () => {
+  it("are unwrapped from output values at any depth", () => {
     const asset = { [signatureKey]: signatures.asset, text: "a" };
     const given = {
       known: output({ value: 1, dependencies: ["urn:pulumi:s::p::t::n"] }),

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runByHost } from "../../../../../../cli/lib/evaluate/runtime/languageHost";
+import { runByHost } from "../../../../../../cli/lib/evaluate/monitor/languageHost";
 import {
   type Command,
   commandFor,
@@ -11,31 +11,32 @@ import {
 import { startService } from "../../../../../../cli/lib/evaluate/runtime/pluginProcess";
 import type { Ending } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
 import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
+import { expectError, expectRejection } from "../../../../../support/errors";
 import { projectFolder } from "../../../../../support/projectFiles";
 import { siteOf } from "../../../../../support/resources";
 import { type Scratch, scratchForEach } from "../../../../../support/scratch";
 
 const address = "127.0.0.1:1";
 
-/** A program of the project in a folder; by default, what the project itself runs. */
-function launchOf(folder: Scratch, runtime: string, more = "", program?: string): Launch {
+/** Writes a project and returns its launch settings. `program` defaults to the project's entry point. */
+function createLaunch(folder: Scratch, runtime: string, more = "", program?: string): Launch {
   folder.write("Pulumi.yaml", `name: cloud\nruntime: ${runtime}\n${more}`);
   const project = readProject(folder.path);
-  const { folder: place, entry } = placeOf(project);
-  const site = siteOf({ folder: place, config: { "cloud:a": "b" }, secretKeys: ["cloud:a"] });
+  const { folder: directory, entry } = placeOf(project);
+  const site = siteOf({ folder: directory, config: { "cloud:a": "b" }, secretKeys: ["cloud:a"] });
   return { ...site, project, program: program ?? entry, traces: false };
 }
 
-describe("the command that runs a program", () => {
+describe("buildProgramCommand", () => {
   const folder = scratchForEach();
 
   function command(runtime: string, more = "", program?: string): Command {
-    const found = commandFor(launchOf(folder, runtime, more, program), address);
+    const found = commandFor(createLaunch(folder, runtime, more, program), address);
     if ("host" in found) throw new Error(`${runtime} is run by ${found.host}.`);
     return found;
   }
 
-  it("tells each language where the monitor is, and the configuration", () => {
+  it("passes the monitor address and the configuration in the environment", () => {
     const { env } = command("go");
     expect(env).to.include({
       PULUMI_MONITOR: address,
@@ -47,7 +48,7 @@ describe("the command that runs a program", () => {
     });
   });
 
-  it("doesn't give a program what only the job may do", () => {
+  it("withholds the CI job's credentials from the program", () => {
     process.env["GITHUB_TOKEN"] = "ghs_x";
     const { env } = command("go");
     expect(env).to.include({ PATH: process.env["PATH"] }).and.not.have.property("GITHUB_TOKEN");
@@ -69,25 +70,27 @@ describe("the command that runs a program", () => {
       ...["./other/bin/python", "-u", python, ".", "."],
     ],
   ] as const) {
-    it(`is ${expected[0]} for ${runtime}${file && `, with ${file}`}`, () => {
+    it(`runs ${expected[0]} for ${runtime}${file && ` with ${file}`}`, () => {
       if (file !== "") folder.write(file);
       const { file: tool, args } = command(runtime);
-      const words = [tool, ...args].map((word) => word.replace(folder.path, "."));
-      expect(words).to.deep.equal(expected);
+      const argv = [tool, ...args].map((arg) => arg.replace(folder.path, "."));
+      expect(argv).to.deep.equal(expected);
     });
   }
 
-  it("is Bun with the SDK's own runner, which reads TypeScript", () => {
+  it("runs Bun with the SDK's runner", () => {
     folder.write("index.ts");
     folder.write("node_modules/@pulumi/pulumi/package.json", "{}");
     const { file, args } = command("bun", "main: index.ts\n");
     expect(file).to.equal("bun");
     expect(args[0]).to.contain(join("@pulumi", "pulumi", "cmd", "run"));
     expect(args).to.include("--monitor=127.0.0.1:1").and.include("index.ts");
-    expect(() => command("bun", "main: other.ts\n")).to.throw("other.ts doesn't exist");
+    expect(
+      expectError(() => command("bun", "main: other.ts\n"), "ProgramNotFound").message,
+    ).to.contain("other.ts");
   });
 
-  it("compiles TypeScript, and leaves JavaScript alone", () => {
+  it("compiles TypeScript but not JavaScript", () => {
     for (const name of ["@pulumi/pulumi", "typescript"]) {
       folder.write(`node_modules/${name}/package.json`, '{ "version": "5.9.0" }');
     }
@@ -102,30 +105,30 @@ describe("the command that runs a program", () => {
     );
   });
 
-  it("has the options of Node that the project names", () => {
+  it("passes the project's nodeargs to Node.js", () => {
     folder.write("node_modules/@pulumi/pulumi/package.json", "{}");
     folder.write("index.js");
     const options = "{ name: nodejs, options: { nodeargs: '--import=tsx' } }";
     expect(command(options).args).to.include("--import=tsx");
   });
 
-  it("names what is missing", () => {
-    expect(() => command("cobol")).to.throw(
-      "The runtime is cobol, which takes the language host pulumi-language-cobol",
-    );
-    expect(() => command("nodejs", "main: bin/index.js")).to.throw("has it been compiled?");
+  it("reports a missing language host, program, SDK or compiler API", () => {
+    const getMessage = (code: string, runtime: string, more = ""): string =>
+      expectError(() => command(runtime, more), code).message;
+    expect(getMessage("LanguageHostNotFound", "cobol")).to.contain("pulumi-language-cobol");
+    expect(getMessage("ProgramNotFound", "nodejs", "main: bin/index.js")).to.contain("Compile");
     folder.write("index.js");
-    expect(() => command("nodejs")).to.throw("install the project's packages first");
+    expect(getMessage("SdkNotFound", "nodejs")).to.contain("npm install");
     rmSync(folder.at("index.js"));
     folder.write("index.ts");
     folder.write("node_modules/@pulumi/pulumi/package.json", "{}");
     folder.write("node_modules/typescript/package.json", '{ "version": "7.0.2" }');
-    expect(() => command("nodejs", "main: index.ts")).to.throw(
-      /^TypeScript 7\.0\.2 is installed, .*; install TypeScript 5 or 6, or .*--program\.$/,
+    expect(getMessage("UnsupportedTypeScriptVersion", "nodejs", "main: index.ts")).to.match(
+      /7\.0\.2.*TypeScript 5 or 6.*--program/,
     );
   });
 
-  it("runs where the program is, as `pulumi up` does", () => {
+  it("uses the same working directory as `pulumi up`", () => {
     folder.write("deep/main.js");
     command("python", "main: deep");
     expect(placeOf(readProject(folder.path))).to.deep.equal({
@@ -137,7 +140,7 @@ describe("the command that runs a program", () => {
   });
 });
 
-// A host that answers with what it is asked, or with what the program's file says.
+// A fake language host. Depending on the entry point, it succeeds, bails, or returns the request as its error.
 const host = `#!${process.execPath}
 const { createRequire } = require("node:module");
 const required = createRequire(${JSON.stringify(join(projectFolder, "package.json"))});
@@ -157,14 +160,14 @@ server.addService(LanguageRuntimeService, { run });
 server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, port) => console.log(port));
 `;
 
-describe("a program that its language's host runs", () => {
+describe("runWithLanguageHost", () => {
   const folder = scratchForEach();
   const run = (program: string): Promise<Ending> => {
     const file = folder.write("host", host, 0o755);
-    return runByHost(file, launchOf(folder, "cobol", "", program), address);
+    return runByHost(file, createLaunch(folder, "cobol", "", program), address);
   };
 
-  it("is told what the engine tells, and fails with the host's words", async () => {
+  it("sends the same request as the engine, and returns the host's error", async () => {
     const { code, errorOutput } = await run(".");
     expect(code).to.equal(1);
     expect(JSON.parse(errorOutput)).to.deep.equal({
@@ -173,15 +176,14 @@ describe("a program that its language's host runs", () => {
     });
   });
 
-  it("ends well, or fails with what the host has written where its answer says nothing", async () => {
+  it("succeeds, or falls back to the host's stderr if the response has no error message", async () => {
     expect(await run("good")).to.include({ code: 0 });
     expect(await run("bail")).to.deep.equal({ code: 1, errorOutput: "said before\n" });
   });
 
-  it("fails with the reason why the host didn't start", async () => {
+  it("reports the stderr of a host that fails to start", async () => {
     const service = startService(process.execPath, ["-e", 'console.error("no such luck")'], ".");
-    expect(await service.catch(String)).to.equal(
-      "Failure: node ended before it printed its port. no such luck",
-    );
+    const { message } = await expectRejection(service, "PluginExited");
+    expect(message).to.match(/^node .* no such luck$/);
   });
 });

@@ -1,11 +1,11 @@
 import { credentials } from "@grpc/grpc-js";
 import { LanguageRuntimeClient } from "@pulumi/pulumi/proto/language_grpc_pb";
 import { ProgramInfo, RunRequest, type RunResponse } from "@pulumi/pulumi/proto/language_pb";
-import { answerTo } from "../monitor/promisify";
-import { toStruct } from "../monitor/protoStruct";
-import { environmentFor, type Launch } from "./languages";
-import { startService } from "./pluginProcess";
-import type { Ending } from "./runProgram";
+import { environmentFor, type Launch } from "../runtime/languages";
+import { startService } from "../runtime/pluginProcess";
+import type { Ending } from "../runtime/runProgram";
+import { answerTo } from "./promisify";
+import { toStruct } from "./protoStruct";
 
 /** Runs a program with Pulumi's language host, as the engine does. */
 export async function runByHost(host: string, launch: Launch, address: string): Promise<Ending> {
@@ -13,18 +13,18 @@ export async function runByHost(host: string, launch: Launch, address: string): 
   const service = await startService(host, [address], launch.project.folder, env);
   const client = new LanguageRuntimeClient(service.address, credentials.createInsecure());
   try {
-    const answer = await answerTo<RunResponse>((done) =>
-      client.run(requestFor(launch, address), done),
+    const response = await answerTo<RunResponse>((done) =>
+      client.run(buildRequest(launch, address), done),
     );
-    const failed = answer.getError() !== "" || answer.getBail();
-    return { code: failed ? 1 : 0, errorOutput: answer.getError() || service.errorOutput() };
+    const failed = response.getError() !== "" || response.getBail();
+    return { code: failed ? 1 : 0, errorOutput: response.getError() || service.errorOutput() };
   } finally {
     client.close();
     service.stop();
   }
 }
 
-function requestFor(launch: Launch, address: string): RunRequest {
+function buildRequest(launch: Launch, address: string): RunRequest {
   const { project, stack, config, secretKeys, folder, program } = launch;
   const info = new ProgramInfo()
     .setRootDirectory(project.folder)

@@ -1,3 +1,0 @@
-import { takeInClient } from "./bundleDependency";
-
-takeInClient();
