@@ -1,3 +1,5 @@
+import { repairStackTrace } from "./stackTraceWorkaround";
+
 /** Identifies the cause of an error in PascalCase, like a Kubernetes `reason`. Match this, never the message. */
 export type ErrorCode = Capitalize<string>;
 
@@ -9,6 +11,7 @@ export class CodedError extends Error {
     options?: ErrorOptions,
   ) {
     super(message, options);
+    repairStackTrace(this);
   }
 }
 

@@ -1,5 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
+import { containsUnknowns, isOutput } from "../util";
 
 /** The arguments of a resource hook. Secrets are unwrapped here, so they must not appear in messages. */
 export type Inputs = Pick<pulumi.ResourceHookArgs, "oldInputs" | "newInputs" | "oldOutputs"> &
@@ -94,7 +95,7 @@ export async function plainValues(
 }
 
 async function unwrapOutput(value: unknown): Promise<unknown> {
-  if (!pulumi.Output.isInstance(value)) return value;
+  if (!isOutput(value)) return value;
   let found: unknown = value;
   value.apply((known: unknown) => {
     found = known;
@@ -110,7 +111,7 @@ async function unwrapOutput(value: unknown): Promise<unknown> {
  */
 export function valueAt(value: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>((parent, key) => {
-    if (pulumi.Output.isInstance(parent)) return parent;
+    if (isOutput(parent)) return parent;
     return typeof parent === "object" && parent !== null
       ? Object.entries(parent).find(([name]) => name === key)?.[1]
       : undefined;
@@ -124,8 +125,8 @@ export function isSameAt(
   after: unknown,
 ): boolean | undefined {
   const [oldValue, newValue] = [valueAt(before, path), valueAt(after, path)];
-  if ([oldValue, newValue].some((value) => pulumi.Output.isInstance(value))) return undefined;
-  if (pulumi.containsUnknowns(oldValue) || pulumi.containsUnknowns(newValue)) return undefined;
+  if ([oldValue, newValue].some((value) => isOutput(value))) return undefined;
+  if (containsUnknowns(oldValue) || containsUnknowns(newValue)) return undefined;
   return JSON.stringify(oldValue) === JSON.stringify(newValue);
 }
 

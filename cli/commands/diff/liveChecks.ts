@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
-import { extname, join } from "node:path";
-import { componentType } from "../../../components/util";
+import { join } from "node:path";
+import { componentType, packageRoot } from "../../../components/util";
 import { findingsIn } from "../../lib/frontend/checkFindings";
 import type { Step } from "../../lib/plan/compare/step";
 import type { Plan } from "../../lib/plan/plan";
@@ -13,7 +13,7 @@ export type Ask = (
 
 /** Creates a runner that starts each command in a child process, because commands must not import each other. */
 export function askingIn(directory: string, stack: string): Ask {
-  const main = join(__dirname, "../..", `main${extname(__filename)}`);
+  const main = join(packageRoot(), "bin/cli/main.js");
   return (...commandArgs) =>
     new Promise((resolve) => {
       const args = [...process.execArgv, main, ...commandArgs, "--stack", stack];

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { expect } from "chai";
-import { repairStackTrace } from "../../../../components/util/stackTraceWorkaround";
+import { CodedError, repairStackTrace } from "../../../../components/util";
 
 describe("repairStackTrace", () => {
   const frame = "    at applyHelperAsync (/project/node_modules/@pulumi";
@@ -18,6 +18,12 @@ describe("repairStackTrace", () => {
     }
     // Runs out of memory with the original path.
     expect(inspect(error, { colors: true })).to.contain("applyHelperAsync");
+  });
+
+  it("is applied to every CodedError", () => {
+    const cause = createError("/output.ts:519:25)");
+    expect(new CodedError("Test", "x", { cause }).cause).to.equal(cause);
+    expect(cause.stack).to.contain("/pulumi/output.ts");
   });
 
   it("terminates on a cycle of causes", () => {
