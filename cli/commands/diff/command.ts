@@ -15,7 +15,8 @@ import { terminalText } from "./renderText";
 
 const declaration = {
   verb: "diff",
-  does: `Show how a change to a Pulumi program affects its OpenNebula front-ends. Needs no Pulumi engine,\ncluster or credentials.`,
+  does: `Show how a change to a Pulumi program affects its OpenNebula front-ends. Needs no Pulumi engine,
+cluster or credentials.`,
   example: "--base main",
   options: {
     base: option("REF", "git revision to compare against"),
@@ -25,21 +26,14 @@ const declaration = {
       short: "s",
       multiple: true,
     },
-    format: {
-      ...option("FORMAT", "output format: terminal (default), markdown or json"),
-      default: "terminal",
-    },
+    format: { ...option("FORMAT", "terminal (default), markdown or json"), default: "terminal" },
     comment: option(
       "PLATFORM",
       "create or update a pull request comment on github or gitlab; if the plan is too long or the token " +
         "is read-only, also write the plan to the GitHub job summary",
     ),
-    engine: flag(
-      "also run pulumi preview against the state and the cluster, and report mismatches",
-    ),
-    twin: flag(
-      `also test an upgrade on a clone of the front-end; has the same prerequisites as ${commandName} twin`,
-    ),
+    engine: flag("also run pulumi preview against the state and cluster, and report mismatches"),
+    twin: flag(`also test an upgrade on a clone, with the prerequisites of ${commandName} twin`),
     "fail-on": {
       ...option(
         "WHAT",
@@ -122,10 +116,7 @@ async function publishPlan(
   if (summary !== "") appendFileSync(summary, fullPlan);
 }
 
-/**
- * Returns what distinguishes this job's comment from other jobs'. Empty for all stacks of the repository's root
- * project.
- */
+/** Returns what distinguishes this job's comment from others; empty for all stacks of the root project. */
 function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
   return [placeOf(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
 }
@@ -142,10 +133,7 @@ function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): DiffOpti
   } = readArguments(declaration, args, env);
   if (help) return undefined;
   if (base === undefined) {
-    throw new UsageError(
-      "MissingOption",
-      "--base is required. Specify a revision, such as --base main.",
-    );
+    throw new UsageError("MissingOption", "--base is required, for example --base main.");
   }
   return {
     base,
@@ -172,8 +160,5 @@ function parseChoice<T extends object>(flag: string, value: string, choices: T):
   const names = Object.keys(choices) as (keyof T & string)[];
   const found = names.find((name) => name === value);
   if (found !== undefined) return found;
-  throw new UsageError(
-    "InvalidOption",
-    `Invalid ${flag} ${value}. Use one of: ${names.join(", ")}.`,
-  );
+  throw new UsageError("InvalidOption", `Invalid ${flag} ${value}. Use ${names.join(", ")}.`);
 }

@@ -48,10 +48,8 @@ export async function compare(options: Comparison): Promise<Plan[]> {
     if (head !== undefined) checkouts.push(checkOut(cwd, head));
     const [before, after = cwd] = checkouts.map(({ folder: directory }) => directory);
     if (head !== undefined && checkouts[1]?.folder === undefined) {
-      throw new UsageError(
-        "ProjectNotFound",
-        `${head} doesn't contain this project. Specify a commit that does.`,
-      );
+      const message = `${head} doesn't contain this project. Specify a commit that does.`;
+      throw new UsageError("ProjectNotFound", message);
     }
     const plans: Plan[] = [];
     // Sequential, because a preview locks the stack and a clone needs as much capacity as the original.
@@ -64,9 +62,6 @@ export async function compare(options: Comparison): Promise<Plan[]> {
     process.off("SIGINT", stop).off("SIGTERM", stop);
   }
 }
-
-/** The snapshot of a revision that doesn't have the stack. */
-const emptySnapshot = { project: "", resources: [], encrypted: {} };
 
 async function computePlans(
   { base, head = "the working tree", stacks, program }: Comparison,
@@ -81,33 +76,22 @@ async function computePlans(
   const known = [...new Set([...baseStacks, ...headStacks])].sort();
   const all = stacks.length > 0 ? stacks : known;
   if (all.length > limits.stacks) {
-    throw new UsageError(
-      "TooManyStacks",
-      `Found ${all.length} stacks, but at most ${limits.stacks} can be compared at once. Select stacks with --stack.`,
-    );
+    const message = `Found ${all.length} stacks, but at most ${limits.stacks} can be compared at once. Select stacks with --stack.`;
+    throw new UsageError("TooManyStacks", message);
   }
   const plans: Plan[] = [];
   for (const stack of all.length > 0 ? all : ["dev"]) {
     if (all.length > 0 && !known.includes(stack)) {
-      throw new UsageError(
-        "StackNotFound",
-        `--stack ${stack}: Pulumi.${stack}.yaml exists in neither revision. Available stacks: ${headStacks.join(", ") || "none"}.`,
-      );
+      const message = `--stack ${stack}: Pulumi.${stack}.yaml exists in neither revision. Available stacks: ${headStacks.join(", ") || "none"}.`;
+      throw new UsageError("StackNotFound", message);
     }
-    const evaluateRevision = async (
-      cwd: string | undefined,
-      ref: string,
-      names: readonly string[],
-    ): Promise<Side> => {
-      const hasStack = all.length === 0 || names.includes(stack);
-      if (cwd === undefined || !hasStack) return { ...emptySnapshot, stack };
+    const load = async (cwd: string | undefined, ref: string, names: string[]): Promise<Side> => {
+      const hasStack = cwd !== undefined && (all.length === 0 || names.includes(stack));
+      if (!hasStack) return { project: "", stack, resources: [], encrypted: {} };
       const work = () => evaluate(cwd, stack, key, program);
       return withErrorContext(`Failed to evaluate stack ${stack} at ${ref}`, work);
     };
-    const snapshots = [
-      evaluateRevision(before, base, baseStacks),
-      evaluateRevision(after, head, headStacks),
-    ] as const;
+    const snapshots = [load(before, base, baseStacks), load(after, head, headStacks)] as const;
     plans.push(planBetween(...(await Promise.all(snapshots))));
   }
   return plans;
@@ -122,10 +106,7 @@ async function withErrorContext<T>(context: string, work: () => Promise<T> | T):
   }
 }
 
-/**
- * Evaluates one revision of a stack. `program` is relative to `cwd`. Both revisions must use the same fingerprint
- * `key`.
- */
+/** Evaluates one revision of a stack. `program` is relative to `cwd`. Use the same `key` for both revisions. */
 export async function evaluate(
   cwd: string,
   stack: string,
@@ -149,11 +130,8 @@ function readPackageVersion(directory: string): string | undefined {
 }
 
 /** Adds the Pulumi preview and the live checks to a plan, if the options request them. */
-async function addLiveResults(
-  plan: Plan,
-  { engine, twin = false }: Comparison,
-  directory: string,
-): Promise<Plan> {
+async function addLiveResults(plan: Plan, options: Comparison, directory: string): Promise<Plan> {
+  const { engine, twin = false } = options;
   const run = askingIn(directory, plan.stack);
   // Imported lazily, because the Automation API takes longer to load than everything else.
   const preview = engine && (await import("./enginePreview.js"));

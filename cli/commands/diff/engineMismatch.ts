@@ -3,13 +3,6 @@ import type { Operation, Step } from "../../lib/plan/compare/step";
 import { objectName } from "../../lib/plan/frontEndChange";
 import { enumeratedBriefly } from "../../lib/util/text";
 
-const verbs: Readonly<Record<Operation, string>> = {
-  create: "creates",
-  update: "updates",
-  replace: "replaces",
-  delete: "deletes",
-  rename: "renames",
-};
 const drift = "The cluster has drifted, or the base revision isn't the deployed one.";
 
 /** Describes each way in which Pulumi's preview differs from the diff between the commits. */
@@ -36,21 +29,20 @@ export function disagreements(commits: readonly Step[], preview: readonly Step[]
 }
 
 function describeMismatch(objects: string, diffed?: Operation, previewed?: Operation): string {
+  // Each operation's name is a regular verb.
   if (diffed === undefined) {
-    return `The preview also ${verbs[previewed ?? "update"]} ${objects}, which the commits don't change. ${drift}`;
+    return `The preview also ${previewed ?? "update"}s ${objects}, which the commits don't change. ${drift}`;
   }
   return previewed === undefined
-    ? `The preview doesn't change ${objects}, which the diff ${verbs[diffed]}. That change is already deployed.`
-    : `The preview ${verbs[previewed]} ${objects}, which the diff ${verbs[diffed]}. ${drift}`;
+    ? `The preview doesn't change ${objects}, which the diff ${diffed}s. That change is already deployed.`
+    : `The preview ${previewed}s ${objects}, which the diff ${diffed}s. ${drift}`;
 }
 
 /** Describes the fields that only the preview changes. */
 function describeExtraFields(name: string, diffed: Step, previewed: Step): string[] {
-  const extra = previewed.changes
-    .map(({ path }) => path)
-    .filter(
-      (field) => !diffed.changes.some(({ path }) => isBelow(path, field) || isBelow(field, path)),
-    );
+  const isKnown = (field: string): boolean =>
+    diffed.changes.some(({ path }) => isBelow(path, field) || isBelow(field, path));
+  const extra = previewed.changes.map(({ path }) => path).filter((path) => !isKnown(path));
   if (extra.length === 0) return [];
   return [describeMismatch(`${enumeratedBriefly(extra.sort())} of ${name}`)];
 }

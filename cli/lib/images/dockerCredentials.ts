@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { type JsonObject, asObject, textAt } from "../util/json";
+import { jsonIn, textAt } from "../util/json";
 
 export interface Credentials {
   readonly username: string;
@@ -16,7 +16,7 @@ export async function credentialsFor(
 ): Promise<Credentials | undefined> {
   const directory = env["DOCKER_CONFIG"] ?? join(env["HOME"] ?? homedir(), ".docker");
   const file = join(directory, "config.json");
-  const config = existsSync(file) ? parseObject(readFileSync(file, "utf8")) : {};
+  const config = existsSync(file) ? jsonIn(readFileSync(file, "utf8")) : {};
   // Docker stores the Docker Hub credentials under this legacy URL.
   const key = host === "docker.io" ? "https://index.docker.io/v1/" : host;
   const helper = textAt(config, "credHelpers", key) ?? textAt(config, "credsStore");
@@ -27,14 +27,6 @@ export async function credentialsFor(
   return { username, password: password.join(":") };
 }
 
-function parseObject(text: string): JsonObject {
-  try {
-    return asObject(JSON.parse(text) as JsonObject);
-  } catch {
-    return {};
-  }
-}
-
 function runCredentialHelper(
   command: string,
   key: string,
@@ -42,7 +34,7 @@ function runCredentialHelper(
 ): Promise<Credentials | undefined> {
   return new Promise((resolve) => {
     const child = execFile(command, ["get"], { env, timeout: 15_000 }, (error, stdout) => {
-      const stored = error === null ? parseObject(stdout) : {};
+      const stored = error === null ? jsonIn(stdout) : {};
       const [username, password] = [textAt(stored, "Username"), textAt(stored, "Secret")];
       resolve(username && password ? { username, password } : undefined);
     });

@@ -8,9 +8,8 @@ import type { Step } from "./compare/step";
 /** The changes to one front-end. */
 export interface FrontEndChange {
   readonly name: string;
-  /** True if the front-end exists before the update. */
+  /** Whether the front-end exists before and after the update. */
   readonly existed: boolean;
-  /** True if the front-end exists after the update. */
   readonly exists: boolean;
   readonly steps: readonly Step[];
   /** The version of this package before and after the update, if known. */
@@ -31,30 +30,29 @@ export function byFrontEnd(
   after: Side,
   steps: readonly Step[],
 ): { frontEnds: FrontEndChange[]; others: Step[] } {
-  const listNames = (snapshot: Side): Set<string> =>
-    new Set(
-      snapshot.resources.filter(({ type }) => type === componentType).map(({ name }) => name),
-    );
-  const [existed, exists] = [listNames(before), listNames(after)];
-  const renamed = new Map<string, string>();
-  for (const { type, before: oldResource, after: newResource } of steps) {
-    if (type !== componentType || !oldResource || !newResource) continue;
-    renamed.set(oldResource.name, newResource.name);
-    existed.add(newResource.name);
+  const getComponents = ({ resources }: Side) =>
+    resources.filter(({ type }) => type === componentType);
+  const existed = new Set(getComponents(before).map(({ name }) => name));
+  const inputs = new Map(
+    getComponents(after).map((component) => [component.name, component.inputs]),
+  );
+  const renamed = new Map<string | undefined, string>();
+  for (const step of steps) {
+    if (step.type !== componentType || !step.before || !step.after) continue;
+    renamed.set(step.before.name, step.after.name);
+    existed.add(step.after.name);
   }
-  const getFrontEnd = ({ before: oldResource, after: newResource }: Step): string | undefined =>
-    newResource?.frontEnd ?? renamed.get(oldResource?.frontEnd ?? "") ?? oldResource?.frontEnd;
+  const getFrontEnd = (step: Step): string | undefined =>
+    step.after?.frontEnd ?? renamed.get(step.before?.frontEnd) ?? step.before?.frontEnd;
   const all = [...new Set(steps.map(getFrontEnd))].filter((name) => name !== undefined).sort();
   return {
     frontEnds: all.map((name) => ({
       name,
       existed: existed.has(name),
-      exists: exists.has(name),
+      exists: inputs.has(name),
       steps: steps.filter((step) => getFrontEnd(step) === name),
       releases: [before.release, after.release] as const,
-      declared: after.resources.find(
-        (resource) => resource.type === componentType && resource.name === name,
-      )?.inputs,
+      declared: inputs.get(name),
       open: before.open?.[name] ?? [],
       restartSeconds: before.restarts?.[name],
       unusedClaims: before.unusedClaims ?? [],
@@ -64,12 +62,8 @@ export function byFrontEnd(
 }
 
 /** Finds the step for the resource of the given kind that is named `<front-end><suffix>`. */
-export function stepAt(
-  { name, steps }: FrontEndChange,
-  kind: string,
-  suffix: string,
-): Step | undefined {
-  return steps.find((step) => step.kind === kind && step.name === name + suffix);
+export function stepAt(change: FrontEndChange, kind: string, suffix = ""): Step | undefined {
+  return change.steps.find((step) => step.kind === kind && step.name === change.name + suffix);
 }
 
 /** Returns a step's changes to a field, including nested fields. */

@@ -4,14 +4,7 @@ import { stepsBetween } from "./compare/computeSteps";
 import type { Side } from "./compare/snapshot";
 import type { Step } from "./compare/step";
 import { byFrontEnd, type FrontEndChange } from "./frontEndChange";
-import {
-  mergeRestartItems,
-  planCategories,
-  type Rule,
-  type Sentence,
-  sentence,
-  type Sentences,
-} from "./planItem";
+import { mergeRestartItems, type Rule, type Sentence, sentence, sortItems } from "./planItem";
 import { addressRule } from "./rules/addresses";
 import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/auxiliaryResources";
 import { keysRule } from "./rules/credentials";
@@ -89,8 +82,11 @@ const updateRules: readonly Rule[] = [
 /** Computes the plan for changing a stack from one snapshot to another. */
 export function planBetween(before: Side, after: Side): Plan {
   const steps = stepsBetween(before, after);
-  const sections = chaptersOf(before, after, steps, refusalSentences);
-  return { stack: after.stack, chapters: sections, steps };
+  return {
+    stack: after.stack,
+    chapters: chaptersOf(before, after, steps, refusalSentences),
+    steps,
+  };
 }
 
 /** Describes the steps between two snapshots. If a guard rejects a front-end's update, only the rejection is listed. */
@@ -112,11 +108,10 @@ export function chaptersOf(
     renameSentence(others),
     describeEncryptedConfig(before, after),
   ]);
-  const last = rest.length === 0 ? [] : [{ frontEnd: undefined, sentences: rest }];
-  return [...sections, ...last];
+  return rest.length === 0 ? sections : [...sections, { frontEnd: undefined, sentences: rest }];
 }
 
-function describeFrontEnd(change: FrontEndChange): Sentences {
+function describeFrontEnd(change: FrontEndChange): ReturnType<Rule> {
   // The rules ignore renames, which get an item of their own.
   const steps = change.steps.filter(({ operation }) => operation !== "rename");
   const moved = namespaceSentence({ ...change, steps });
@@ -128,11 +123,8 @@ function describeFrontEnd(change: FrontEndChange): Sentences {
   );
   const explained = new Set(items.flatMap(({ about }) => about));
   const rest = change.steps.filter((step) => !explained.has(step) && step.type !== componentType);
-  const all = [
-    protectionSentence(steps),
-    ...mergeRestartItems(items),
-    ...restSentences(change, rest),
-  ];
+  const merged = mergeRestartItems(items);
+  const all = [protectionSentence(steps), ...merged, ...restSentences(change, rest)];
   return all.some((item) => item instanceof Object) ? all : [idleSentence(change)];
 }
 
@@ -143,14 +135,6 @@ function describeEncryptedConfig(before: Side, after: Side): Sentence | undefine
   if (changed.length === 0) return undefined;
   const text = `The ciphertext of ${enumerated(changed)} differs. Whether the value has changed is unknown until the update decrypts it.`;
   return sentence("UnknownValue", text, []);
-}
-
-function sortItems(items: Sentences): Sentence[] {
-  const rank = (item: Sentence): number =>
-    (item.grave ? 0 : 100) + planCategories.indexOf(item.weight);
-  // Two patches of the same object produce the same text.
-  const unique = new Map(items.flatMap((item) => (item ? [[item.text, item] as const] : [])));
-  return [...unique.values()].sort((a, b) => rank(a) - rank(b) || (a.text < b.text ? -1 : 1));
 }
 
 export type Verdict = "nothing" | "changes" | "grave";

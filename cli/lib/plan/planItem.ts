@@ -42,8 +42,7 @@ type Category = keyof typeof codesByCategory;
 /** Identifies what a plan item announces. Match this, never the text. */
 export type PlanItemCode = (typeof codesByCategory)[Category][number];
 
-/** The categories in display order. */
-export const planCategories = Object.keys(codesByCategory) as readonly Category[];
+const categories = Object.keys(codesByCategory) as readonly Category[];
 
 /** The text of a plan item, and the changed inputs that the text names as the reason. */
 export interface Explanation {
@@ -90,9 +89,7 @@ export function sentence(
   steps: readonly Step[],
   destructive = false,
 ): Sentence {
-  const category = planCategories.find((name) =>
-    codesByCategory[name].some((known) => known === code),
-  );
+  const category = categories.find((name) => codesByCategory[name].some((c) => c === code));
   const explanation = typeof text === "string" ? { text } : text;
   return { ...explanation, code, weight: category ?? "unknown", about: steps, grave: destructive };
 }
@@ -149,6 +146,13 @@ export function mergeRestartItems(items: readonly Sentence[]): readonly Sentence
   const destructive = merged.some((item) => item.grave);
   const others = items.filter((item) => !merged.includes(item));
   return [createRestartItem(restart, steps, destructive), ...others];
+}
+
+/** Removes duplicates, such as those from two patches of one object, and sorts destructive items first. */
+export function sortItems(items: Sentences): Sentence[] {
+  const rank = (item: Sentence): number => (item.grave ? 0 : 100) + categories.indexOf(item.weight);
+  const unique = new Map(items.flatMap((item) => (item ? [[item.text, item] as const] : [])));
+  return [...unique.values()].sort((a, b) => rank(a) - rank(b) || (a.text < b.text ? -1 : 1));
 }
 
 /** Plan items, with false or undefined in place of those that don't apply. */

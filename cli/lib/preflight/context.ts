@@ -13,9 +13,7 @@ export function usesHostNetwork(statefulSet: JsonObject): boolean {
   return valueAt(statefulSet, "spec", "template", "spec", "hostNetwork") === true;
 }
 
-/**
- * Finds the StorageClass or IngressClass with the given name, or else the default class. `existing` lists all names.
- */
+/** Finds the named StorageClass or IngressClass, or else the default one. `existing` lists all names. */
 export async function classOf(
   api: Api,
   [apiVersion, kind]: readonly [apiVersion: string, kind: string],
@@ -33,16 +31,9 @@ export async function classOf(
 }
 
 /** Returns whether an object's condition is true, and the condition's message in parentheses. */
-export function conditionOf(
-  object: JsonObject,
-  type: string,
-): { readonly isTrue: boolean; readonly message: string } {
-  const condition = objectsAt(object, "status", "conditions").find(
-    (candidate) => candidate["type"] === type,
-  );
-  const message = textAt(condition, "message");
-  return {
-    isTrue: condition?.["status"] === "True",
-    message: message === undefined ? "" : ` (${message})`,
-  };
+export function conditionOf(object: JsonObject, type: string) {
+  const condition = objectsAt(object, "status", "conditions").find((item) => item["type"] === type);
+  const text = textAt(condition, "message");
+  const message = text === undefined ? "" : ` (${text})`;
+  return { isTrue: condition?.["status"] === "True", message };
 }

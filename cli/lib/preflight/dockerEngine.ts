@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { errorText } from "../util/errors";
-import { type JsonObject, isObject, objectAt, textAt, valueAt } from "../util/json";
+import { isObject, objectAt, textAt, valueAt } from "../util/json";
 import { ok, fails, type Finding } from "./result";
 
 /** The result of the Docker check. */
@@ -38,14 +38,8 @@ export async function askDocker(
   }
 }
 
-/** A running Docker engine, and the environment with which the `docker` command reaches it. */
-interface Engine {
-  readonly host: NodeJS.ProcessEnv;
-  readonly server: JsonObject;
-}
-
-/** Finds the engine as the provider does: by DOCKER_HOST or the default socket paths, ignoring Docker contexts. */
-async function findEngine(env: NodeJS.ProcessEnv): Promise<Engine> {
+/** Finds a running engine as the provider does: by DOCKER_HOST or the default sockets, ignoring Docker contexts. */
+async function findEngine(env: NodeJS.ProcessEnv) {
   const home = env["HOME"] ?? homedir();
   const sockets = [
     "/var/run/docker.sock",
@@ -80,11 +74,7 @@ async function getContextHost(env: NodeJS.ProcessEnv): Promise<string | undefine
   }
 }
 
-async function queryDocker(
-  env: NodeJS.ProcessEnv,
-  command: string,
-  format: string,
-): Promise<JsonObject> {
+async function queryDocker(env: NodeJS.ProcessEnv, command: string, format: string) {
   const args = [...command.split(" "), "--format", format];
   const { stdout } = await promisify(execFile)("docker", args, { env, timeout: 15_000 });
   const result: unknown = JSON.parse(stdout);

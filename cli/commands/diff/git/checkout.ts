@@ -37,19 +37,15 @@ export function checkOut(cwd: string, ref: string): Checkout {
     bringPackages({ root, place: checkoutDir, ref, differs }, projectDir);
     const subdirectory = path.relative(readProject(cwd).folder, cwd);
     const directory = path.join(checkoutDir, projectDir, subdirectory);
-    return {
-      folder: fs.existsSync(directory) ? directory : path.join(checkoutDir, projectDir),
-      remove,
-    };
+    const existing = fs.existsSync(directory) ? directory : path.join(checkoutDir, projectDir);
+    return { folder: existing, remove };
   } catch (error) {
     remove();
     throw error;
   }
 }
 
-/**
- * Finds the project's directory in a commit, relative to the repository root. Matches by name if the project has moved.
- */
+/** Finds the project's directory in a commit, relative to the repository root. A moved project is found by name. */
 function findProjectDirectory(root: string, commit: string, cwd: string): string | undefined {
   const { folder: directory, name } = readProject(cwd);
   const projectDir = path.relative(root, fs.realpathSync(directory));
@@ -78,24 +74,16 @@ function getRepositoryRoot(cwd: string): string {
     return fs.realpathSync(git(cwd, "rev-parse", "--show-toplevel").trim());
   } catch (error) {
     if (!errorText(error).includes("not a git repository")) throw error;
-    throw new UsageError(
-      "NotAGitRepository",
-      `${cwd} isn't in a git repository, so there is no base to compare with.`,
-    );
+    const message = `${cwd} isn't in a git repository, so there is no base to compare with.`;
+    throw new UsageError("NotAGitRepository", message);
   }
 }
 
 /** Resolves a ref to a commit. Returns undefined if the repository has no commits, as in the first pre-commit hook. */
 function resolveCommit(root: string, ref: string): string | undefined {
   try {
-    return git(
-      root,
-      "rev-parse",
-      "--verify",
-      "--quiet",
-      "--end-of-options",
-      `${ref}^{commit}`,
-    ).trim();
+    const args = ["--verify", "--quiet", "--end-of-options", `${ref}^{commit}`];
+    return git(root, "rev-parse", ...args).trim();
   } catch {
     if (git(root, "rev-list", "--max-count=1", "--all") === "") return undefined;
     const isShallow = git(root, "rev-parse", "--is-shallow-repository").trim() === "true";

@@ -150,19 +150,13 @@ function hasSameDependencies({ root, place: checkoutDir, differs }: Commit, file
 // Build output is rarely committed.
 function build({ root, place: checkoutDir, ref }: Commit, workspace: OwnPackage): void {
   const { name, folder: directory, neededBy, linkedIn } = workspace;
-  const [link, source] = [
-    path.join(checkoutDir, linkedIn, "node_modules", name),
-    path.join(checkoutDir, directory),
-  ];
+  const link = path.join(checkoutDir, linkedIn, "node_modules", name);
+  const source = path.join(checkoutDir, directory);
   if (!fs.existsSync(link) || fs.realpathSync(link) !== fs.realpathSync(source)) return;
   const isMissing = !finds(path.join(checkoutDir, neededBy), name);
   if (isMissing && finds(path.join(root, neededBy), name)) {
-    run(
-      ["npm", "run", "build", "--if-present"],
-      source,
-      ref,
-      programEnvironment(process.env, true),
-    );
+    const env = programEnvironment(process.env, true);
+    run(["npm", "run", "build", "--if-present"], source, ref, env);
   }
 }
 

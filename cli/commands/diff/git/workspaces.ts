@@ -12,9 +12,7 @@ export interface OwnPackage {
   readonly neededBy: string;
 }
 
-/**
- * Lists the workspace packages that the package in `directory` depends on, with dependencies before their dependents.
- */
+/** Lists the workspace packages that the package in `directory` needs, with dependencies before dependents. */
 export function ownPackages(root: string, directory: string): OwnPackage[] {
   const found: OwnPackage[] = [];
   const seen = new Set([directory]);
@@ -22,11 +20,11 @@ export function ownPackages(root: string, directory: string): OwnPackage[] {
     for (const name of readDependencyNames(path.join(root, neededBy))) {
       const link = findWorkspaceLink(root, neededBy, name);
       if (link === undefined) continue;
-      if (!seen.has(link.folder)) {
-        seen.add(link.folder);
-        visit(link.folder);
+      if (!seen.has(link.directory)) {
+        seen.add(link.directory);
+        visit(link.directory);
       }
-      found.push({ ...link, name, neededBy });
+      found.push({ folder: link.directory, linkedIn: link.linkedIn, name, neededBy });
     }
   };
   visit(directory);
@@ -45,28 +43,20 @@ function readDependencyNames(directory: string): string[] {
   return fs.existsSync(file) ? Object.keys(dependencies(fs.readFileSync(file, "utf8"))) : [];
 }
 
-function findWorkspaceLink(
-  root: string,
-  from: string,
-  name: string,
-): Pick<OwnPackage, "folder" | "linkedIn"> | undefined {
+function findWorkspaceLink(root: string, from: string, name: string) {
   for (let linkedIn = from; ; linkedIn = path.dirname(linkedIn)) {
     const link = path.join(root, linkedIn, "node_modules", name);
     if (fs.existsSync(link)) {
       const directory = path.relative(fs.realpathSync(root), fs.realpathSync(link));
       const isWorkspace = !/(^|[\\/])(\.\.|node_modules)([\\/]|$)/.test(directory);
-      return isWorkspace ? { folder: directory, linkedIn } : undefined;
+      return isWorkspace ? { directory, linkedIn } : undefined;
     }
     if (linkedIn === "." || linkedIn === "") return undefined;
   }
 }
 
 /** Links a `node_modules` directory into another location. `overrides` maps package names to different link targets. */
-export function linkModules(
-  from: string,
-  to: string,
-  overrides: ReadonlyMap<string, string>,
-): void {
+export function linkModules(from: string, to: string, overrides: Map<string, string>): void {
   if (overrides.size === 0) {
     fs.symlinkSync(from, to, "junction");
     return;
@@ -75,9 +65,7 @@ export function linkModules(
   for (const entry of fs.readdirSync(from)) {
     const [source, target] = [path.join(from, entry), path.join(to, entry)];
     const scoped = [...overrides].filter(([name]) => name.startsWith(`${entry}/`));
-    const inScope = new Map(
-      scoped.map(([name, linkTarget]) => [name.slice(entry.length + 1), linkTarget]),
-    );
+    const inScope = new Map(scoped.map(([name, link]) => [name.slice(entry.length + 1), link]));
     if (inScope.size > 0) linkModules(source, target, inScope);
     else fs.symlinkSync(overrides.get(entry) ?? source, target, "junction");
   }

@@ -1,4 +1,4 @@
-import { objectAt, textAt } from "../../util/json";
+import { textAt } from "../../util/json";
 import { fieldChanges } from "./fields";
 import { chosenPaths, replacingPaths } from "./replacement";
 import { keyOf } from "./resourceKey";
@@ -6,9 +6,8 @@ import { type Declared, kindOf } from "./snapshot";
 import type { Step } from "./step";
 
 /**
- * Finds the resources that Pulumi replaces because a resource they depend on is deleted before its replacement is
- * created. These have an immutable input from that resource, directly or transitively; `dependsOn` alone causes no
- * replacement. Returns the reason by resource key.
+ * Returns, by resource key, why Pulumi replaces a resource: one of its immutable inputs depends, directly or
+ * transitively, on a resource that is deleted before being replaced. `dependsOn` alone causes no replacement.
  */
 export function cascadeFrom(
   replaced: readonly Replacement[],
@@ -43,26 +42,17 @@ type Replacement = Pick<Step, "before" | "after" | "changes" | "replacedBy">;
  */
 export function isDeletedFirst({ before, after, changes, replacedBy }: Replacement): boolean {
   if (before === undefined || after === undefined) return false;
-  const [oldMeta, newMeta] = [
-    objectAt(before.inputs, "metadata"),
-    objectAt(after.inputs, "metadata"),
-  ];
-  const hasSameName = ["name", "namespace"].every((key) => oldMeta[key] === newMeta[key]);
-  const isNamed = after.type.startsWith("kubernetes:") && textAt(newMeta, "name") !== undefined;
-  const isProviderReplacement = replacingPaths(after, changes).some((path) =>
-    replacedBy.includes(path),
-  );
-  const { deletedFirst } = after.lifecycle ?? {};
-  return (
-    deletedFirst ??
-    (isNamed && hasSameName && isProviderReplacement && !after.type.endsWith("Patch"))
-  );
+  const getMetadata = ({ inputs }: Declared, key: string) => textAt(inputs, "metadata", key);
+  const collides =
+    after.type.startsWith("kubernetes:") &&
+    !after.type.endsWith("Patch") &&
+    getMetadata(after, "name") !== undefined &&
+    ["name", "namespace"].every((key) => getMetadata(before, key) === getMetadata(after, key));
+  const isByProvider = replacingPaths(after, changes).some((path) => replacedBy.includes(path));
+  return after.lifecycle?.deletedFirst ?? (collides && isByProvider);
 }
 
-function findCascadeReason(
-  resource: Declared,
-  deleted: ReadonlyMap<string, string>,
-): string | undefined {
+function findCascadeReason(resource: Declared, deleted: Map<string, string>): string | undefined {
   const { type, inputs, provider, lifecycle, sources = {} } = resource;
   const deletedProvider = provider && deleted.get(provider.key);
   const deletedOwner = deleted.get(keyOf(lifecycle?.deletedWith ?? ""));

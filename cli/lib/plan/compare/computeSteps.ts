@@ -5,10 +5,7 @@ import { difference } from "./resourceDiff";
 import type { Side } from "./snapshot";
 import { type Step, subjectOf } from "./step";
 
-/**
- * Computes the steps between two snapshots, in registration order like the Pulumi engine. Unchanged resources are
- * omitted.
- */
+/** Computes the steps for the changed resources, in registration order like the Pulumi engine. */
 export function stepsBetween(before: Side, after: Side): Step[] {
   const matcher = new Pairing(before);
   const names = new Meanings().add(...before.resources.map((resource) => ({ before: resource })));

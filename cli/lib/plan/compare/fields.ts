@@ -19,23 +19,15 @@ export function fieldChanges(
   path = "",
 ): FieldChange[] {
   if (before === after) return [];
-  if (isFingerprint(before) || isFingerprint(after)) return diffValues(before, after, path);
-  if (isObject(before) && isObject(after)) return diffObjects(before, after, path);
-  if (Array.isArray(before) && Array.isArray(after)) return diffArrays(before, after, path);
-  if (typeof before === "string" && typeof after === "string") {
-    const [oldJson, newJson] = [before, after].map((text) =>
-      text.startsWith("{") ? jsonIn(text) : null,
-    );
-    if (isObject(oldJson) && isObject(newJson)) return diffObjects(oldJson, newJson, path);
+  if (isObject(before) && isObject(after) && !isFingerprint(before) && !isFingerprint(after)) {
+    return diffObjects(before, after, path);
   }
-  return diffValues(before, after, path);
-}
-
-function diffValues(
-  before: Json | undefined,
-  after: Json | undefined,
-  path: string,
-): FieldChange[] {
+  const items = Array.isArray(before) && Array.isArray(after) && diffArrays(before, after, path);
+  if (items) return items;
+  const [oldJson, newJson] = [before, after].map((value) =>
+    typeof value === "string" && value.startsWith("{") ? jsonIn(value) : null,
+  );
+  if (isObject(oldJson) && isObject(newJson)) return diffObjects(oldJson, newJson, path);
   return JSON.stringify(before) === JSON.stringify(after) ? [] : [{ path, before, after }];
 }
 
@@ -55,9 +47,10 @@ function appendKey(path: string, key: string): string {
   return `${path}[${key}]`;
 }
 
-function diffArrays(before: Json[], after: Json[], path: string): FieldChange[] {
+/** Diffs two arrays item by item. Returns undefined if no merge key identifies their items. */
+function diffArrays(before: Json[], after: Json[], path: string): FieldChange[] | undefined {
   const key = mergeKeys.find((name) => isKeyed(before, name) && isKeyed(after, name));
-  if (key === undefined) return diffValues(before, after, path);
+  if (key === undefined) return undefined;
   const [oldItems, newItems] = [indexBy(before, key), indexBy(after, key)];
   const names = [...new Set([...oldItems.keys(), ...newItems.keys()])];
   const changes = names.flatMap((name) =>

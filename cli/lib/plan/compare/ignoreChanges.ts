@@ -1,10 +1,7 @@
 import { isObject, type Json, type JsonObject, mapObject } from "../../util/json";
 import { segments } from "./fields";
 
-/**
- * Applies Pulumi's `ignoreChanges` option: returns `desired` with the previous values at `paths`, such as
- * `spec.ports[*].nodePort`.
- */
+/** Applies `ignoreChanges`: restores the previous values at `paths`, such as `spec.ports[*].nodePort`. */
 export function withIgnored(
   desired: JsonObject,
   previous: JsonObject,
@@ -31,15 +28,12 @@ function restoreAt(
     });
   }
   if (!isObject(desired)) return desired;
-  const previousObject = isObject(previous) ? previous : {};
-  if (key !== "*") {
-    return setProperty(desired, key, restoreAt(desired[key], previousObject[key], rest));
+  const old = isObject(previous) ? previous : {};
+  if (key === "*" && rest.length === 0) return old;
+  if (key === "*") {
+    return mapObject(desired, (item, name) => restoreAt(item, old[name], rest) ?? null);
   }
-  if (rest.length === 0) return previousObject;
-  return mapObject(desired, (item, name) => restoreAt(item, previousObject[name], rest) ?? null);
-}
-
-function setProperty(object: JsonObject, key: string, value: Json | undefined): JsonObject {
-  const { [key]: _, ...others } = object;
+  const { [key]: item, ...others } = desired;
+  const value = restoreAt(item, old[key], rest);
   return value === undefined ? others : { ...others, [key]: value };
 }

@@ -8,9 +8,8 @@ import { keyOf, shownKey } from "./resourceKey";
 import { type Declared, isFingerprint } from "./snapshot";
 
 /**
- * Tracks which resource each generated name and value belongs to. Every evaluation generates different ones, so the
- * comparison uses the resource instead: "ConfigMap settings", or "ConfigMap settings (new)" if the resource is
- * replaced.
+ * Maps generated names and values to their resources. Every evaluation generates different ones, so the comparison uses
+ * the resource instead: "ConfigMap settings", or "ConfigMap settings (new)" if it is replaced.
  */
 export class Meanings {
   /** Resource keys by generated name, before and after the change. */
@@ -44,10 +43,7 @@ export function inputChanges(...args: Parameters<typeof foldedInputs>): FieldCha
   return fieldChanges(...foldedInputs(...args));
 }
 
-/**
- * Returns the old and new inputs in comparable form: generated names and values are replaced with their resources, and
- * `ignoreChanges` is applied.
- */
+/** Returns the old and new inputs with generated names and values normalized, and `ignoreChanges` applied. */
 export function foldedInputs(
   before: Pick<Declared, "inputs">,
   after: Pick<Declared, "inputs" | "lifecycle">,

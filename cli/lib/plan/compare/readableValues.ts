@@ -2,10 +2,7 @@ import { placeholderPrefix } from "../../evaluate/resources/secrets";
 import { signatureKey, signatures, unknownValue } from "../../evaluate/resources/signatures";
 import { isObject, mapObject, type Json } from "../../util/json";
 
-/**
- * Converts an input for display: a resource reference to its URN, an asset or archive to its source. Secrets stay
- * marked.
- */
+/** Converts a resource reference to its URN, and an asset or archive to its source. Secrets stay marked. */
 export function readable(value: Json): Json {
   if (typeof value === "string") {
     return value.replaceAll(unknownValue, `${placeholderPrefix}the-update`);

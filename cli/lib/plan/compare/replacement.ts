@@ -22,30 +22,21 @@ export function replacingPaths(
 
 /** Returns the changed inputs that may point the Kubernetes provider at a different cluster. */
 function findClusterChanges(inputs: JsonObject, changes: readonly FieldChange[]): string[] {
-  const findChanges = (field: string): FieldChange[] =>
-    changes.filter(({ path }) => isBelow(path, field));
-  const findUpdates = (field: string): FieldChange[] =>
-    findChanges(field).filter(({ before, after }) => before !== undefined && after !== undefined);
+  const select = (...fields: string[]): FieldChange[] =>
+    fields.flatMap((field) => changes.filter(({ path }) => isBelow(path, field)));
   const identifier = "clusterIdentifier";
-  if (inputs[identifier] !== undefined && findChanges(identifier).length === 0) return [];
-  const unknown = ["kubeconfig", "context", "cluster"].flatMap((field) =>
-    findChanges(field).filter(({ after }) => isMade(after)),
-  );
-  const known = [
-    ...findUpdates(identifier),
-    ...findUpdates("activeCluster"),
-    ...findChanges("renderYamlToDirectory"),
-  ];
-  return [...known, ...unknown].map(({ path }) => path);
+  if (inputs[identifier] !== undefined && select(identifier).length === 0) return [];
+  const isUpdate = ({ before, after }: FieldChange) => before !== undefined && after !== undefined;
+  return [
+    ...select(identifier, "activeCluster").filter(isUpdate),
+    ...select("renderYamlToDirectory"),
+    ...select("kubeconfig", "context", "cluster").filter(({ after }) => isMade(after)),
+  ].map(({ path }) => path);
 }
 
 /** Returns a replacement reason for each `replaceOnChanges` path at which the inputs differ. */
-export function chosenPaths(
-  { lifecycle }: Declared,
-  before: JsonObject,
-  after: JsonObject,
-): string[] {
-  return (lifecycle?.replacing ?? [])
+export function chosenPaths(resource: Declared, before: JsonObject, after: JsonObject): string[] {
+  return (resource.lifecycle?.replacing ?? [])
     .filter((path) => differsAt(before, after, segments(path)))
     .map((path) => `replaceOnChanges ${path}`);
 }

@@ -34,10 +34,10 @@ function findOptionReasons(before: Declared, after: Declared, names: Meanings): 
   const { trigger, replacedWith = [], deletedWith = "" } = after.lifecycle ?? {};
   const previous = before.lifecycle?.trigger;
   // Without a previous trigger, there is nothing to compare.
-  const triggers = [previous, trigger].flatMap((value) => (value === undefined ? [] : [value]));
-  const [oldTrigger, newTrigger] = triggers.map((value) => ({ inputs: { trigger: value } }));
   const isTriggered =
-    oldTrigger && newTrigger && inputChanges(oldTrigger, newTrigger, names).length;
+    previous !== undefined &&
+    trigger !== undefined &&
+    inputChanges({ inputs: { trigger: previous } }, { inputs: { trigger } }, names).length > 0;
   const describeOption = (option: string, urns: readonly string[]): string[] =>
     urns
       .map(keyOf)

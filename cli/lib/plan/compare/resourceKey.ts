@@ -1,14 +1,9 @@
 import { className } from "../../evaluate/resources/resource";
 
-/**
- * Returns a URN without its stack and project, such as "a:b:C$d:e:F::one", which identifies the resource in any stack.
- */
+/** Returns a URN without its stack and project, such as "a:b:C$d:e:F::one", which is the same in every stack. */
 export function keyOf(urn: string): string {
-  return urn
-    .split("::")
-    .slice(2)
-    .join("::")
-    .replace(/^pulumi:pulumi:Stack\$/, "");
+  const key = urn.split("::").slice(2).join("::");
+  return key.replace(/^pulumi:pulumi:Stack\$/, "");
 }
 
 /** Formats a key for a plan, such as "ConfigMap settings". */
@@ -19,15 +14,11 @@ export function shownKey(key: string): string {
 
 /** Returns the previous key of a child whose parent has an alias, as the Pulumi engine infers it. */
 export function inheritedKey(child: string, parent: string, oldParent: string): string {
-  const [[chain, name], [, parentName], [oldChain, oldParentName]] = [
-    splitKey(child),
-    splitKey(parent),
-    splitKey(oldParent),
-  ];
+  const [chain, name] = splitKey(child);
+  const [, prefix] = splitKey(parent);
+  const [oldChain, oldPrefix] = splitKey(oldParent);
   const type = chain.slice(chain.lastIndexOf("$") + 1);
-  const oldName = name.startsWith(parentName)
-    ? oldParentName + name.slice(parentName.length)
-    : name;
+  const oldName = name.startsWith(prefix) ? oldPrefix + name.slice(prefix.length) : name;
   return `${oldChain}$${type}::${oldName}`;
 }
 

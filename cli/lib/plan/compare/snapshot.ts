@@ -18,15 +18,7 @@ import {
 } from "../../evaluate/resources/secrets";
 import { nameOf } from "../../kubernetes/objectMeta";
 import { activeCluster, kubernetesProvider } from "../../kubernetes/providerCluster";
-import {
-  asObject,
-  isObject,
-  type Json,
-  type JsonObject,
-  mapObject,
-  replaceIn,
-  textAt,
-} from "../../util/json";
+import { asObject, isObject, type JsonObject, mapObject, replaceIn, textAt } from "../../util/json";
 import { readable } from "./readableValues";
 import { keyOf } from "./resourceKey";
 
@@ -97,21 +89,18 @@ export function sideOf(evaluation: Rehearsal, encrypted: JsonObject, key: string
   const { project, stack, resources, files } = evaluation;
   const names = new Map(files.map(({ urn, manifest }) => [urn, nameOf(manifest.shown)]));
   const convert = createConverter(evaluation, key);
-  const converted = resources.filter(isManaged).map((resource): Declared => {
+  // Resources that the program only reads have no steps.
+  const managed = resources.filter(
+    ({ existing, type }) => !existing && type !== "pulumi:pulumi:Stack",
+  );
+  const converted = managed.map((resource): Declared => {
     const isNamed = nameOf(resource.inputs) !== undefined;
     return { ...convert(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
   });
   return { project, stack, resources: converted, encrypted: hashCiphertexts(encrypted, key) };
 }
 
-/** Returns false for the stack itself, and for resources that the program only reads. */
-function isManaged({ existing, type }: Registration): boolean {
-  return !existing && type !== "pulumi:pulumi:Stack";
-}
-
-/**
- * Returns a function that converts resources and hides their secrets. Parents and providers must be converted first.
- */
+/** Returns a function that converts resources and hides their secrets. Parents and providers must come first. */
 function createConverter(evaluation: Rehearsal, key: string): (resource: Registration) => Declared {
   const byUrn = new Map<string, Declared>();
   const fallbackProvider = getDefaultProvider(evaluation, key);
@@ -170,14 +159,9 @@ function getComparableInputs(
   const isProvider = type === kubernetesProvider;
   const cluster = isProvider ? activeCluster(asObject(revealed(inputs)), directory) : undefined;
   const all = cluster ? { ...inputs, activeCluster: marked(cluster) } : inputs;
-  return mapObject(omitDirectory(all, directory), readable);
-}
-
-// Each side is checked out in a different directory, which must not count as a change.
-function omitDirectory(inputs: JsonObject, directory: string): JsonObject {
-  const escaped = JSON.stringify(directory).slice(1, -1);
-  const text = JSON.stringify(inputs).replaceAll(escaped, ".");
-  return asObject(JSON.parse(text) as Json);
+  // Each side is checked out in a different directory, which must not count as a change.
+  const text = JSON.stringify(all).replaceAll(JSON.stringify(directory).slice(1, -1), ".");
+  return mapObject(JSON.parse(text) as JsonObject, readable);
 }
 
 function hideSecrets(inputs: JsonObject, key: string): JsonObject {

@@ -19,8 +19,7 @@ export interface Step {
   /** The reasons for a replacement, such as the paths of immutable fields. */
   readonly replacedBy: readonly string[];
   /**
-   * True if the provider now targets another cluster. The object is created in the new cluster, then deleted from the
-   * old one.
+   * True if the provider now targets another cluster: the object is created in the new one, then deleted in the old.
    */
   readonly isMoved?: boolean;
   /** True if Pulumi rejects the step because the resource is protected. */

@@ -62,9 +62,7 @@ function getUrnName(urn: string): string {
 function sanitizeInputs(inputs: JsonObject, side: End, changed: readonly string[][]): JsonObject {
   // If a map is encrypted as a whole, only the engine's diff shows which of its keys change.
   const markSecret = (path: readonly string[]): Json => {
-    const below = changed.filter(
-      (other) => other.length > path.length && overlapsAny(other, [path]),
-    );
+    const below = changed.filter((key) => key.length > path.length && overlapsAny(key, [path]));
     const fields = below.map((other) => [other[path.length] ?? "", secretMark(side)] as const);
     return fields.length === 0
       ? secretMark(overlapsAny(path, changed) ? side : "same")
@@ -117,7 +115,6 @@ function extractGeneratedName(inputs: JsonObject): { inputs: JsonObject; generat
   const generatedName = textAt(metadata, "name");
   if (generated === undefined || generatedName === undefined) return { inputs };
   const { name: _, annotations: __, ...rest } = metadata;
-  const remaining: JsonObject =
-    Object.keys(annotations).length === 0 ? rest : { ...rest, annotations };
-  return { inputs: { ...inputs, metadata: remaining }, generatedName };
+  if (Object.keys(annotations).length > 0) rest["annotations"] = annotations;
+  return { inputs: { ...inputs, metadata: rest }, generatedName };
 }

@@ -24,10 +24,7 @@ export function engineSteps(
   stack: string,
   events: readonly StepEventMetadata[],
 ): { before: Side; after: Side; steps: Step[] } {
-  const relevant = events.filter(
-    ({ op, type, urn }) => isProgramResource(type, urn) && op !== "refresh",
-  );
-  const changed = mergeEvents(relevant);
+  const changed = mergeEvents(events.filter(isProgramStep));
   const toSnapshot = (side: End): Side => ({
     project,
     stack,
@@ -41,10 +38,10 @@ export function engineSteps(
   return { before, after, steps: changed.flatMap((change) => toStep(change, names)) };
 }
 
-function isProgramResource(type: string, urn: string): boolean {
+function isProgramStep({ op, type, urn }: StepEventMetadata): boolean {
   // Pulumi creates and deletes default providers along with the resources that use them.
   const isDefault = type.startsWith("pulumi:providers:") && /::default(_[^:]*)?$/.test(urn);
-  return type !== "pulumi:pulumi:Stack" && !isDefault;
+  return op !== "refresh" && type !== "pulumi:pulumi:Stack" && !isDefault;
 }
 
 interface ResourceChange {
@@ -57,10 +54,8 @@ interface ResourceChange {
 
 /** Merges the events by resource. The engine reports a replacement in up to three events. */
 function mergeEvents(events: readonly StepEventMetadata[]): ResourceChange[] {
-  const [oldStates, newStates] = [
-    new Map<string, StepEventStateMetadata>(),
-    new Map<string, StepEventStateMetadata>(),
-  ];
+  const oldStates = new Map<string, StepEventStateMetadata>();
+  const newStates = new Map<string, StepEventStateMetadata>();
   for (const step of events) {
     if (step.old) oldStates.set(step.old.urn, step.old);
     if (step.new) newStates.set(step.new.urn, step.new);

@@ -2,10 +2,7 @@ import { inOneLine, visible } from "../../terminal/output";
 import { type Plan, verdictOf } from "../plan";
 import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "./text";
 
-/**
- * Returns the hidden first line that identifies the pull request comment. Each scope (project, program and stacks) has
- * a separate comment.
- */
+/** Returns the hidden first line that identifies the comment for a scope (project, program and stacks). */
 export function markerOf(scope = ""): string {
   const encoded = encodeURIComponent(scope).replaceAll("-", "%2D");
   return ["<!-- opennebula-diff", encoded, "-->"].filter((part) => part !== "").join(" ");
@@ -24,16 +21,10 @@ export interface Room {
   readonly rest?: string;
 }
 
-/** Parts that share a title. A part is shown in full or omitted. */
+/** Parts that share a title. If not all parts fit, those with the lowest rank are kept. */
 interface Section {
   readonly title: string;
-  readonly parts: readonly Part[];
-}
-
-interface Part {
-  readonly text: string;
-  /** If not all parts fit, those with the lowest rank are kept. */
-  readonly rank: number;
+  readonly parts: readonly { readonly text: string; readonly rank: number }[];
 }
 
 const ranks = { destructive: 0, item: 1, fields: 2 } as const;
@@ -59,20 +50,18 @@ export function markdownText(
   return visible(`${(head + text + (kept.size < all.length ? note : "")).trimEnd()}\n`);
 }
 
-function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<Part> {
-  const kept = new Set<Part>();
+function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<object> {
+  const kept = new Set<object>();
   const started = new Set<Section>();
   let remaining = bytes;
-  const all = sections.flatMap((buildSection) =>
-    buildSection.parts.map((part) => ({ section: buildSection, part })),
-  );
-  for (const { section: buildSection, part } of all.sort((a, b) => a.part.rank - b.part.rank)) {
-    const title = started.has(buildSection) ? "" : `${buildSection.title}\n`;
+  const all = sections.flatMap((section) => section.parts.map((part) => ({ section, part })));
+  for (const { section, part } of all.sort((a, b) => a.part.rank - b.part.rank)) {
+    const title = started.has(section) ? "" : `${section.title}\n`;
     const length = Buffer.byteLength(title + part.text);
     if (length > remaining) continue;
     remaining -= length;
     kept.add(part);
-    started.add(buildSection);
+    started.add(section);
   }
   return kept;
 }
@@ -98,11 +87,9 @@ function buildPreviewSections(plan: Plan): Section[] {
   if (part === undefined) return [];
   if ("summary" in part) return [buildSection("", [`_${escaped(part.summary)}_\n`], "destructive")];
   // The empty part keeps the title even if there are no mismatches.
+  const title = "#### Pulumi preview\n\n";
   const texts = ["", ...formatList("≠ ", part.disagreements)];
-  return [
-    buildSection("#### Pulumi preview\n\n", texts, "destructive"),
-    ...buildItemSections(part.plan),
-  ];
+  return [buildSection(title, texts, "destructive"), ...buildItemSections(part.plan)];
 }
 
 function formatList(sign: string, texts: readonly string[]): string[] {

@@ -72,13 +72,10 @@ export function fieldLines({ changes }: Step): string[] {
     if (group !== undefined) group.items.push(item);
     else groups.set(key, { items: [item], change });
   }
-  return [...groups.values()].map(({ items, change }) =>
-    fieldLine(
-      items.length === 1
-        ? change
-        : { ...change, path: change.path.replace(`[${items[0] ?? ""}]`, `[${items.join(", ")}]`) },
-    ),
-  );
+  return [...groups.values()].map(({ items, change }) => {
+    const path = change.path.replace(`[${items[0] ?? ""}]`, () => `[${items.join(", ")}]`);
+    return fieldLine({ ...change, path });
+  });
 }
 
 /** Formats a field's old and new value. For a secret, only reports that it changed. */

@@ -5,20 +5,14 @@ import { changedArguments } from "./restartReasons";
 // Inputs that are expected to change the address.
 const addressInputs = /^(expose|hostname|hypervisors|monitorAddress)\b/;
 
-/**
- * Reports that hypervisors get a new front-end address without an input change. Earlier releases defaulted to a DNS
- * name.
- */
+/** Reports a new front-end address that no input causes. Earlier releases defaulted to a DNS name. */
 export const addressRule: Rule = (change) =>
   change.steps.flatMap((step) => {
-    const hostnameChange = step.changes.find(({ path }) =>
+    const address = step.changes.find(({ path }) =>
       path.includes("env[OPENNEBULA_HOSTNAME]"),
-    );
-    const address = typeof hostnameChange?.after === "string" ? hostnameChange.after : "";
-    const isExpected = changedArguments(change).some((name) => addressInputs.test(name));
-    if (step.kind !== "StatefulSet" || !isIPv4(address) || isExpected) return [];
-    const text =
-      `Hypervisors now reach the front-end at its cluster IP ${address}, which is the new default. ` +
-      "Set `hostname` and `monitorAddress` to use another address.";
+    )?.after;
+    if (step.kind !== "StatefulSet" || typeof address !== "string" || !isIPv4(address)) return [];
+    if (changedArguments(change).some((name) => addressInputs.test(name))) return [];
+    const text = `Hypervisors now reach the front-end at its cluster IP ${address}, which is the new default. Set \`hostname\` and \`monitorAddress\` to use another address.`;
     return [sentence("AddressChanged", text, [step])];
   });

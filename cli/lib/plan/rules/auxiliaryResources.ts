@@ -26,9 +26,8 @@ export function placeholderSteps(change: FrontEndChange): Step[] {
 
 export const placeholderRule: Rule = (change) => {
   const steps = placeholderSteps(change);
-  if (steps.length === 0 || stepAt(change, "StatefulSet", "") !== undefined) return [];
-  const isDeleted = steps.every(({ operation }) => operation === "delete");
-  const verb = isDeleted ? "is deleted" : "changes";
+  if (steps.length === 0 || stepAt(change, "StatefulSet") !== undefined) return [];
+  const verb = steps.every(({ operation }) => operation === "delete") ? "is deleted" : "changes";
   const text = `The placeholder pod that waits for the load balancer address ${verb}.`;
   return [sentence("ResourceChanged", text, steps)];
 };
@@ -41,10 +40,10 @@ export function testSteps(change: FrontEndChange): Step[] {
 /** Reports the preflight pod if the StatefulSet is unchanged. */
 export const testPodRule: Rule = (change) => {
   const steps = testSteps(change);
-  if (steps.length === 0 || stepAt(change, "StatefulSet", "") !== undefined) return [];
-  if (hasChangedInputs(change, "startTimeoutSeconds")) return [];
+  if (steps.length === 0 || stepAt(change, "StatefulSet") !== undefined) return [];
+  const text = "A preflight pod checks that the images can be pulled.";
   return [
-    sentence("ImagePullCheck", "A preflight pod checks that the images can be pulled.", steps),
+    !hasChangedInputs(change, "startTimeoutSeconds") && sentence("ImagePullCheck", text, steps),
   ];
 };
 

@@ -8,16 +8,8 @@ import { isForTls } from "./tls";
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";
 
-interface Credential {
-  readonly secretSuffix: string;
-  readonly field: string;
-  /** The inputs that set the field. A preview doesn't show the field if the update generates its value. */
-  readonly inputs: readonly string[];
-  readonly name: string;
-  readonly effect: string;
-}
-
-const credentials: readonly Credential[] = [
+// `inputs` set the field. They are checked too, because a preview doesn't show a field whose value the update generates.
+const credentials = [
   {
     secretSuffix: "-credentials",
     field: passwordField,
@@ -48,6 +40,7 @@ export const keysRule: Rule = (change) => {
     (isDown(change) && hasChangedInputs(change) && step.operation === "create") ||
     hasChangedInputs(change, "restore") ||
     (isForTls(change, step) && hasChangedInputs(change, "tls"));
+  const keys = change.steps.filter((step) => step.kind === "PrivateKey" && !isCovered(step));
   return [
     ...credentials.map(({ secretSuffix, field, inputs, name, effect }) => {
       const secret = stepAt(change, "Secret", secretSuffix);
@@ -57,9 +50,7 @@ export const keysRule: Rule = (change) => {
       const text = `The ${name} changes. ${effect}.`;
       return { ...sentence("CredentialChanged", text, [secret], true), restartNote: effect };
     }),
-    ...change.steps
-      .filter((step) => step.kind === "PrivateKey" && !isCovered(step))
-      .map(describeKey),
+    ...keys.map(describeKey),
     ...describePasswords(change),
   ];
 };
@@ -88,16 +79,13 @@ function describePasswords(change: FrontEndChange): Sentences {
   const isCovered = (step: Step): boolean =>
     hasChangedInputs(change, ...passwordUsers[getUser(step)].inputs) &&
     (isDown(change) || getUser(step) === "backup");
-  const passwords = change.steps.filter(
-    (step) => step.kind === "RandomPassword" && !isCovered(step),
-  );
-  return passwords.map((password) => {
+  const steps = change.steps.filter((step) => step.kind === "RandomPassword" && !isCovered(step));
+  const generatedFor = steps.filter((step) => step.operation === "create").map(getUser);
+  return steps.map((password) => {
     const user = getUser(password);
     const { label } = passwordUsers[user];
-    const isGenerated = passwords.some(
-      (step) => step.operation === "create" && getUser(step) === user,
-    );
-    const note = user === "oneadmin" && !isGenerated ? " Another password is in use." : "";
+    const isSupplied = user === "oneadmin" && !generatedFor.includes(user);
+    const note = isSupplied ? " Another password is in use." : "";
     const texts: TextsByOperation = {
       create: `A password is generated for ${label}.`,
       replace: `A new password is generated for ${label}.`,

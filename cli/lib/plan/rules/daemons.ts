@@ -19,7 +19,7 @@ const optionalServices = [
 /** Reports services that are enabled or disabled. */
 export const rolesRule: Rule = (change) => {
   const inputs = argumentsOf(change);
-  const statefulSet = stepAt(change, "StatefulSet", "");
+  const statefulSet = stepAt(change, "StatefulSet");
   if (inputs === undefined || statefulSet === undefined) return [];
   return [false, true].map((enabled) => {
     const labels = optionalServices.flatMap(({ key, label, isDefault }) => {

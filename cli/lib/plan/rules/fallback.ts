@@ -1,6 +1,5 @@
 import { isMade } from "../../evaluate/resources/placeholders";
 import { enumerated, enumeratedBriefly } from "../../util/text";
-import { isBelow } from "../compare/replacement";
 import type { Step } from "../compare/step";
 import { type FrontEndChange, objectName } from "../frontEndChange";
 import { type Sentence, type Sentences, sentence } from "../planItem";
@@ -89,11 +88,8 @@ function describeReapplied(step: Step): Sentence {
 }
 
 function isMetadataOnly({ operation, changes }: Step): boolean {
-  const fields = ["metadata.labels", "metadata.annotations"];
-  return (
-    operation === "update" &&
-    changes.every(({ path }) => fields.some((field) => isBelow(path, field)))
-  );
+  const isMetadata = (path: string) => /^metadata\.(labels|annotations)($|[.[ ])/.test(path);
+  return operation === "update" && changes.every(({ path }) => isMetadata(path));
 }
 
 /** Describes the objects in which only labels and annotations change. */

@@ -99,13 +99,8 @@ const features: readonly Feature[] = [
   },
 ];
 
-const coreKinds = [
-  "OpenNebula",
-  "StatefulSet",
-  "Service",
-  "NetworkPolicy",
-  "PersistentVolumeClaim",
-];
+// The network and storage rules cover the objects of these kinds that have the front-end's name.
+const coreKinds = /^(OpenNebula|StatefulSet|Service|NetworkPolicy|PersistentVolumeClaim)$/;
 
 /** Reports features that are enabled, disabled or reconfigured. */
 export const featuresRule: Rule = (change) =>
@@ -114,47 +109,36 @@ export const featuresRule: Rule = (change) =>
 function describeFeature(change: FrontEndChange, feature: Feature): Sentence | undefined {
   const steps = findFeatureSteps(change, feature);
   if (steps.length === 0 || !hasChangedInputs(change, ...feature.groups)) return undefined;
-  // A feature that stays enabled can also gain and lose objects.
-  const isToggled = changedArguments(change).some((name) =>
-    feature.groups.some((group) => name === group || name === `${group}.enabled`),
-  );
-  const isAll = (expected: Step["operation"]): boolean =>
-    isToggled && steps.every(({ operation }) => operation === expected);
-  const description = isAll("create")
-    ? feature.enabled
-    : isAll("delete")
-      ? feature.disabled
-      : findChangeDescription(change, feature, steps);
+  const [transition, description] = classifyChange(change, feature, steps);
   if (description === undefined) return undefined;
   const [summary, ...details] = description;
-  const isPartDisabled = Object.entries(feature.changes).some(
-    ([name, candidate]) => candidate === description && name.endsWith("-"),
-  );
-  const isLoss =
-    (feature.loss !== undefined && description === feature[feature.loss]) || isPartDisabled;
+  const isLoss = transition === feature.loss || transition.endsWith("-");
   const text = explained(change, summary, details, ...(feature.reasons ?? feature.groups));
-  const lossCode = description === feature.enabled ? "BackupRestored" : "FeatureDisabled";
+  const lossCode = transition === "enabled" ? "BackupRestored" : "FeatureDisabled";
   const item = sentence(isLoss ? lossCode : "FeatureChanged", text, steps, isLoss);
   return { ...item, restartNote: summary };
 }
 
-function findChangeDescription(
-  change: FrontEndChange,
-  { changes }: Feature,
-  steps: readonly Step[],
-): Description | undefined {
-  const has = (expected: Step["operation"]): boolean =>
-    steps.some(({ operation }) => operation === expected);
-  const sign = has("delete") ? "-" : has("create") ? "+" : "";
-  const names = changedArguments(change).flatMap((name) => [name, name + sign]);
-  return changes[Object.keys(changes).find((name) => names.includes(name)) ?? ""];
+/** Returns "enabled", "disabled" or a key of `feature.changes`, and its description. */
+function classifyChange(change: FrontEndChange, feature: Feature, steps: readonly Step[]) {
+  const inputs = changedArguments(change);
+  const operations = new Set(steps.map(({ operation }) => operation));
+  const sign = operations.has("delete") ? "-" : operations.has("create") ? "+" : "";
+  // A feature that stays enabled can also gain and lose objects.
+  const isToggled = inputs.some((name) => feature.groups.includes(name.replace(/\.enabled$/, "")));
+  if (isToggled && operations.size === 1 && sign !== "") {
+    const transition = sign === "+" ? "enabled" : "disabled";
+    return [transition, feature[transition]] as const;
+  }
+  const names = inputs.flatMap((name) => [name, name + sign]);
+  const key = Object.keys(feature.changes).find((name) => names.includes(name)) ?? "";
+  return [key, feature.changes[key]] as const;
 }
 
 function findFeatureSteps({ name, steps }: FrontEndChange, { objects }: Feature): Step[] {
   return steps.filter((step) => {
     const suffix = step.name.slice(name.length);
-    // The network and storage rules cover the front-end's core objects.
-    const isCore = suffix === "" && coreKinds.includes(step.kind);
+    const isCore = suffix === "" && coreKinds.test(step.kind);
     const isVolume = step.kind === "PersistentVolumeClaim" && step.operation !== "create";
     return !isCore && !isVolume && step.name.startsWith(name) && objects.test(suffix);
   });

@@ -4,7 +4,7 @@ import { jsonIn, objectsAt, textAt, valueAt } from "../../util/json";
 import { enumerated, enumeratedBriefly } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
-import { type Rule, type Sentence, sentence } from "../planItem";
+import { formatSentences, type Rule, type Sentence, sentence } from "../planItem";
 import { explained, isRestarting } from "./podRestart";
 import { prospectClauses, recoverySteps } from "./recovery";
 import { argumentsOf, hasChangedInputs } from "./restartReasons";
@@ -13,26 +13,14 @@ const configPath = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";
 
 const enrollmentTexts = {
-  create: {
-    text: "A Job enrolls the hypervisors once the front-end is ready.",
-    restartNote: "a Job then enrolls the hypervisors",
-  },
-  delete: {
-    text: "The enrollment Job is removed. Existing hosts remain in OpenNebula.",
-    restartNote: "the enrollment Job is removed, and existing hosts remain in OpenNebula",
-  },
+  create: "a Job enrolls the hypervisors once the front-end is ready",
+  delete: "the enrollment Job is removed, and existing hosts remain in OpenNebula",
 };
 
 // Without the `hypervisors` input, the Job only updates hosts that were added to OpenNebula manually.
 const syncTexts = {
-  create: {
-    text: "Once the front-end is ready, a Job sends its address and settings to the existing hypervisors.",
-    restartNote: "existing hypervisors then receive the front-end's address and settings",
-  },
-  delete: {
-    text: "Hypervisors keep their current settings, and `up` no longer updates them.",
-    restartNote: "hypervisors keep their current settings",
-  },
+  create: "once the front-end is ready, a Job sends its address and settings to existing hosts",
+  delete: "hypervisors keep their current settings, and `up` no longer updates them",
 };
 
 /** Reports changes to the hosts, and to what the enrollment Job installs on them. */
@@ -63,19 +51,13 @@ export const hypervisorsRule: Rule = (change) => {
   if (isRestarting(change) || items.some(Boolean)) return items;
   // A preview treats an address that is still unknown as changed.
   const isUnknown = job.changes.length > 0 && job.changes.every(({ after }) => isMade(after));
-  const text = explained(
-    change,
-    `the hypervisor enrollment Job ${isUnknown ? "may run" : "runs"} again`,
-  );
+  const verb = isUnknown ? "may run" : "runs";
+  const text = explained(change, `the hypervisor enrollment Job ${verb} again`);
   return [sentence(isUnknown ? "UnknownValue" : "EnrollmentChanged", text, steps)];
 };
 
 /** Describes the creation or deletion of the enrollment Job and its supporting objects. */
-function describeJob(
-  change: FrontEndChange,
-  operation: "create" | "delete",
-  steps: readonly Step[],
-): Sentence {
+function describeJob(change: FrontEndChange, operation: "create" | "delete", steps: Step[]) {
   const supporting = change.steps.filter(
     (step) => step.operation === operation && step.name.startsWith(`${change.name}-hypervisors`),
   );
@@ -83,16 +65,13 @@ function describeJob(
   const listsHosts = (argumentsOf(change) ?? [change.declared]).some(
     (args = {}) => Object.keys(args).length === 0 || args["hypervisors"] !== undefined,
   );
-  const { text, restartNote } = (listsHosts ? enrollmentTexts : syncTexts)[operation];
+  const restartNote = (listsHosts ? enrollmentTexts : syncTexts)[operation];
+  const text = formatSentences(restartNote);
   return { ...sentence("EnrollmentChanged", text, [...steps, ...supporting]), restartNote };
 }
 
 /** Describes the hosts that are added, removed or updated. */
-function describeHosts(
-  change: FrontEndChange,
-  config: Step | undefined,
-  steps: readonly Step[],
-): Sentence | undefined {
+function describeHosts(change: FrontEndChange, config: Step | undefined, steps: Step[]) {
   const { added, removed, changed } = listHostChanges(config);
   if (argumentsOf(change)?.[1]["hypervisors"] === undefined && removed.length > 0) {
     const summary = "`up` no longer manages the hosts";
@@ -100,29 +79,19 @@ function describeHosts(
     return sentence("HostsChanged", text, steps);
   }
   const changes = [...changed].map(([host, fields]) => `${host} (${enumerated(fields)})`);
-  const parts = [
-    ...(added.length > 0 ? [`adds ${formatHosts(added)}`] : []),
-    ...(removed.length > 0 ? [`removes ${formatHosts(removed)}`] : []),
-    ...(changes.length > 0 ? [`updates ${formatHosts(changes)}`] : []),
-  ];
+  const parts = Object.entries({ adds: added, removes: removed, updates: changes })
+    .filter(([, hosts]) => hosts.length > 0)
+    .map(
+      ([verb, hosts]) => `${verb} host${hosts.length > 1 ? "s" : ""} ${enumeratedBriefly(hosts)}`,
+    );
   if (parts.length === 0) return undefined;
   const isLoss = removed.length > 0;
   const subject = removed.length === 1 ? removed.join() : "a removed host";
-  const details = [
-    ...(isLoss ? [`\`up\` fails while ${subject} has VMs`] : []),
-    ...prospectClauses(change),
-  ];
+  const details = prospectClauses(change);
+  if (isLoss) details.unshift(`\`up\` fails while ${subject} has VMs`);
   const text = explained(change, `OpenNebula ${enumerated(parts)}`, details, "hypervisors");
-  return sentence(
-    isLoss ? "HostsRemoved" : "HostsChanged",
-    text,
-    [...steps, ...recoverySteps(change)],
-    isLoss,
-  );
-}
-
-function formatHosts(names: readonly string[]): string {
-  return `host${names.length === 1 ? "" : "s"} ${enumeratedBriefly(names)}`;
+  const code = isLoss ? "HostsRemoved" : "HostsChanged";
+  return sentence(code, text, [...steps, ...recoverySteps(change)], isLoss);
 }
 
 function listHostChanges(config: Step | undefined) {
@@ -167,10 +136,7 @@ function listHostUpdates(job: Step, config: Step | undefined, key: Step | undefi
 }
 
 /** Describes the package upgrade of existing hosts, which the Job performs if it has root access. */
-function describeHostUpgrade(
-  config: Step | undefined,
-  steps: readonly Step[],
-): Sentence | undefined {
+function describeHostUpgrade(config: Step | undefined, steps: Step[]): Sentence | undefined {
   const [before, after] = textsAt(config, ["data", "hypervisors.json"]).map((text = "") =>
     jsonIn(text),
   );

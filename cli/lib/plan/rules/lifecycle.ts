@@ -29,7 +29,7 @@ export const lifeRule: Rule = ({ name, existed, exists, steps }) => {
 
 /** Describes a move to another namespace, which recreates all of the front-end's objects. */
 export function namespaceSentence(change: FrontEndChange): Sentence | undefined {
-  const statefulSet = stepAt(change, "StatefulSet", "");
+  const statefulSet = stepAt(change, "StatefulSet");
   const isMoved = statefulSet?.replacedBy.includes("metadata.namespace") === true;
   if (!isMoved || !hasChangedInputs(change, "namespace")) return undefined;
   const [before = "", after = ""] = textsAt(statefulSet, ["metadata", "namespace"]);
@@ -40,12 +40,8 @@ export function namespaceSentence(change: FrontEndChange): Sentence | undefined 
     "its load balancer address may change",
   ];
   const summary = `the front-end moves from namespace ${before} to ${after}`;
-  return sentence(
-    "FrontEndMoved",
-    explained(change, summary, details, "namespace"),
-    change.steps,
-    true,
-  );
+  const text = explained(change, summary, details, "namespace");
+  return sentence("FrontEndMoved", text, change.steps, true);
 }
 
 /** Describes the input changes that the update guards reject, using the guards' messages. */
@@ -54,14 +50,9 @@ export function refusalSentences(change: FrontEndChange): Sentence[] {
   if (oldInputs === undefined || newInputs === undefined || !change.exists) return [];
   // Only a completed deployment has outputs. The base revision is assumed to be deployed.
   const oldOutputs = { imageReference: "deployed" };
-  return refusalsOf({ name: change.name, oldInputs, newInputs, oldOutputs }).map((text) =>
-    sentence(
-      "UpdateRejected",
-      `The update will fail without changing anything: ${text}`,
-      change.steps,
-      true,
-    ),
-  );
+  return refusalsOf({ name: change.name, oldInputs, newInputs, oldOutputs })
+    .map((message) => `The update will fail without changing anything: ${message}`)
+    .map((text) => sentence("UpdateRejected", text, change.steps, true));
 }
 
 /** Describes protected resources that would be deleted or replaced, which fails the whole update. */

@@ -1,4 +1,4 @@
-import { type Json, objectsAt, valueAt } from "../../util/json";
+import { objectsAt, valueAt } from "../../util/json";
 import { enumerated, quoted } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName, textsAt } from "../frontEndChange";
@@ -81,16 +81,14 @@ const portInputs = [
 function describeServiceUpdate(change: FrontEndChange, service: Step): Sentences {
   const [, type = "ClusterIP"] = textsAt(service, ["spec", "type"]);
   const isReconfigured = changesLoadBalancer(service) && type === "LoadBalancer";
+  const reconfigured = isReconfigured ? "reconfigures its load balancer" : "";
   // Each effect has the inputs that can cause it.
   const effects = [
     { text: formatTypeChange(service), inputs: ["expose"] },
     { text: formatRangesChange(service), inputs: ["access", "expose"] },
     { text: formatTrafficPolicyChange(service), inputs: ["expose"] },
     ...formatPortChanges(service).map((text) => ({ text, inputs: portInputs })),
-    {
-      text: isReconfigured ? "reconfigures its load balancer" : "",
-      inputs: ["annotations", "expose"],
-    },
+    { text: reconfigured, inputs: ["annotations", "expose"] },
   ].filter(({ text }) => text !== "");
   if (effects.length === 0) return [];
   const summary = `Service ${objectName(service)} ${enumerated(effects.map(({ text }) => text))}`;
@@ -113,31 +111,23 @@ function formatTypeChange(service: Step): string {
   const [before = "ClusterIP", after = "ClusterIP"] = textsAt(service, ["spec", "type"]);
   if (before === after) return "";
   if (before === "LoadBalancer") return "releases its load balancer address";
-  return after === "LoadBalancer"
-    ? "gets a load balancer address"
-    : `changes from ${before} to ${after}`;
+  if (after === "LoadBalancer") return "gets a load balancer address";
+  return `changes from ${before} to ${after}`;
 }
 
 function formatRangesChange(service: Step): string {
   const [ranges] = changesBelow(service, "spec.loadBalancerSourceRanges");
   if (ranges === undefined) return "";
-  return ranges.after === undefined
-    ? "allows all clients"
-    : `allows only ${formatList(ranges.after)}`;
-}
-
-function formatList(ranges: Json): string {
-  return Array.isArray(ranges) ? enumerated(ranges.map(String)) : quoted(ranges);
+  const { after } = ranges;
+  if (after === undefined) return "allows all clients";
+  return `allows only ${Array.isArray(after) ? enumerated(after.map(String)) : quoted(after)}`;
 }
 
 function changesLoadBalancer(service: Step): boolean {
   const fields = ["metadata.annotations", "spec.loadBalancerIP", "spec.externalIPs"];
-  return (
-    fields
-      .flatMap((field) => changesBelow(service, field).map(({ path }) => path))
-      // Load balancers ignore Pulumi's annotations.
-      .some((path) => !path.includes("[pulumi.com/"))
-  );
+  const changes = fields.flatMap((field) => changesBelow(service, field));
+  // Load balancers ignore Pulumi's annotations.
+  return changes.some(({ path }) => !path.includes("[pulumi.com/"));
 }
 
 /** Describes a Service's port changes, such as "closes port 2616 (Sunstone)". UDP and TCP ports share a number. */
@@ -148,28 +138,19 @@ function formatPortChanges(service: Step): string[] {
     .map(({ path, before, after }) => {
       const name = /\[([^\]]+)\]/.exec(path)?.[1] ?? "";
       const isWholePort = path.endsWith("]") && (before === undefined || after === undefined);
-      if (!isWholePort) return { verb: "changes", name, number: "" };
+      if (!isWholePort) return { verb: "changes", name };
       const verb = before === undefined ? "opens" : "closes";
-      return { verb, name, number: formatPortNumber(before ?? after) };
+      return { verb, name, number: valueAt(before ?? after, "port") };
     });
   return ["closes", "changes", "opens"].flatMap((verb) => {
     const matching = changes.filter((port) => port.verb === verb);
     const numbers = [...new Set(matching.map(({ number }) => number))].map((number) => {
-      const names = [
-        ...new Set(matching.flatMap((port) => (port.number === number ? [port.name] : []))),
-      ];
-      if (number === "") return enumerated(names);
-      return names.length > 1 ? number : `${number} (${names.map(getServiceLabel).join()})`;
+      const ports = matching.filter((port) => port.number === number);
+      const names = [...new Set(ports.map(({ name }) => name))];
+      if (typeof number !== "number") return enumerated(names);
+      const label = names[0] === "fireedge" ? "Sunstone" : names.join();
+      return names.length > 1 ? String(number) : `${number} (${label})`;
     });
     return numbers.length === 0 ? [] : [`${verb} port ${enumerated(numbers)}`];
   });
-}
-
-function getServiceLabel(port: string): string {
-  return port === "fireedge" ? "Sunstone" : port;
-}
-
-function formatPortNumber(port: Json | undefined): string {
-  const number = valueAt(port, "port");
-  return typeof number === "number" ? String(number) : "";
 }

@@ -1,13 +1,13 @@
 import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 import { type Explanation, formatSentences } from "../planItem";
-import { changing, findChangedInputs } from "./restartReasons";
+import { formatReason, findChangedInputs } from "./restartReasons";
 
 /** The StatefulSet field whose changes restart the pods. */
 export const podTemplate = "spec.template";
 
 /** Returns true if the update restarts the front-end pods. */
 export function isRestarting(change: FrontEndChange): boolean {
-  const statefulSet = stepAt(change, "StatefulSet", "");
+  const statefulSet = stepAt(change, "StatefulSet");
   if (statefulSet === undefined || !change.existed || !change.exists) return false;
   return statefulSet.operation !== "update" || changesBelow(statefulSet, podTemplate).length > 0;
 }
@@ -36,9 +36,6 @@ export function explained(
   ...groups: readonly string[]
 ): Explanation {
   const inputs = findChangedInputs(change, ...groups);
-  const reason = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
-  return {
-    text: formatSentences(summary + reason, ...details, ...getNoRestartNote(change)),
-    inputs,
-  };
+  const sentences = [summary + formatReason(inputs), ...details, ...getNoRestartNote(change)];
+  return { text: formatSentences(...sentences), inputs };
 }

@@ -4,7 +4,7 @@ import type { Step } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
 import { formatSentences, type Rule, sentence } from "../planItem";
 import { getNoRestartNote } from "./podRestart";
-import { argumentsOf, changing, findChangedInputs } from "./restartReasons";
+import { argumentsOf, findChangedInputs, formatReason } from "./restartReasons";
 
 /** What happens to a hypervisor's VMs if the hypervisor fails, as far as the inputs show. */
 type FailoverMode = "automatic" | "unfenced" | "singleHost" | "disabled";
@@ -23,26 +23,15 @@ export const recoveryRule: Rule = (change) => {
   const [before, after] = argumentsOf(change) ?? [];
   if (steps.length === 0 || before === undefined || after === undefined) return [];
   const [wasEnabled, isEnabled] = [before, after].map((args) => args["recovery"] !== undefined);
-  const [oldHosts, newHosts] = [before, after].map((args) =>
-    [...getFailoverModes(args).keys()].sort(),
-  );
+  const listHosts = (args: JsonObject) => [...getFailoverModes(args).keys()].sort().join();
   // The item about added and removed hosts covers this case.
-  if (wasEnabled === isEnabled && oldHosts?.join() !== newHosts?.join()) return [];
+  if (wasEnabled === isEnabled && listHosts(before) !== listHosts(after)) return [];
   const isLoss = wasEnabled === true && isEnabled === false;
   const code = isLoss ? "FeatureDisabled" : "FailoverChanged";
   const [first, ...rest] = prospectClauses(change);
-  const inputs = findChangedInputs(change, "hypervisors", "recovery");
-  const reason = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
-  if (first === undefined) {
-    return [
-      sentence(
-        code,
-        `Only the pod that monitors the hypervisors restarts${reason}.`,
-        steps,
-        isLoss,
-      ),
-    ];
-  }
+  const reason = formatReason(findChangedInputs(change, "hypervisors", "recovery"));
+  const fallback = `Only the pod that monitors the hypervisors restarts${reason}.`;
+  if (first === undefined) return [sentence(code, fallback, steps, isLoss)];
   const toggled = `${isEnabled ? "with" : "without"} \`recovery\``;
   const summary = `${wasEnabled === isEnabled ? reason.trim() : toggled}, ${first}`;
   const text = formatSentences(summary, ...rest, ...getNoRestartNote(change));

@@ -17,10 +17,10 @@ export function renameSentence(steps: readonly Step[]): Sentence | undefined {
   const getDepth = ({ after }: Step): number => after?.key.split("$").length ?? 0;
   const names = [...renamed]
     .sort((a, b) => getDepth(a) - getDepth(b))
-    .map((step) => {
-      const { kind, name, before } = step;
-      return hasNewName(step) ? `${kind} ${before?.name ?? ""} to ${name}` : `${kind} ${name}`;
-    });
+    .map(
+      (step) =>
+        `${step.kind} ${hasNewName(step) ? `${step.before?.name ?? ""} to ` : ""}${step.name}`,
+    );
   const hasNoReplacement = steps.every(({ operation }) => operation !== "replace");
   const text = `${verb} by an alias${hasNoReplacement ? " (nothing is replaced)" : " and not replaced"}: ${enumeratedBriefly(names)}.`;
   const renames = renamed.filter(({ operation }) => operation === "rename");
@@ -41,9 +41,7 @@ export function retentionSentence(change: FrontEndChange): Sentence | undefined 
   return sentence("RetentionChanged", text, [...steps, ...others], !isRetained);
 }
 
-/**
- * Returns true if an object switches between a regular resource and a patch. `destroy` doesn't delete a patched object.
- */
+/** Returns true if an object switches between a regular resource and a patch, which `destroy` doesn't delete. */
 function switchesPatchType({ before, after }: Step): boolean {
   if (before === undefined || after === undefined || before.type === after.type) return false;
   const [oldType, newType] = [before, after].map(({ type }) => type.replace(/Patch$/, ""));

@@ -4,17 +4,11 @@ import { valueAt } from "../../util/json";
 import { enumerated } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
-import { createRestartItem, type Restart, type Rule, type Sentence, sentence } from "../planItem";
+import { createRestartItem, type Restart, type Rule, sentence } from "../planItem";
 import { placeholderSteps, testSteps } from "./auxiliaryResources";
 import { passwordField } from "./credentials";
 import { isRestarting, podTemplate } from "./podRestart";
-import {
-  argumentsOf,
-  causeOf,
-  changing,
-  findChangedInputs,
-  type RestartReason,
-} from "./restartReasons";
+import { argumentsOf, causeOf, findChangedInputs, formatReason } from "./restartReasons";
 
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;
@@ -23,7 +17,7 @@ type ReplicaForecast = Omit<Restart, "code" | "services">;
 
 /** Reports a restart of the front-end pods, and its reason. */
 export const restartRule: Rule = (change) => {
-  const statefulSet = stepAt(change, "StatefulSet", "");
+  const statefulSet = stepAt(change, "StatefulSet");
   if (statefulSet === undefined) return [];
   const steps = [statefulSet, ...findDependentSteps(change)];
   if (statefulSet.operation !== "update") return [describeReplacement(statefulSet, steps)];
@@ -37,12 +31,11 @@ export const restartRule: Rule = (change) => {
     return [createRestartItem({ ...replicas, code: "ReplicaRestart", services }, steps, isUpgrade)];
   }
   if (reason === undefined) {
-    return [
-      sentence("ResourceChanged", "The StatefulSet is updated without a pod restart.", steps),
-    ];
+    const text = "The StatefulSet is updated without a pod restart.";
+    return [sentence("ResourceChanged", text, steps)];
   }
-  const seconds =
-    Math.max(Math.ceil((change.restartSeconds ?? defaultRestartSeconds) / 10), 1) * 10;
+  const { restartSeconds = defaultRestartSeconds } = change;
+  const seconds = Math.max(Math.ceil(restartSeconds / 10), 1) * 10;
   const restart: Restart = {
     code: isUpgrade ? "FrontEndUpgrade" : "FrontEndRestart",
     head: `the front-end restarts${version} because ${reason.text}`,
@@ -56,11 +49,9 @@ export const restartRule: Rule = (change) => {
 function listAffectedServices(change: FrontEndChange): string[] {
   // After an interrupted update, the component's inputs no longer differ.
   const inputs = argumentsOf(change) ?? [change.declared];
-  const isDisabled = (service: string): boolean =>
-    inputs.some((args) => valueAt(args, "services", service, "enabled") === false);
-  const optional = { Sunstone: isDisabled("fireedge"), OneGate: isDisabled("onegate") };
-  const running = Object.entries(optional).flatMap(([name, disabled]) => (disabled ? [] : [name]));
-  return ["API", ...running, "SSH"];
+  const ifEnabled = (service: string, label: string): string[] =>
+    inputs.some((args) => valueAt(args, "services", service, "enabled") === false) ? [] : [label];
+  return ["API", ...ifEnabled("fireedge", "Sunstone"), ...ifEnabled("onegate", "OneGate"), "SSH"];
 }
 
 /**
@@ -71,9 +62,7 @@ function findDependentSteps(change: FrontEndChange): Step[] {
   const headless = stepAt(change, "Service", "-headless");
   const showback = stepAt(change, "CronJob", "-showback");
   const isDependent =
-    showback?.before !== undefined &&
-    showback.after !== undefined &&
-    changesBelow(showback, "spec.schedule").length === 0;
+    showback?.before && showback.after && changesBelow(showback, "spec.schedule").length === 0;
   const steps = [
     ...testSteps(change),
     stepAt(change, "Job", "-start"),
@@ -84,10 +73,7 @@ function findDependentSteps(change: FrontEndChange): Step[] {
   return steps.filter((step) => step !== undefined);
 }
 
-function describeReplacement(
-  { name, replacedBy, isMoved }: Step,
-  steps: readonly Step[],
-): Sentence {
+function describeReplacement({ name, replacedBy, isMoved }: Step, steps: readonly Step[]) {
   const reason = replacedBy.length === 0 ? "" : ` (${replacedBy.join(", ")})`;
   const text = isMoved
     ? `StatefulSet ${name} is created in the provider's new cluster and then deleted from the old one${reason}. Clients must use the new address.`
@@ -102,7 +88,7 @@ function describeReplacement(
 function forecastReplicaRestart(
   change: FrontEndChange,
   statefulSet: Step,
-  reason: RestartReason | undefined,
+  reason: ReturnType<typeof causeOf> | undefined,
 ): ReplicaForecast | undefined {
   const [before = 1, after = 1] = [statefulSet.before, statefulSet.after].map((resource) =>
     Math.max(Number(valueAt(resource?.inputs, "spec", "replicas") ?? 1), 1),
@@ -132,19 +118,15 @@ function forecastReplicaRestart(
 /** Forecasts scaling from or to a single replica. */
 function forecastScaling(change: FrontEndChange, before: number, after: number): ReplicaForecast {
   const inputs = findChangedInputs(change, "replicas");
-  const because = inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
-  const [direction, seconds, note] =
-    before === 1
-      ? [`up from 1 to ${after} replicas`, 45, "the new pods copy the first pod's database"]
-      : [
-          `down from ${before} replicas to the first pod`,
-          30,
-          "the other pods' volumes remain if they are retained",
-        ];
-  return {
-    head: `the front-end scales ${direction}${because}`,
-    ...{ inputs, time: `${seconds} s`, seconds, work: [], notes: [note] },
-  };
+  const isUp = before === 1;
+  const direction = isUp
+    ? `up from 1 to ${after} replicas`
+    : `down from ${before} replicas to the first pod`;
+  const [seconds, note] = isUp
+    ? [45, "the new pods copy the first pod's database"]
+    : [30, "the other pods' volumes remain if they are retained"];
+  const head = `the front-end scales ${direction}${formatReason(inputs)}`;
+  return { head, inputs, time: `${seconds} s`, seconds, work: [], notes: [note] };
 }
 
 /** Lists the changes that rule out a rolling update, because all replicas' databases must change together. */
@@ -160,10 +142,9 @@ function listRollingUpdateBlockers(change: FrontEndChange, statefulSet: Step): s
   ];
 }
 
-/** Returns the OpenNebula version before and after the update. */
 function getVersions(change: FrontEndChange): ReturnType<typeof textsAt> {
   const label = ["metadata", "labels", "app.kubernetes.io/version"];
-  return textsAt(stepAt(change, "StatefulSet", ""), label);
+  return textsAt(stepAt(change, "StatefulSet"), label);
 }
 
 /** Returns " with OpenNebula 7.5.0 instead of 7.4.0" if the first `parts` version components differ, otherwise "". */
@@ -174,7 +155,6 @@ function formatVersionChange(change: FrontEndChange, parts = 3): string {
   return ` with OpenNebula ${after} instead of ${before}`;
 }
 
-/** Describes how a version change affects the database. */
 function describeDatabaseUpgrade(change: FrontEndChange): Pick<Restart, "work" | "notes"> {
   const [before = "", after = ""] = getVersions(change);
   if (formatVersionChange(change) === "") return { work: [], notes: [] };
@@ -187,7 +167,7 @@ function describeDatabaseUpgrade(change: FrontEndChange): Pick<Restart, "work" |
 
 /** Reports a version change that doesn't restart the pod. */
 export const versionRule: Rule = (change) => {
-  const statefulSet = stepAt(change, "StatefulSet", "");
+  const statefulSet = stepAt(change, "StatefulSet");
   const version = formatVersionChange(change);
   if (!statefulSet || version === "" || isRestarting(change)) return [];
   return [sentence("DeferredUpgrade", `The next pod starts${version}.`, [statefulSet], true)];

@@ -7,19 +7,13 @@ import { isFingerprint } from "../compare/snapshot";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
 
-/** Why pods restart, as a clause such as "`timeZone` changes", and the inputs that the clause names. */
-export interface RestartReason {
-  readonly text: string;
-  readonly inputs: readonly string[];
-}
-
-/** Attributes changes of the pod template to the changed inputs, or else to the release or the changed fields. */
-export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]): RestartReason {
+/** Returns why the pods restart, as a clause such as "`timeZone` changes", and the inputs that the clause names. */
+export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]) {
   const names = changedArguments(change).filter((name) => !nonPodGroups.includes(getGroup(name)));
   // VM backup settings affect the pod only if the pod mounts the backup volume.
   const isInPod = changes.some(({ path }) => path.includes("vm-backup"));
   // An interrupted update may or may not have changed the replica count already.
-  const isResized = changesBelow(stepAt(change, "StatefulSet", ""), "spec.replicas").length > 0;
+  const isResized = changesBelow(stepAt(change, "StatefulSet"), "spec.replicas").length > 0;
   const isMonitored = stepAt(change, "Secret", "-monitor-key") !== undefined;
   const isUnlikely = (name: string): boolean =>
     indirectInputs.test(name) ||
@@ -29,19 +23,16 @@ export function causeOf(change: FrontEndChange, changes: readonly FieldChange[])
     (name === "keyRotation.monitorKeyGeneration" && !isMonitored);
   const likely = names.filter((name) => !isUnlikely(name));
   const inputs = likely.length > 0 ? likely : names;
-  return {
-    text: inputs.length > 0 ? changing(inputs) : formatOtherReason(change, changes),
-    inputs,
-  };
+  const text = inputs.length > 0 ? changing(inputs) : formatOtherReason(change, changes);
+  return { text, inputs };
 }
 
 function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange[]): string {
-  const [before, after] = change.releases ?? [];
-  if (before !== after) {
-    return `opennebula-kubernetes changes from ${before ?? ""} to ${after ?? ""}`;
-  }
+  const [before = "", after = ""] = change.releases ?? [];
+  if (before !== after) return `opennebula-kubernetes changes from ${before} to ${after}`;
   // The cause is a transform, or a release change that the comparison can't see.
-  if (changes.every(isImageChange)) return "the image changes";
+  const isImageOnly = changes.every(({ path }) => /ontainers\[[^\]]+\]\.image$/.test(path));
+  if (isImageOnly) return "the image changes";
   return `the pod spec changes (${enumeratedBriefly([...new Set(changes.map(formatPodField))])})`;
 }
 
@@ -73,9 +64,7 @@ const podFieldsByInput: Readonly<Record<string, RegExp>> = {
   tls: /\[(certificate|tls)\]/,
 };
 
-/**
- * Returns true if the input's pod fields are unchanged, as after a failed update that stored the input but not the pod.
- */
+/** Returns true if the input's pod fields are unchanged, as after an update that failed before changing the pod. */
 function hasUnchangedPodFields(name: string, changes: readonly FieldChange[]): boolean {
   const pattern = podFieldsByInput[name] ?? podFieldsByInput[getGroup(name)];
   return pattern !== undefined && !changes.some(({ path }) => pattern.test(path));
@@ -96,6 +85,11 @@ export function hasChangedInputs(change: FrontEndChange, ...groups: readonly str
 export function changing(names: readonly string[]): string {
   const quoted = names.map((name) => `\`${name}\``);
   return `${enumeratedBriefly(quoted)} ${names.length === 1 ? "changes" : "change"}`;
+}
+
+/** Returns " because `timeZone` changes", or "" without inputs. */
+export function formatReason(inputs: readonly string[]): string {
+  return inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
 }
 
 function getGroup(name: string): string {
@@ -136,9 +130,7 @@ function isDefaultValue(path: string, value: Json | undefined): boolean {
   // For other groups, mere presence has an effect.
   const isPlain = plainGroups.test(fieldPath) && isObject(value) && !isFingerprint(value);
   if (!isPlain) return isDefault(fieldPath, value);
-  return Object.entries(value).every(([name, member]) =>
-    isDefaultValue(`${fieldPath}.${name}`, member),
-  );
+  return Object.keys(value).every((key) => isDefaultValue(`${fieldPath}.${key}`, value[key]));
 }
 
 const plainGroups = /^(enrolment|expose|raft|scheduling|services(\.\w+)?|showback|storage)$/;
@@ -166,10 +158,6 @@ function listInputNames({ path, before, after }: FieldChange): string[] {
     ? Object.keys(group).filter((key) => !isDefaultValue(`${name}.${key}`, group[key]))
     : [];
   return members.length === 0 ? [name] : members.map((key) => `${name}.${key}`);
-}
-
-function isImageChange({ path }: FieldChange): boolean {
-  return /ontainers\[[^\]]+\]\.image$/.test(path);
 }
 
 /** Names the part of the pod that a field belongs to, such as "env of oned". */

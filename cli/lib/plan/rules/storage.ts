@@ -1,6 +1,5 @@
 import { claimSuffix } from "../../../../components/storage";
 import { amountOf } from "../../../../components/validation";
-import type { Json } from "../../util/json";
 import { quoted } from "../../util/text";
 import type { Step } from "../compare/step";
 import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
@@ -10,7 +9,7 @@ import { explained, restartsDatabase } from "./podRestart";
 
 /** Reports changes to the volumes and the database. */
 export const dataRule: Rule = (change) => {
-  const statefulSet = stepAt(change, "StatefulSet", "");
+  const statefulSet = stepAt(change, "StatefulSet");
   const data = stepAt(change, "PersistentVolumeClaim", claimSuffix.data);
   const datastores = stepAt(change, "PersistentVolumeClaim", claimSuffix.datastores);
   return [
@@ -34,49 +33,40 @@ function describeDatabaseRestart(change: FrontEndChange): Sentence | undefined {
     "the API and Sunstone return errors until the database is back",
     "VMs keep running",
   ]);
-  return {
-    ...sentence("DatabaseRestart", text, [server]),
-    restartNote: "the database also restarts",
-  };
+  const restartNote = "the database also restarts";
+  return { ...sentence("DatabaseRestart", text, [server]), restartNote };
+}
+
+const volumesPath = "spec.template.spec.volumes";
+
+// What switching to another PVC means, by volume name.
+const switchEffects = {
+  datastores:
+    " for images and disks. No data is copied, so the new volume must already contain them.",
+  data: ". No data is copied, so on an empty volume it starts without users, hosts or images. The old volume is left unchanged.",
+};
+
+function findPvcSwitches(statefulSet: Step | undefined, volume: string) {
+  return changesBelow(statefulSet, `${volumesPath}[${volume}].persistentVolumeClaim.claimName`);
 }
 
 function describeVolumes(statefulSet: Step): Sentences {
-  const getVolumePath = (name: string): string => `spec.template.spec.volumes[${name}]`;
-  const describeSwitch = (name: string, outcome: string): Sentence[] =>
-    changesBelow(statefulSet, `${getVolumePath(name)}.persistentVolumeClaim.claimName`).map(
-      ({ before, after }) => {
-        const volumes = `from PVC ${quoted(before)} to ${quoted(after)}`;
-        const item = warn(
-          "VolumeChanged",
-          statefulSet,
-          `The front-end switches ${volumes}${outcome}`,
-        );
-        return { ...item, restartNote: `no data is copied ${volumes}` };
-      },
-    );
-  const isCopied = changesBelow(statefulSet, getVolumePath("datastores")).some(
-    ({ before }) => before === undefined,
+  const switches = Object.entries(switchEffects).flatMap(([volume, effect]) =>
+    findPvcSwitches(statefulSet, volume).map(({ before, after }) => {
+      const pvcs = `from PVC ${quoted(before)} to ${quoted(after)}`;
+      const item = warn("VolumeChanged", statefulSet, `The front-end switches ${pvcs}${effect}`);
+      return { ...item, restartNote: `no data is copied ${pvcs}` };
+    }),
   );
-  return [
-    isCopied && {
-      ...warn(
-        "DatastoresMoved",
-        statefulSet,
-        "Images and disks are copied from the data volume to a dedicated volume, which delays the front-end's start. The originals are set aside on the data volume.",
-      ),
-      restartNote: "images and disks move to a dedicated volume",
-      work: "copying all images and disks",
-    },
-    ...describeSwitch(
-      "datastores",
-      " for images and disks. No data is copied, so the new volume must already contain them.",
-    ),
-    ...describeSwitch(
-      "data",
-      ". No data is copied, so on an empty volume it starts without users, hosts or images. The old volume is left unchanged.",
-    ),
-    describeDatabaseSwitch(statefulSet),
-  ];
+  const datastores = changesBelow(statefulSet, `${volumesPath}[datastores]`);
+  const text =
+    "Images and disks are copied from the data volume to a dedicated volume, which delays the front-end's start. The originals are set aside on the data volume.";
+  const copy = datastores.some(({ before }) => before === undefined) && {
+    ...warn("DatastoresMoved", statefulSet, text),
+    restartNote: "images and disks move to a dedicated volume",
+    work: "copying all images and disks",
+  };
+  return [copy, ...switches, describeDatabaseSwitch(statefulSet)];
 }
 
 /** Creates a destructive item for one step. */
@@ -87,12 +77,10 @@ function warn(code: PlanItemCode, step: Step, text: string): Sentence {
 function describePvc(change: FrontEndChange, pvc: Step): Sentences {
   const name = objectName(pvc);
   // The item about switching volumes names both PVCs.
-  if (pvc.operation === "delete" && isKept(pvc) && switchesDataVolume(change)) return [];
-  const created = warn(
-    "PvcCreated",
-    pvc,
-    `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`,
-  );
+  const isSwitched = findPvcSwitches(stepAt(change, "StatefulSet"), "data").length > 0;
+  if (pvc.operation === "delete" && isKept(pvc) && isSwitched) return [];
+  const text = `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`;
+  const created = warn("PvcCreated", pvc, text);
   if (pvc.operation === "create") return [change.existed && created];
   if (pvc.operation === "delete" && change.unusedClaims?.includes(name) === true) {
     return [sentence("ResourceChanged", `PVC ${name}, which was never bound, is deleted.`, [pvc])];
@@ -106,24 +94,18 @@ function describePvc(change: FrontEndChange, pvc: Step): Sentences {
   return describeResize(change, pvc);
 }
 
-function switchesDataVolume(change: FrontEndChange): boolean {
-  const path = "spec.template.spec.volumes[data].persistentVolumeClaim.claimName";
-  return changesBelow(stepAt(change, "StatefulSet", ""), path).length > 0;
-}
-
 function describeResize(change: FrontEndChange, pvc: Step): Sentences {
   const name = objectName(pvc);
   return changesBelow(pvc, "spec.resources.requests.storage").map(({ before, after }) => {
-    const [from, to] = [before, after].map((size) =>
-      amountOf(typeof size === "string" ? size : ""),
-    );
-    // Unparsable sizes can't be compared, and the same size can be written in different units.
-    if (from === undefined || to === undefined || !(from < to || to < from)) return undefined;
+    if (typeof before !== "string" || typeof after !== "string") return undefined;
+    const [from, to] = [amountOf(before), amountOf(after)];
     if (to < from) {
       const text = `The update will fail: PVC ${name} can't shrink from ${quoted(before)} to ${quoted(after)}.`;
       return warn("UpdateRejected", pvc, text);
     }
-    const summary = `PVC ${name} is expanded from ${formatSize(before)} to ${formatSize(after)}`;
+    // The sizes may be unparsable, or equal in different units.
+    if (!(from < to)) return undefined;
+    const summary = `PVC ${name} is expanded from ${before} to ${after}`;
     const details = ["its StorageClass must allow volume expansion"];
     return sentence("PvcExpanded", explained(change, summary, details, getInputGroup(pvc)), [pvc]);
   });
@@ -133,10 +115,6 @@ function describeResize(change: FrontEndChange, pvc: Step): Sentences {
 function getInputGroup({ name }: Step): string {
   const [, user = ""] = /-(vm-backup|backup|database)(-\d+)?$/.exec(name) ?? [];
   return user === "" ? "storage" : user.replace("vm-backup", "vmBackup");
-}
-
-function formatSize(value: Json | undefined): string {
-  return typeof value === "string" ? value : "another size";
 }
 
 function describePvcDeletion(pvc: Step, name: string): Sentence {
@@ -154,11 +132,9 @@ function describePvcReplacement(pvc: Step, name: string): Sentence {
 }
 
 function describeDatabaseSwitch(statefulSet: Step): Sentence | undefined {
+  const env = "spec.template.spec.initContainers[prepare].env";
   const findEnvChanges = (name: string) =>
-    changesBelow(
-      statefulSet,
-      `spec.template.spec.initContainers[prepare].env[OPENNEBULA_DB_${name}]`,
-    );
+    changesBelow(statefulSet, `${env}[OPENNEBULA_DB_${name}]`);
   const changes = ["BACKEND", "HOST", "PORT", "NAME"].flatMap(findEnvChanges);
   if (changes.length === 0) return undefined;
   const [backend] = findEnvChanges("BACKEND");
@@ -175,11 +151,7 @@ function describeDatabaseSwitch(statefulSet: Step): Sentence | undefined {
     : "No data is copied, and the old database is left unchanged.";
   const text = `The front-end switches to another database (${values.join(", ")}). ${outcome}`;
   const item = warn("DatabaseChanged", statefulSet, text);
-  return isMigrated
-    ? {
-        ...item,
-        restartNote: "the SQLite file is kept on the volume",
-        work: "the SQLite migration",
-      }
-    : { ...item, restartNote: "no data is copied to the new database" };
+  if (!isMigrated) return { ...item, restartNote: "no data is copied to the new database" };
+  const restartNote = "the SQLite file is kept on the volume";
+  return { ...item, restartNote, work: "the SQLite migration" };
 }

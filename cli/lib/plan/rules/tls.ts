@@ -32,25 +32,22 @@ function describeProtocol(service: Step): Sentences {
       : "now connect without TLS and send passwords unencrypted";
     const text = `Clients of Service ${objectName(service)} ${effect} (${enumerated(ports)}).`;
     const restartNote = hasTls ? "clients must use TLS" : `clients ${effect}`;
-    return (
-      ports.length > 0 && { ...sentence("ClientTlsChanged", text, [service], true), restartNote }
-    );
+    const item = sentence("ClientTlsChanged", text, [service], true);
+    return ports.length > 0 && { ...item, restartNote };
   });
 }
 
 function describeCertificate(change: FrontEndChange): Sentence | undefined {
   const { name, steps } = change;
+  const kinds = ["SelfSignedCert", "CertRequest", "LocallySignedCert", "Certificate"];
   const related = [
     ...steps.filter((step) => step.kind === "Secret" && step.name === `${name}-tls`),
-    ...steps.filter(({ kind }) =>
-      /^(SelfSignedCert|CertRequest|LocallySignedCert|Certificate)$/.test(kind),
-    ),
+    ...steps.filter(({ kind }) => kinds.includes(kind)),
   ];
   if (related.length === 0) return undefined;
   // The CA is either a cert-manager issuer or the component's self-signed CA.
-  const isIssued = related.some(
-    (step) => step.kind === "Certificate" && step.operation === "create",
-  );
+  const created = related.filter(({ operation }) => operation === "create");
+  const isIssued = created.some(({ kind }) => kind === "Certificate");
   const caOperation = related.find(({ kind }) => kind === "SelfSignedCert")?.operation;
   const hasNewCa = caOperation === "replace" || (isIssued && caOperation === "delete");
   const { summary, action, isRenewal } = classifyCertificateChange(related, caOperation, hasNewCa);

@@ -7,12 +7,6 @@ import { usesHostNetwork } from "../context";
 import { ok, fails, warning, type Finding } from "../result";
 import { constraintBefore, constraintText } from "./openShiftScc";
 
-type Controller = "Job" | "StatefulSet";
-
-/** A controller's ServiceAccount. Admission policies and OpenShift SCCs check the permissions of the requester. */
-const getServiceAccount = (controller: Controller): string =>
-  `system:serviceaccount:kube-system:${controller.toLowerCase()}-controller`;
-
 /** A finding about a pod's admission. `PolicyRejection` marks a rejection that the update can't resolve. */
 interface AdmissionFinding extends Finding {
   readonly code?: "NamespaceNotFound" | "PolicyRejection";
@@ -27,9 +21,8 @@ export async function podFinding(
   const pod = objectAt(statefulSet, "spec", "template");
   try {
     const admitted = await dryRunAs("StatefulSet", api, namespace, pod, statefulSet);
-    return (
-      checkMeshProxy(namespace, admitted) ?? ok(`Namespace ${namespace} accepts the pod (dry run).`)
-    );
+    const accepted = ok(`Namespace ${namespace} accepts the pod (dry run).`);
+    return checkMeshProxy(namespace, admitted) ?? accepted;
   } catch (error) {
     const reason = errorText(error);
     const isForbidden = error instanceof ApiError && error.code === 403;
@@ -45,10 +38,8 @@ export async function refusedPods(api: Api, stack: RehearsedStack): Promise<stri
   const rejections = objectsOf(stack, "StatefulSet").map(async (statefulSet) => {
     const namespace = namespaceOf(statefulSet) ?? "default";
     const { code, text } = await podFinding(api, namespace, statefulSet);
-    if (code === "NamespaceNotFound") {
-      return (await constraintBefore(api, namespace, statefulSet)) ?? [];
-    }
-    return code === "PolicyRejection" ? [text] : [];
+    if (code !== "NamespaceNotFound") return code === "PolicyRejection" ? [text] : [];
+    return (await constraintBefore(api, namespace, statefulSet)) ?? [];
   });
   return (await Promise.all(rejections)).flat();
 }
@@ -62,16 +53,14 @@ export async function bareFindings(
   const findings = pods.map(async (pod) => {
     if ((await bareRefusal(api, namespace, pod)) === undefined) return [];
     const reason = await getPolicyRejection(dryRunAs("Job", api, namespace, pod));
-    return reason === undefined
-      ? []
-      : [describeRejection(namespace, `pod ${nameOf(pod) ?? ""}`, reason)];
+    return reason ? [describeRejection(namespace, `pod ${nameOf(pod) ?? ""}`, reason)] : [];
   });
   return (await Promise.all(findings)).flat();
 }
 
 /** Returns why admission policies reject a pod without a controller, or undefined if they accept it. */
 export function bareRefusal(api: Api, namespace: string, pod: JsonObject) {
-  return getPolicyRejection(api.dryRunCreate(buildPod(pod, buildMetadata(pod, namespace))));
+  return getPolicyRejection(api.dryRunCreate(buildPod(pod, namespace)));
 }
 
 async function getPolicyRejection(dryRun: Promise<unknown>): Promise<string | undefined> {
@@ -89,33 +78,26 @@ function describeRejection(
   hostNetwork = false,
 ): AdmissionFinding {
   const reject = (text: string) => ({ ...fails(text), code: "PolicyRejection" as const });
-  const prefix = `Namespace ${namespace} rejects ${pod}`;
-  const mesh = Object.keys(meshOptOuts).find((proxy) =>
-    reason.includes(proxy.replace("proxy", "init")),
-  );
+  const text = `Namespace ${namespace} rejects ${pod}: ${reason}`;
+  const mesh = meshes.find(({ name }) => reason.includes(`${name}-init`));
   if (mesh !== undefined) {
     return reject(
-      `${prefix}, because a service mesh injects a container that Pod Security forbids. Set \`${meshOptOuts[mesh] ?? ""}\`.`,
+      `Namespace ${namespace} rejects ${pod}, because a service mesh injects a container that Pod Security forbids. Set \`${mesh.optOut}\`.`,
     );
   }
   if (/security context constraint/i.test(reason)) {
     return reject(constraintText(namespace, pod, hostNetwork));
   }
-  if (limitsPattern.test(reason)) {
-    return reject(
-      `${prefix}: ${reason}. Set default limits for all containers, such as \`containerLimits: { cpu: "2", memory: 2Gi }\`.`,
-    );
-  }
-  const text = `${prefix}: ${reason}`;
-  if (/namespaces ".*" not found/.test(reason)) {
-    return { ...fails(text), code: "NamespaceNotFound" };
-  }
-  return reason.includes("denied the request") ? reject(text) : fails(text);
+  const limits = '`containerLimits: { cpu: "2", memory: 2Gi }`';
+  if (limitsPattern.test(reason)) return reject(`${text}. Set default limits, such as ${limits}.`);
+  if (reason.includes("denied the request")) return reject(text);
+  const isMissing = /namespaces ".*" not found/.test(reason);
+  return isMissing ? { ...fails(text), code: "NamespaceNotFound" } : fails(text);
 }
 
 /** Dry-runs a pod as its controller would create it. Some clusters reject pods without an owner. */
 async function dryRunAs(
-  kind: Controller,
+  kind: "Job" | "StatefulSet",
   api: Api,
   namespace: string,
   pod: JsonObject,
@@ -126,45 +108,34 @@ async function dryRunAs(
     name: nameOf(workload) ?? "opennebula",
     uid: textAt(workload, "metadata", "uid") ?? "00000000-0000-4000-8000-000000000000",
   };
-  const metadata = { ...buildMetadata(pod, namespace, owner.name), ownerReferences: [owner] };
-  const owned = buildPod(pod, metadata);
-  return api
-    .as(getServiceAccount(kind))
-    .dryRunCreate(owned)
-    .catch((error: unknown) => {
-      if (!/cannot impersonate/.test(errorText(error))) throw error;
-      return api.dryRunCreate(owned);
-    });
+  const owned = buildPod(pod, namespace, owner);
+  // Admission policies and OpenShift SCCs check the permissions of the requester.
+  const controller = api.as(`system:serviceaccount:kube-system:${kind.toLowerCase()}-controller`);
+  return controller.dryRunCreate(owned).catch((error: unknown) => {
+    if (!/cannot impersonate/.test(errorText(error))) throw error;
+    return api.dryRunCreate(owned);
+  });
 }
 
-function buildPod({ spec = {} }: JsonObject, metadata: JsonObject): JsonObject {
-  return { apiVersion: "v1", kind: "Pod", spec, metadata };
-}
-
-function buildMetadata(
-  pod: JsonObject,
-  namespace: string,
-  name = nameOf(pod) ?? "opennebula",
-): JsonObject {
+function buildPod(pod: JsonObject, namespace: string, owner?: JsonObject): JsonObject {
   const { name: _, ...rest } = objectAt(pod, "metadata");
-  return { ...rest, namespace, generateName: `${name}-doctor-` };
+  const generateName = `${textAt(owner, "name") ?? nameOf(pod) ?? "opennebula"}-doctor-`;
+  const metadata = { ...rest, namespace, generateName, ...(owner && { ownerReferences: [owner] }) };
+  return { apiVersion: "v1", kind: "Pod", spec: objectAt(pod, "spec"), metadata };
 }
 
-/** The input that opts a pod out of a service mesh's sidecar injection, by the sidecar's name. */
-const meshOptOuts: Readonly<Record<string, string>> = {
-  "istio-proxy": 'labels: { sidecar.istio.io/inject: "false" }',
-  "linkerd-proxy": "annotations: { linkerd.io/inject: disabled }",
-};
+/** Service meshes, which inject NAME-init and NAME-proxy containers, and the input that opts a pod out. */
+const meshes = [
+  { name: "istio", optOut: 'labels: { sidecar.istio.io/inject: "false" }' },
+  { name: "linkerd", optOut: "annotations: { linkerd.io/inject: disabled }" },
+];
 
 // In SSH and MySQL the server sends first, but the mesh proxy waits for the client.
 function checkMeshProxy(namespace: string, pod: JsonObject): Finding | undefined {
   const containers = ["containers", "initContainers"].flatMap((key) => objectsAt(pod, "spec", key));
-  const name = containers
-    .flatMap((container) => textAt(container, "name") ?? [])
-    .find((key) => meshOptOuts[key]);
-  return name === undefined
-    ? undefined
-    : warning(
-        `Namespace ${namespace} injects the ${name} sidecar, which may block SSH from hypervisors. Set \`${meshOptOuts[name] ?? ""}\`.`,
-      );
+  const mesh = meshes.find(({ name }) => containers.some((c) => c["name"] === `${name}-proxy`));
+  if (mesh === undefined) return undefined;
+  return warning(
+    `Namespace ${namespace} injects the ${mesh.name}-proxy sidecar, which may block SSH from hypervisors. Set \`${mesh.optOut}\`.`,
+  );
 }

@@ -18,7 +18,7 @@ import {
 } from "./nodes";
 
 /** A node, its free allocatable resources, and the pods that stay on it. */
-interface NodeCapacity {
+interface NodeSlot {
   readonly node: JsonObject;
   readonly free: Amounts;
   readonly pods: readonly JsonObject[];
@@ -42,45 +42,36 @@ export async function missingRoom(api: Api, stack: Subject["stack"]): Promise<st
   const mismatch = checkArchitecture(workloads.filter(isNew), nodes);
   if (mismatch !== undefined) return mismatch;
   const pods = all.filter((pod) => getNodeName(pod) !== undefined);
-  const others = pods.filter(
-    (pod) => isLongRunning(pod) && !workloads.some((workload) => owns(workload, pod)),
+  const isOwned = (pod: JsonObject): boolean => workloads.some((workload) => owns(workload, pod));
+  let slots = listSlots(
+    nodes,
+    pods.filter((pod) => isLongRunning(pod) && !isOwned(pod)),
   );
-  let capacities = listCapacities(nodes, others);
   const waiting: WantedPod[] = [];
   for (const workload of workloads) {
-    const workloadPods = new Set(pods.filter((pod) => owns(workload, pod)));
+    const livePods = new Set(pods.filter((pod) => owns(workload, pod)));
+    const hasIdentity = kindOf(workload) === "StatefulSet";
     for (const desired of await podsOf(api, workload)) {
-      const isStatefulSet = kindOf(workload) === "StatefulSet";
-      const livePod = [...workloadPods].find(
-        (pod) => !isStatefulSet || nameOf(pod) === nameOf(desired.pod),
-      );
-      if (livePod) workloadPods.delete(livePod);
-      const capacity =
-        livePod && capacities.find(({ node }) => nameOf(node) === getNodeName(livePod));
-      if (capacity && keepsNode(desired, livePod, capacity)) {
-        capacities = assignPod(capacities, capacity, desired);
-      } else waiting.push(desired);
+      const live = [...livePods].find((pod) => !hasIdentity || nameOf(pod) === nameOf(desired.pod));
+      if (live) livePods.delete(live);
+      const slot = live && slots.find(({ node }) => nameOf(node) === getNodeName(live));
+      if (slot && keepsNode(desired, live, slot)) slots = assignPod(slots, slot, desired);
+      else waiting.push(desired);
     }
   }
   // The scheduler prefers the emptiest node. Report a problem only if packing the fullest node first fails too.
-  const problem = schedulePods(waiting, capacities, -1);
-  return problem === undefined ? problem : schedulePods(waiting, capacities, 1) && problem;
+  const problem = schedulePods(waiting, slots, -1);
+  return problem && schedulePods(waiting, slots, 1) && problem;
 }
 
 /** Returns a message if no node has the image's CPU architecture. */
-function checkArchitecture(
-  workloads: readonly JsonObject[],
-  nodes: readonly JsonObject[],
-): string | undefined {
-  const architectures = processorsOf(nodes);
+function checkArchitecture(workloads: JsonObject[], nodes: JsonObject[]): string | undefined {
+  const available = processorsOf(nodes);
   const path = ["spec", "template", "spec", "nodeSelector", "kubernetes.io/arch"];
   const desired = workloads.flatMap((workload) => textAt(workload, ...path) ?? []);
-  const missing = desired.find(
-    (architecture) => architectures.length > 0 && !architectures.includes(architecture),
-  );
-  if (missing === undefined) return undefined;
-  const [architecture = ""] = architectures;
-  return `The image is built for ${missing}, but the nodes are ${enumerated(architectures)}. Set \`image.build.platform\` to linux/${architecture}, or use another cluster.`;
+  const missing = desired.find((architecture) => !available.includes(architecture));
+  if (missing === undefined || available[0] === undefined) return undefined;
+  return `The image is built for ${missing}, but the nodes are ${enumerated(available)}. Set \`image.build.platform\` to linux/${available[0]}, or use another cluster.`;
 }
 
 /** Returns false for terminating, finished and Job pods, whose resources are freed soon. */
@@ -95,74 +86,58 @@ function getNodeName(pod: JsonObject): string | undefined {
   return textAt(pod, "spec", "nodeName");
 }
 
-function listCapacities(nodes: readonly JsonObject[], pods: readonly JsonObject[]): NodeCapacity[] {
+function listSlots(nodes: readonly JsonObject[], pods: readonly JsonObject[]): NodeSlot[] {
   const byNode = new Map(nodes.map((node) => [nameOf(node), [] as JsonObject[]]));
   for (const pod of pods) byNode.get(getNodeName(pod))?.push(pod);
-  return nodes.map((node) => getCapacity(node, byNode.get(nameOf(node)) ?? []));
+  return nodes.map((node) => createSlot(node, byNode.get(nameOf(node)) ?? []));
 }
 
-function getCapacity(node: JsonObject, pods: readonly JsonObject[]): NodeCapacity {
+function createSlot(node: JsonObject, pods: readonly JsonObject[]): NodeSlot {
   return { node, free: freeOn(node, pods), pods };
 }
 
-function keepsNode({ pod }: WantedPod, livePod: JsonObject, { free }: NodeCapacity): boolean {
+function keepsNode({ pod }: WantedPod, live: JsonObject, { free }: NodeSlot): boolean {
   const requests = requestsOf(pod);
-  return [requestsOf(livePod), free].some(
-    (available) => listExceeded(requests, available).length === 0,
-  );
+  return [requestsOf(live), free].some((limit) => listExceeded(requests, limit).length === 0);
 }
 
-function assignPod(
-  capacities: readonly NodeCapacity[],
-  chosen: NodeCapacity,
-  { pod }: WantedPod,
-): NodeCapacity[] {
-  const fuller = getCapacity(chosen.node, [...chosen.pods, pod]);
-  return capacities.map((capacity) => (capacity === chosen ? fuller : capacity));
+function assignPod(slots: readonly NodeSlot[], chosen: NodeSlot, { pod }: WantedPod): NodeSlot[] {
+  return slots.map((slot) => (slot === chosen ? createSlot(slot.node, [...slot.pods, pod]) : slot));
 }
 
-/**
- * Assigns each pod to a node, and describes the first pod that fits nowhere. `order` 1 prefers the fullest node, -1 the
- * emptiest.
- */
+/** Assigns pods to nodes and describes the first misfit. `order` 1 prefers the fullest node, -1 the emptiest. */
 function schedulePods(
-  waiting: readonly WantedPod[],
-  initial: readonly NodeCapacity[],
+  waiting: WantedPod[],
+  initial: NodeSlot[],
   order: 1 | -1,
 ): string | undefined {
-  const choices = waiting.map((desired) => ({
-    wanted: desired,
-    count: initial.filter((capacity) => findObstacle(desired, capacity, initial) === undefined)
-      .length,
-  }));
-  let capacities = initial;
+  let slots = initial;
+  const listFitting = (pod: WantedPod) => slots.filter((slot) => !findObstacle(pod, slot, slots));
+  const getFreeCpu = (slot: NodeSlot): number => slot.free["cpu"] ?? 0;
+  const choices = waiting.map((pod) => ({ pod, count: listFitting(pod).length }));
   // Schedule the most constrained pods first.
-  for (const { wanted: desired } of choices.sort((a, b) => a.count - b.count)) {
-    const [best] = capacities
-      .filter((capacity) => findObstacle(desired, capacity, capacities) === undefined)
-      .sort((a, b) => order * ((a.free["cpu"] ?? 0) - (b.free["cpu"] ?? 0)));
-    if (best === undefined) return describeUnschedulable(desired, capacities);
-    capacities = assignPod(capacities, best, desired);
+  for (const { pod } of choices.sort((a, b) => a.count - b.count)) {
+    const [best] = listFitting(pod).sort((a, b) => order * (getFreeCpu(a) - getFreeCpu(b)));
+    if (best === undefined) return describeUnschedulable(pod, slots);
+    slots = assignPod(slots, best, pod);
   }
   return undefined;
 }
 
-/** Returns why a node can't run a pod, as a clause that follows the node's name. */
+/** Returns why a node can't run a pod, as a clause that follows the node's name, or "" if it can. */
 function findObstacle(
-  { pod, places: volumeAffinities }: WantedPod,
-  { node, free }: NodeCapacity,
-  capacities: readonly NodeCapacity[],
-): string | undefined {
+  desired: WantedPod,
+  { node, free }: NodeSlot,
+  slots: readonly NodeSlot[],
+): string {
+  const { pod } = desired;
+  const reachesVolumes = desired.places.every((affinity) => isInTerms(affinity, node));
   if (!isSelected(pod, node)) return "doesn't match `scheduling`";
-  if (!volumeAffinities.every((affinity) => isInTerms(affinity, node))) {
-    return "can't access the pod's volume";
-  }
+  if (!reachesVolumes) return "can't access the pod's volume";
   if (!tolerates(pod, node)) return "has an untolerated taint";
-  if (!acceptsNeighbours(pod, node, capacities)) return "doesn't match the pod's affinity rules";
-  const lacking = listExceeded(requestsOf(pod), free);
-  return lacking.length === 0
-    ? undefined
-    : `has only ${enumerated(lacking.map((name) => formatAmount(name, free[name] ?? 0)))} free`;
+  if (!acceptsNeighbours(pod, node, slots)) return "doesn't match the pod's affinity rules";
+  const lacking = listExceeded(requestsOf(pod), free).map((name) => formatAmount(name, free));
+  return lacking.length === 0 ? "" : `has only ${enumerated(lacking)} free`;
 }
 
 /** Lists the resources whose request exceeds the free amount. */
@@ -175,26 +150,18 @@ function listExceeded(requests: Amounts, free: Amounts): string[] {
 
 const maxListedNodes = 3;
 
-function describeUnschedulable(desired: WantedPod, capacities: readonly NodeCapacity[]): string {
-  const reasons = capacities.map(
-    (capacity) =>
-      `${nameOf(capacity.node) ?? ""} ${findObstacle(desired, capacity, capacities) ?? ""}`,
-  );
-  const more = reasons.length - maxListedNodes;
-  const listed =
-    more > 0 ? [...reasons.slice(0, maxListedNodes), `${more} more nodes are unsuitable`] : reasons;
-  const requests = requestsOf(desired.pod);
-  const amounts = ["cpu", "memory"]
-    .map((name) => formatAmount(name, requests[name] ?? 0))
-    .join(" and ");
-  return (
-    `Pod ${nameOf(desired.pod) ?? ""} requests ${amounts} and fits on no node (${listed.join("; ")}). ` +
-    "Free up capacity or add a node, unless the cluster autoscales."
-  );
+function describeUnschedulable(desired: WantedPod, slots: readonly NodeSlot[]): string {
+  const reasons = slots
+    .slice(0, maxListedNodes)
+    .map((slot) => `${nameOf(slot.node) ?? ""} ${findObstacle(desired, slot, slots)}`);
+  const more = slots.length - maxListedNodes;
+  if (more > 0) reasons.push(`${more} more nodes are unsuitable`);
+  const amounts = ["cpu", "memory"].map((name) => formatAmount(name, requestsOf(desired.pod)));
+  return `Pod ${nameOf(desired.pod) ?? ""} requests ${enumerated(amounts)} and fits on no node (${reasons.join("; ")}). Free up capacity or add a node, unless the cluster autoscales.`;
 }
 
-function formatAmount(name: string, amount: number): string {
-  const left = Math.max(0, amount);
+function formatAmount(name: string, amounts: Amounts): string {
+  const left = Math.max(0, amounts[name] ?? 0);
   if (name === "cpu") return `${Math.round(left * 1000) / 1000} CPU`;
   return name === "memory" ? `${sizeText(left)} of memory` : `${left} ${name}`;
 }

@@ -19,10 +19,8 @@ export async function podsOf(api: Api, workload: JsonObject): Promise<WantedPod[
     const name = `${nameOf(workload) ?? ""}${isStatefulSet ? `-${index}` : ""}`;
     const metadata = { ...objectAt(template, "metadata"), name, namespace };
     const pod = { metadata, spec: objectAt(template, "spec") };
-    const volumeAffinities = listPvcNames(workload, name).map((pvc) =>
-      getVolumeAffinity(api, pvc, workload),
-    );
-    return { pod, places: await Promise.all(volumeAffinities) };
+    const affinities = listPvcNames(workload, name).map((pvc) => readAffinity(api, pvc, workload));
+    return { pod, places: await Promise.all(affinities) };
   });
   return Promise.all(all);
 }
@@ -38,11 +36,7 @@ function listPvcNames(workload: JsonObject, pod: string): string[] {
 }
 
 /** Returns the node affinity of a PVC's volume; undefined if the volume has none, or the PVC is unbound. */
-async function getVolumeAffinity(
-  api: Api,
-  name: string,
-  workload: JsonObject,
-): Promise<Json | undefined> {
+async function readAffinity(api: Api, name: string, workload: JsonObject) {
   const kind = "PersistentVolumeClaim";
   const pvc = await api.find({ ...addressOf(workload), apiVersion: "v1", kind, name });
   const volume = textAt(pvc, "spec", "volumeName");

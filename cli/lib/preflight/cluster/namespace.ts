@@ -10,15 +10,12 @@ import { constraintBefore } from "./openShiftScc";
 /** Checks that each namespace exists or will be created, and that it admits the pods. */
 export async function namespaceFindings(context: Subject): Promise<Finding[]> {
   const statefulSets = objectsOf(context.stack, "StatefulSet");
-  return (
-    await Promise.all(statefulSets.map((workload) => checkNamespace(context, workload)))
-  ).flat();
+  const findings = statefulSets.map((statefulSet) => checkNamespace(context, statefulSet));
+  return (await Promise.all(findings)).flat();
 }
 
-async function checkNamespace(
-  { api, stack }: Subject,
-  statefulSet: JsonObject,
-): Promise<Finding[]> {
+async function checkNamespace(context: Subject, statefulSet: JsonObject): Promise<Finding[]> {
+  const { api, stack } = context;
   const name = namespaceOf(statefulSet) ?? "default";
   const live = await api.find({ apiVersion: "v1", kind: "Namespace", name });
   if (live !== undefined) {
@@ -50,9 +47,8 @@ function checkPodSecurity(name: string, level: string, statefulSet: JsonObject):
       `${enforced}, but expose.hostNetwork needs "privileged". Label it ${label}=privileged, or use another namespace.`,
     );
   }
-  return hostNetwork || level === "restricted"
-    ? ok(`${enforced}.`)
-    : warning(
-        `${enforced}, but the pod needs only "restricted". Label it ${label}=restricted, unless other pods in it need more.`,
-      );
+  if (hostNetwork || level === "restricted") return ok(`${enforced}.`);
+  return warning(
+    `${enforced}, but the pod needs only "restricted". Label it ${label}=restricted, unless other pods in it need more.`,
+  );
 }

@@ -1,24 +1,15 @@
 import { amountOf } from "../../../../components/validation";
 import { isLabelled, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
-import {
-  type Json,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  textAt,
-  textsAt,
-  valueAt,
-} from "../../util/json";
+import { type JsonObject, objectAt, objectsAt, textAt, textsAt, valueAt } from "../../util/json";
 
 /** Resource quantities by name: CPU in cores, memory in bytes, and other resources as counts. */
 export type Amounts = Readonly<Record<string, number>>;
 
+type Selector = JsonObject[string] | undefined;
+
 const required = "requiredDuringSchedulingIgnoredDuringExecution";
 
-/**
- * Returns a pod's effective requests: the sum of its containers and sidecars, or its largest init step if that is
- * higher.
- */
+/** Returns a pod's effective requests: its containers plus sidecars, or its largest init step if that is higher. */
 export function requestsOf(pod: JsonObject): Amounts {
   let [sidecars, largest]: [Amounts, Amounts] = [{}, {}];
   for (const container of objectsAt(pod, "spec", "initContainers")) {
@@ -41,10 +32,8 @@ export function freeOn(node: JsonObject, pods: readonly JsonObject[]): Amounts {
 
 /** Lists the nodes' CPU architectures, such as "amd64". */
 export function processorsOf(nodes: readonly JsonObject[]): string[] {
-  const architectures = nodes.flatMap(
-    (node) => textAt(node, "status", "nodeInfo", "architecture") ?? [],
-  );
-  return [...new Set(architectures)];
+  const names = nodes.flatMap((node) => textAt(node, "status", "nodeInfo", "architecture") ?? []);
+  return [...new Set(names)];
 }
 
 /** Returns true if a pod tolerates all of a node's NoSchedule and NoExecute taints. */
@@ -70,20 +59,17 @@ export function isSelected(pod: JsonObject, node: JsonObject): boolean {
 }
 
 /** Returns true if a node selector has no terms, or any term matches the node. */
-export function isInTerms(selector: ReturnType<typeof valueAt>, node: JsonObject): boolean {
+export function isInTerms(selector: Selector, node: JsonObject): boolean {
   const terms = objectsAt(selector, "nodeSelectorTerms");
   const labels = objectAt(node, "metadata", "labels");
   const fields = { "metadata.name": nameOf(node) ?? "" };
-  return (
-    terms.length === 0 ||
-    terms.some(
-      (term) =>
-        objectsAt(term, "matchExpressions").every((expression) =>
-          matchesExpression(expression, labels),
-        ) &&
-        objectsAt(term, "matchFields").every((expression) => matchesExpression(expression, fields)),
-    )
-  );
+  const matches = (term: JsonObject): boolean =>
+    matchesAll(term["matchExpressions"], labels) && matchesAll(term["matchFields"], fields);
+  return terms.length === 0 || terms.some(matches);
+}
+
+function matchesAll(expressions: Selector, labels: JsonObject): boolean {
+  return objectsAt(expressions).every((expression) => matchesExpression(expression, labels));
 }
 
 function matchesExpression(expression: JsonObject, labels: JsonObject): boolean {
@@ -107,23 +93,19 @@ function matchesExpression(expression: JsonObject, labels: JsonObject): boolean 
   }
 }
 
-interface NodePods {
-  readonly node: JsonObject;
-  readonly pods: readonly JsonObject[];
-}
-
 /** Returns true if a node satisfies a pod's affinity and anti-affinity. The rules of the other pods are ignored. */
 export function acceptsNeighbours(
   pod: JsonObject,
   node: JsonObject,
-  nodes: readonly NodePods[],
+  nodes: readonly { readonly node: JsonObject; readonly pods: readonly JsonObject[] }[],
 ): boolean {
   const affinity = valueAt(pod, "spec", "affinity");
   const isNear = (term: JsonObject): boolean => {
-    const domain = getTopologyDomain(node, term);
-    const near = nodes.filter(
-      (other) => domain !== undefined && getTopologyDomain(other.node, term) === domain,
-    );
+    const key = textAt(term, "topologyKey") ?? "";
+    const getDomain = (other: JsonObject) => textAt(other, "metadata", "labels", key);
+    const domain = getDomain(node);
+    const near =
+      domain === undefined ? [] : nodes.filter((other) => getDomain(other.node) === domain);
     return near.some(({ pods }) => pods.some((other) => matchesTerm(pod, term, other)));
   };
   return (
@@ -135,10 +117,6 @@ export function acceptsNeighbours(
   );
 }
 
-function getTopologyDomain(node: JsonObject, term: JsonObject): string | undefined {
-  return textAt(node, "metadata", "labels", textAt(term, "topologyKey") ?? "");
-}
-
 function matchesTerm(pod: JsonObject, term: JsonObject, other: JsonObject): boolean {
   const namespaces = textsAt(term, "namespaces");
   const isInNamespace =
@@ -148,14 +126,10 @@ function matchesTerm(pod: JsonObject, term: JsonObject, other: JsonObject): bool
   return isInNamespace && isChosen(valueAt(term, "labelSelector"), other);
 }
 
-export function isChosen(selector: Json | undefined, pod: JsonObject): boolean {
+export function isChosen(selector: Selector, pod: JsonObject): boolean {
   const labels = objectAt(pod, "metadata", "labels");
-  return (
-    isLabelled(pod, objectAt(selector, "matchLabels")) &&
-    objectsAt(selector, "matchExpressions").every((expression) =>
-      matchesExpression(expression, labels),
-    )
-  );
+  const expressions = valueAt(selector, "matchExpressions");
+  return isLabelled(pod, objectAt(selector, "matchLabels")) && matchesAll(expressions, labels);
 }
 
 function readAmounts(value: JsonObject, ...path: string[]): Amounts {

@@ -18,9 +18,7 @@ export function constraintText(namespace: string, pod: string, hostNetwork: bool
   return `Namespace ${namespace} rejects ${pod}, because ${reason}. Run \`oc adm policy ${grant}\`.`;
 }
 
-/**
- * Checks SCC access for a namespace that doesn't exist yet, where a dry run is impossible. Returns the problem, if any.
- */
+/** Returns the SCC problem, if any, of a namespace that doesn't exist yet and so allows no dry run. */
 export async function constraintBefore(
   api: Api,
   namespace: string,
@@ -29,14 +27,8 @@ export async function constraintBefore(
   const sccResource = await api.resource(`${group}/v1`, "SecurityContextConstraints");
   if (sccResource === undefined) return undefined;
   const hostNetwork = usesHostNetwork(statefulSet);
-  const mayUse = await api.as(`system:serviceaccount:${namespace}:default`).isAllowed({
-    ...{
-      verb: "use",
-      group,
-      resource: sccResource.name,
-      name: getRequiredScc(hostNetwork),
-      namespace,
-    },
-  });
+  const name = getRequiredScc(hostNetwork);
+  const access = { verb: "use", group, resource: sccResource.name, name, namespace };
+  const mayUse = await api.as(`system:serviceaccount:${namespace}:default`).isAllowed(access);
   return mayUse ? undefined : constraintText(namespace, "the pod", hostNetwork);
 }

@@ -6,9 +6,7 @@ import { givenRights, neededRights, type Right } from "./requiredPermissions";
 
 const hint = "Ask the cluster administrator for a role with these permissions";
 
-/**
- * Checks the user's RBAC permissions. Returns one finding for each kind in the stack, and one for the stack's Roles.
- */
+/** Checks the user's RBAC permissions, with one finding for each kind in the stack and one for its Roles. */
 export async function accessFindings({ api, stack }: Subject): Promise<Finding[]> {
   const kinds = new Map<string, Right[]>();
   for (const permission of neededRights(stack)) {
@@ -44,10 +42,7 @@ async function checkKind(api: Api, permissions: readonly Right[]): Promise<Findi
     : fails(`${scope}: you may not ${formatUnique(denied.map(({ verb }) => verb))}. ${hint}.`);
 }
 
-/**
- * Checks that the user can create the stack's Roles. Granting a permission requires having it, or `escalate` and
- * `bind`.
- */
+/** Checks the stack's Roles. To grant a permission, the user needs that permission, or `escalate` and `bind`. */
 async function checkRoles(api: Api, stack: Subject["stack"]): Promise<Finding> {
   const lacking = await filterDenied(api, givenRights(stack));
   const roles = { group: "rbac.authorization.k8s.io", resource: "roles", name: undefined };

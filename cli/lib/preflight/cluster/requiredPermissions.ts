@@ -32,10 +32,7 @@ export function neededRights({ resources }: RehearsedStack): Right[] {
   return [...new Map(all.map((permission) => [JSON.stringify(permission), permission])).values()];
 }
 
-function listResourcePermissions(
-  resource: DeclaredResource,
-  defaultNamespace: string | undefined,
-): Right[] {
+function listResourcePermissions(resource: DeclaredResource, defaultNamespace?: string): Right[] {
   const { type, existing, object = {}, isUnnamed } = resource;
   const [, version = "", className = ""] = type.split(":");
   const apiVersion = version.replace(/^core\//, "");
@@ -51,10 +48,8 @@ function listResourcePermissions(
     { ...toPermission("create"), name: undefined },
     // Deleting a patch doesn't delete the object.
     ...["get", "patch", ...(className === kind ? ["delete"] : [])].map(toPermission),
-    ...kinds.flatMap(([version, other]) =>
-      ["list", "watch"].map((verb) => ({
-        ...{ apiVersion: version, kind: other, namespace, name: undefined, verb },
-      })),
+    ...kinds.flatMap(([apiVersion, kind]) =>
+      ["list", "watch"].map((verb) => ({ apiVersion, kind, namespace, name: undefined, verb })),
     ),
   ];
 }

@@ -36,11 +36,10 @@ export async function storageFindings({ api, stack }: Subject): Promise<Finding[
 async function checkPvcExists(api: Api, pvc: Address, property: string): Promise<Finding> {
   const { name, namespace = "" } = pvc;
   const live = await api.find(pvc);
-  return live === undefined
-    ? fails(
-        `PVC ${name} was not found in namespace ${namespace}. Create it, or correct ${property}.existingClaim.`,
-      )
-    : reportExistingPvc(name, live);
+  if (live !== undefined) return reportExistingPvc(name, live);
+  return fails(
+    `PVC ${name} was not found in namespace ${namespace}. Create it, or correct ${property}.existingClaim.`,
+  );
 }
 
 function reportExistingPvc(name: string, pvc: JsonObject): Finding {
@@ -61,32 +60,25 @@ async function checkStorageClass(api: Api, pvc: JsonObject): Promise<Finding> {
   const { storageClassName } = objectAt(live ?? pvc, "spec");
   const className = typeof storageClassName === "string" ? storageClassName : undefined;
   const { chosen, existing } = await classOf(api, ["storage.k8s.io/v1", "StorageClass"], className);
-  if (chosen !== undefined) {
-    return property === backupVolume && chosen["reclaimPolicy"] === "Delete"
-      ? warnOfBackupLoss(name, chosen)
-      : checkExpansion(name, property, chosen);
-  }
+  if (chosen !== undefined) return checkClassSettings(name, property, chosen);
   if (live !== undefined) return reportExistingPvc(name, live);
-  return className === undefined
-    ? fails(
-        `The cluster has no default StorageClass for PVC ${name} (available: ${existing}). Set ${property}.storageClass.`,
-      )
-    : fails(
-        `StorageClass ${className} of PVC ${name} was not found (available: ${existing}). Create it, or correct ${property}.storageClass.`,
-      );
-}
-
-function warnOfBackupLoss(pvc: string, storageClass: JsonObject): Finding {
-  return warning(
-    `The backups on PVC ${pvc} are lost if the namespace is deleted, because StorageClass ${nameOf(storageClass) ?? ""} has the reclaim policy Delete. Set backup.repository to a location outside the cluster, such as a bucket, or set ${backupVolume}.storageClass to a class with Retain.`,
+  return fails(
+    className === undefined
+      ? `The cluster has no default StorageClass for PVC ${name} (available: ${existing}). Set ${property}.storageClass.`
+      : `StorageClass ${className} of PVC ${name} was not found (available: ${existing}). Create it, or correct ${property}.storageClass.`,
   );
 }
 
-function checkExpansion(pvc: string, property: string, storageClass: JsonObject): Finding {
-  const text = `PVC ${pvc} uses StorageClass ${nameOf(storageClass) ?? ""}`;
+function checkClassSettings(pvc: string, property: string, storageClass: JsonObject): Finding {
+  const name = nameOf(storageClass) ?? "";
+  if (property === backupVolume && storageClass["reclaimPolicy"] === "Delete") {
+    return warning(
+      `The backups on PVC ${pvc} are lost if the namespace is deleted, because StorageClass ${name} has the reclaim policy Delete. Set backup.repository to a location outside the cluster, such as a bucket, or set ${backupVolume}.storageClass to a class with Retain.`,
+    );
+  }
+  const text = `PVC ${pvc} uses StorageClass ${name}`;
+  const hint = `Choose a ${property}.size that leaves space for growth.`;
   return storageClass["allowVolumeExpansion"] === true
     ? ok(`${text}, which allows volume expansion.`)
-    : warning(
-        `${text}, which doesn't set allowVolumeExpansion. Choose a ${property}.size that leaves space for growth.`,
-      );
+    : warning(`${text}, which doesn't set allowVolumeExpansion. ${hint}`);
 }

@@ -23,9 +23,7 @@ interface TlsSecretRef {
 export async function certificateFindings({ api, stack }: Subject): Promise<Finding[]> {
   const generated = [
     ...objectsOf(stack, "Secret").map(nameOf),
-    ...objectsOf(stack, "Certificate").map((certificate) =>
-      textAt(certificate, "spec", "secretName"),
-    ),
+    ...objectsOf(stack, "Certificate").map((object) => textAt(object, "spec", "secretName")),
   ];
   const supplied = [
     ...objectsOf(stack, "StatefulSet").flatMap(listPodSecrets),
@@ -71,11 +69,8 @@ async function checkSecret(api: Api, secret: TlsSecretRef): Promise<Finding> {
   );
 }
 
-function checkKeyPair(
-  title: string,
-  secret: JsonObject,
-  { property, hosts }: TlsSecretRef,
-): Finding {
+function checkKeyPair(title: string, secret: JsonObject, reference: TlsSecretRef): Finding {
+  const { property, hosts } = reference;
   const decode = (key: string): string =>
     Buffer.from(textAt(secret, "data", key) ?? "", "base64").toString();
   const certificate = tryParse(() => new X509Certificate(decode("tls.crt")));

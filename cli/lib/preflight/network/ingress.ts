@@ -22,13 +22,11 @@ async function checkIngressClass(api: Api, ingress: JsonObject): Promise<Finding
   const className = textAt(ingress, "spec", "ingressClassName");
   const { chosen, existing } = await classOf(api, ingressClass, className);
   if (chosen !== undefined) return ok(`IngressClass ${nameOf(chosen) ?? ""} exists.`);
-  return className === undefined
-    ? fails(
-        `The cluster has no default IngressClass (available: ${existing}). Set ingress.className, or install an ingress controller.`,
-      )
-    : fails(
-        `IngressClass ${className} was not found (available: ${existing}). Install its controller, or correct ingress.className.`,
-      );
+  return fails(
+    className === undefined
+      ? `The cluster has no default IngressClass (available: ${existing}). Set ingress.className, or install an ingress controller.`
+      : `IngressClass ${className} was not found (available: ${existing}). Install its controller, or correct ingress.className.`,
+  );
 }
 
 async function checkGateway(api: Api, route: JsonObject, parent: JsonObject): Promise<Finding> {
@@ -43,9 +41,7 @@ async function checkGateway(api: Api, route: JsonObject, parent: JsonObject): Pr
     return fails(`${gateway} was not found. Create it, or correct gateway.name and namespace.`);
   }
   const section = textAt(parent, "sectionName");
-  const listeners = objectsAt(found, "spec", "listeners").map((listener) =>
-    textAt(listener, "name"),
-  );
+  const listeners = objectsAt(found, "spec", "listeners").map((item) => textAt(item, "name"));
   if (section !== undefined && !listeners.includes(section)) {
     return fails(
       `${gateway} has no listener ${section} (available: ${listeners.join(", ") || "none"}). Correct gateway.sectionName.`,

@@ -47,17 +47,10 @@ function listIngressIssuers(ingress: JsonObject): IssuerRef[] {
   const clusterIssuer = getAnnotation("cluster-issuer");
   const name = clusterIssuer ?? getAnnotation("issuer");
   if (name === undefined) return [];
-  return [
-    {
-      name,
-      kind:
-        clusterIssuer === undefined ? (getAnnotation("issuer-kind") ?? "Issuer") : "ClusterIssuer",
-      group: getAnnotation("issuer-group") ?? certManager,
-      namespace: namespaceOf(ingress),
-      property: "ingress.issuer",
-      signsInternal: false,
-    },
-  ];
+  const kind = clusterIssuer ? "ClusterIssuer" : (getAnnotation("issuer-kind") ?? "Issuer");
+  const group = getAnnotation("issuer-group") ?? certManager;
+  const namespace = namespaceOf(ingress);
+  return [{ name, kind, group, namespace, property: "ingress.issuer", signsInternal: false }];
 }
 
 async function checkIssuer(api: Api, issuer: IssuerRef): Promise<Finding> {
@@ -70,18 +63,13 @@ async function checkIssuer(api: Api, issuer: IssuerRef): Promise<Finding> {
   const namespace = kind === "ClusterIssuer" ? undefined : issuer.namespace;
   const title = `${kind} ${name}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
   const found = await api.find({ apiVersion, kind, name, namespace });
-  if (found === undefined) {
-    return fails(`${title} was not found. Create it, or correct ${property}.`);
-  }
+  if (!found) return fails(`${title} was not found. Create it, or correct ${property}.`);
   if (signsInternal && valueAt(found, "spec", "acme") !== undefined) {
     return fails(
       `${title} uses a public CA (ACME), which can't sign cluster-internal names. Set tls.publicNames: true.`,
     );
   }
   const { isTrue, message } = conditionOf(found, "Ready");
-  return isTrue
-    ? ok(`${title} is ready.`)
-    : warning(
-        `${title} isn't ready${message}. \`up\` fails if no certificate is issued within tls.timeoutSeconds.`,
-      );
+  const effect = "`up` fails if no certificate is issued within tls.timeoutSeconds.";
+  return isTrue ? ok(`${title} is ready.`) : warning(`${title} isn't ready${message}. ${effect}`);
 }

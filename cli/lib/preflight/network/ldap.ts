@@ -19,8 +19,7 @@ export interface Attempt {
 
 /** Tests the LDAP servers from inside each front-end's pod. */
 export async function ldapFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const frontEnds = frontEndsOf(stack);
-  const findings = frontEnds.map(async (statefulSet) => {
+  const findings = frontEndsOf(stack).map(async (statefulSet) => {
     const pod = await commandingPod(api, statefulSet);
     const { name } = pod;
     try {
@@ -44,24 +43,12 @@ export function attemptFindings(pod: string, output: string): Finding[] {
 
 function toFinding({ name, host, port, base, failed, reason = "" }: Attempt): Finding {
   const server = `${name} (${host}:${port})`;
-  switch (failed) {
-    case undefined:
-      return ok(`The front-end can search ${base} on ${server}.`);
-    case "connection":
-      return fails(
-        `The pod can't reach ${server}: ${reason}. Start the server, or correct hosts, port and encryption in login.ldap.`,
-      );
-    case "certificate":
-      return fails(
-        `The certificate of ${server} isn't trusted: ${reason}. Set caCertificate to its CA certificate, and hosts to a name in the certificate.`,
-      );
-    case "login":
-      return fails(
-        `The bind to ${server} failed: ${reason}. Correct user and password in login.ldap.`,
-      );
-    case "base":
-      return fails(
-        `Searching ${base} on ${server} failed: ${reason}. Correct base, or specify a user with read access.`,
-      );
-  }
+  if (failed === undefined) return ok(`The front-end can search ${base} on ${server}.`);
+  const messages = {
+    connection: `The pod can't reach ${server}: ${reason}. Start the server, or correct hosts, port and encryption in login.ldap.`,
+    certificate: `The certificate of ${server} isn't trusted: ${reason}. Set caCertificate to its CA certificate, and hosts to a name in the certificate.`,
+    login: `The bind to ${server} failed: ${reason}. Correct user and password in login.ldap.`,
+    base: `Searching ${base} on ${server} failed: ${reason}. Correct base, or specify a user with read access.`,
+  };
+  return fails(messages[failed]);
 }

@@ -12,10 +12,7 @@ export async function balancerFindings({ api, stack }: Subject): Promise<Finding
   const mixed = desired.filter(hasBothProtocols).map(nameOf).join(", ");
   const services = api.list("v1", "Service").then(
     (all) => checkAddresses(all.filter(isLoadBalancer)),
-    () =>
-      warning(
-        "You may not list all Services, so only `up` can show whether a load balancer exists.",
-      ),
+    () => warning("You may not list all Services, so only `up` can test the load balancer."),
   );
   const hint = `Must support UDP and TCP in one Service (${mixed}). If it doesn't, set expose.layout: split.`;
   return [...(mixed === "" ? [] : [ok(hint)]), await services];
@@ -24,16 +21,14 @@ export async function balancerFindings({ api, stack }: Subject): Promise<Finding
 function checkAddresses(services: readonly JsonObject[]): Finding {
   const count = services.filter((service) => addressesOf(service).length > 0).length;
   if (count > 0) return ok(`${count} of ${services.length} LoadBalancer Services have an address.`);
-  return services.length === 0
-    ? warning(
-        "No Service uses a load balancer yet, so only `up` can show whether one exists. See docs/configuration/networking.md for the options.",
-      )
-    : warning(
-        `LoadBalancer Services without an address: ${services.length}. Run kubectl describe svc for the reason, and see docs/configuration/networking.md for the settings.`,
-      );
+  return warning(
+    services.length === 0
+      ? "No Service uses a load balancer yet, so only `up` can show whether one exists. See docs/configuration/networking.md for the options."
+      : `LoadBalancer Services without an address: ${services.length}. Run kubectl describe svc for the reason, and see docs/configuration/networking.md for the settings.`,
+  );
 }
 
-function isLoadBalancer(service: JsonObject): boolean {
+export function isLoadBalancer(service: JsonObject): boolean {
   return textAt(service, "spec", "type") === "LoadBalancer";
 }
 

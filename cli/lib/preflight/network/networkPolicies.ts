@@ -19,9 +19,7 @@ export async function closedFindings({ api, stack }: Subject): Promise<Finding[]
  * pods. Without egress the front-end never becomes ready, because its Jobs call the API server.
  */
 export async function closedConnections(api: Api, stack: RehearsedStack): Promise<string[]> {
-  const frontEnds = objectsOf(stack, "StatefulSet").filter(
-    (workload) => !usesHostNetwork(workload),
-  );
+  const frontEnds = objectsOf(stack, "StatefulSet").filter((object) => !usesHostNetwork(object));
   const problems = frontEnds.map(async (frontEnd) => {
     const namespace = namespaceOf(frontEnd) ?? "default";
     const isInNamespace = (object: JsonObject): boolean =>
@@ -30,11 +28,7 @@ export async function closedConnections(api: Api, stack: RehearsedStack): Promis
     const live = await api.list("networking.k8s.io/v1", "NetworkPolicy", namespace);
     const foreign = live.filter((policy) => !desired.map(nameOf).includes(nameOf(policy)));
     const findPolicy = (direction: Direction, workloads: readonly JsonObject[]) =>
-      workloads
-        .map((workload) =>
-          findIsolatingPolicy(direction, objectAt(workload, "spec", "template"), foreign, desired),
-        )
-        .find(Boolean);
+      workloads.map((item) => findIsolatingPolicy(direction, item, foreign, desired)).find(Boolean);
     const jobs = objectsOf(stack, "Job").filter(isInNamespace);
     const ingress = findPolicy("Ingress", [frontEnd]);
     const egress = findPolicy("Egress", [frontEnd, ...jobs]);
@@ -48,13 +42,14 @@ export async function closedConnections(api: Api, stack: RehearsedStack): Promis
   return [...new Set((await Promise.all(problems)).flat())];
 }
 
-/** Returns the name of a foreign policy that isolates a pod in one direction, unless any policy allows some traffic. */
+/** Returns a foreign policy that isolates a workload's pods in one direction, unless any policy allows some traffic. */
 function findIsolatingPolicy(
   direction: Direction,
-  pod: JsonObject,
+  workload: JsonObject,
   foreign: readonly JsonObject[],
   desired: readonly JsonObject[],
 ): string | undefined {
+  const pod = objectAt(workload, "spec", "template");
   const applies = (policy: JsonObject): boolean =>
     getPolicyTypes(policy).includes(direction) &&
     isChosen(valueAt(policy, "spec", "podSelector"), pod);

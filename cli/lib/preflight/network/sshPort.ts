@@ -4,6 +4,7 @@ import { objectsOf } from "../../pulumi/desiredState";
 import { objectsAt, textAt, textsAt } from "../../util/json";
 import { type Subject, usesHostNetwork } from "../context";
 import { warning, type Finding } from "../result";
+import { isLoadBalancer } from "./loadBalancer";
 
 /** Warns about the sysctl that a pod with host networking can't set itself. */
 export function sysctlFindings({ stack }: Pick<Subject, "stack">): Finding[] {
@@ -17,9 +18,7 @@ export async function sshFindings({ api, stack }: Subject): Promise<Finding[]> {
   const services = objectsOf(stack, "Service").filter((service) =>
     objectsAt(service, "spec", "ports").some((port) => port["port"] === 22),
   );
-  const hasLoadBalancer = services.some(
-    (service) => textAt(service, "spec", "type") === "LoadBalancer",
-  );
+  const hasLoadBalancer = services.some(isLoadBalancer);
   const external = services.flatMap((service) => textsAt(service, "spec", "externalIPs"));
   if (!hasLoadBalancer && external.length === 0) return [];
   const nodeAddresses = (await api.list("v1", "Node")).flatMap((node) =>
@@ -28,10 +27,6 @@ export async function sshFindings({ api, stack }: Subject): Promise<Finding[]> {
   // The addresses that the load balancer has assigned indicate which ones it will assign.
   const assigned = hasLoadBalancer ? (await api.list("v1", "Service")).flatMap(addressesOf) : [];
   const shared = [...external, ...assigned].filter((address) => nodeAddresses.includes(address));
-  if (shared.length === 0) return [];
-  return [
-    warning(
-      `Port 22 of Service ${services.map(nameOf).join(", ")} shadows the SSH servers of nodes with the same address (${[...new Set(shared)].join(", ")}). Move those servers to another port first, or use a load balancer with dedicated addresses.`,
-    ),
-  ];
+  const text = `Port 22 of Service ${services.map(nameOf).join(", ")} shadows the SSH servers of nodes with the same address (${[...new Set(shared)].join(", ")}). Move those servers to another port first, or use a load balancer with dedicated addresses.`;
+  return shared.length === 0 ? [] : [warning(text)];
 }
