@@ -5,61 +5,61 @@ import { figure, repeated } from "./figure";
 import { measureSizes } from "./hypervisors";
 import type { Part } from "./run";
 
-/** Time of the API's answers while hypervisors report, beside the call that needs only one of them. */
+/** API latency while hosts send monitoring data, compared with reading a single host. */
 export const part: Part = { runs: 1, measure };
 
 const sizes = [10, 1000, 5000] as const;
 
-/** Calls of people and programs: a method, and its values. */
+/** The measured API calls. */
 const calls: readonly {
   readonly name: string;
   readonly method: string;
   readonly values: (round: number) => readonly RpcValue[];
 }[] = [
   {
-    name: "a new virtual machine",
+    name: "create a VM",
     method: "vm.allocate",
     values: (round) => [`NAME=m${round}\nCPU=1\nMEMORY=64`, true],
   },
   {
-    name: "the newest 100 virtual machines",
+    name: "list the newest 100 VMs",
     method: "vmpool.info",
     values: () => [-2, 0, -100, -1],
   },
-  { name: "all hypervisors", method: "hostpool.info", values: () => [] },
+  { name: "list all hosts", method: "hostpool.info", values: () => [] },
 ];
 const baseline = {
-  name: "one hypervisor",
+  name: "read one host",
   method: "host.info",
   values: (): readonly RpcValue[] => [1, false],
 };
-const all = [baseline, ...calls];
-const times = 100;
+const allCalls = [baseline, ...calls];
+const samples = 100;
 
-type Answers = Readonly<Record<string, number>>;
+type Latencies = Readonly<Record<string, number>>;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const found = await measureSizes(sizes, runs * 60, (frontEnd) =>
-    repeated(runs, () => answersOf(frontEnd)),
+  const results = await measureSizes(sizes, runs * 60, (frontEnd) =>
+    repeated(runs, () => measureLatencies(frontEnd)),
   );
-  return found.flatMap((answers, index) => {
-    const of = (name: string): number[] => answers.map((round) => round[name] ?? NaN);
+  return results.flatMap((latencies, index) => {
+    const getSeries = (name: string): number[] => latencies.map((round) => round[name] ?? NaN);
     return calls.map(({ name }) => {
-      const what = `${name}, with ${sizes[index]} hypervisors`;
-      return figure("ms", [what, of(name)], [baseline.name, of(baseline.name)]);
+      const title = `${name}, with ${sizes[index]} hosts`;
+      return figure("ms", [title, getSeries(name)], [baseline.name, getSeries(baseline.name)]);
     });
   });
 }
 
-/** Milliseconds in which 95 of 100 calls are answered, by what they ask for. The calls take turns. */
-async function answersOf(frontEnd: FrontEnd): Promise<Answers> {
-  const taken = new Map(all.map(({ name }) => [name, [] as number[]]));
-  for (let round = 0; round < times; round++) {
-    for (const { name, method, values } of all) {
+/** Returns the 95th percentile latency of each call in milliseconds. The calls are interleaved. */
+async function measureLatencies(frontEnd: FrontEnd): Promise<Latencies> {
+  const durations = new Map(allCalls.map(({ name }) => [name, [] as number[]]));
+  for (let round = 0; round < samples; round++) {
+    for (const { name, method, values } of allCalls) {
       const start = performance.now();
       await answerOf(frontEnd, method, ...values(round));
-      taken.get(name)?.push(performance.now() - start);
+      durations.get(name)?.push(performance.now() - start);
     }
   }
-  return Object.fromEntries([...taken].map(([name, each]) => [name, quantile(each, 0.95)]));
+  return Object.fromEntries([...durations].map(([name, values]) => [name, quantile(values, 0.95)]));
 }

@@ -2,10 +2,10 @@ import { figure, repeated } from "./figure";
 import { printedBy } from "./load";
 import type { Part } from "./run";
 
-/** The comparison of OpenNebula with its hypervisors, whose own work is in it, beside a cloud of a tenth. */
+/** Duration of `check`, including the work on the hosts, compared with a cloud a tenth of the size. */
 export const part: Part = { runs: 5, measure };
 
-/** Machines and hypervisors. */
+/** Numbers of VMs and hosts. */
 const counts = [
   [100, 10],
   [1000, 100],
@@ -13,7 +13,7 @@ const counts = [
 
 async function measure(runs: number): Promise<readonly string[]> {
   const rounds = await repeated(runs, () => printedBy<number[]>("check/seconds.rb", counts));
-  const seconds = (place: number): number[] => rounds.map((round) => round[place] ?? NaN);
-  const name = "check of 1,000 machines on 100 hypervisors";
-  return [figure("s", [name, seconds(1)], ["of 100 on 10", seconds(0)])];
+  const getSeconds = (index: number): number[] => rounds.map((round) => round[index] ?? NaN);
+  const name = "check of 1,000 VMs on 100 hosts";
+  return [figure("s", [name, getSeconds(1)], ["of 100 on 10", getSeconds(0)])];
 }

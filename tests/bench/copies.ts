@@ -2,15 +2,16 @@ import { figure, repeated } from "./figure";
 import { printedBy } from "./load";
 import type { Part } from "./run";
 
-/** Work on the catalogue of many copies, beside a tenth of them. */
+/** CPU time to catalog replicated backups, compared with a tenth as many. */
 export const part: Part = { runs: 5, measure };
 
 const counts = [3000, 30_000];
 
 async function measure(runs: number): Promise<readonly string[]> {
   const rounds = await repeated(runs, () => printedBy<number[][][]>("many-backups.rb", counts));
-  // Of each number, the comparisons and the seconds of a processor for the catalogue come first.
-  const seconds = (place: number): number[] => rounds.map((round) => round[place]?.[0]?.[1] ?? NaN);
-  const name = "catalogue of the copies of 30,000 backups";
-  return [figure("s", [name, seconds(1)], ["of 3,000", seconds(0)])];
+  // For each count, the first entry holds the number of comparisons and the CPU seconds for the catalog.
+  const getSeconds = (index: number): number[] =>
+    rounds.map((round) => round[index]?.[0]?.[1] ?? NaN);
+  const name = "catalog of 30,000 replicated backups";
+  return [figure("s", [name, getSeconds(1)], ["of 3,000", getSeconds(0)])];
 }

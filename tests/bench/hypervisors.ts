@@ -7,7 +7,7 @@ import { OutsideHost } from "../support/outsideHost";
 import { namedRepository } from "../support/repository";
 import { Simulation } from "../support/simulation";
 
-/** Answers for each host that its monitoring has started; what they report comes from elsewhere. */
+/** A monitoring driver that reports success for every host. The simulation sends the monitoring data. */
 const driver = `#!/bin/bash
 while read -r type _ id _; do
   case $type in
@@ -17,29 +17,31 @@ while read -r type _ id _; do
   esac
 done
 `;
-const place = "/var/lib/one/remotes/im/simulated";
+const driverPath = "/var/lib/one/remotes/im/simulated";
 
-/** Seconds until OpenNebula has all that hypervisors say at first. */
-const settling = 60;
+/** Seconds until OpenNebula has processed the initial reports of all hosts. */
+const settlingSeconds = 60;
 
-/** Measures a front-end with each of these numbers of hypervisors, which report for so many seconds meanwhile. */
+/** Measures a front-end with each number of hosts, which keep reporting for `seconds`. */
 export async function measureSizes<T>(
   sizes: readonly number[],
   seconds: number,
   measure: (frontEnd: FrontEnd) => Promise<T>,
 ): Promise<T[]> {
-  if (namedRepository() === undefined) throw new Error("this needs OpenNebula's own packages");
+  if (namedRepository() === undefined) {
+    throw new Error("This benchmark requires the real OpenNebula packages.");
+  }
   const frontEnd = await deploy();
   const host = await OutsideHost.add(false);
   const results: T[] = [];
   try {
     const { address } = frontEnd;
-    if (address === undefined) throw new Error("no address range of a load balancer is named");
+    if (address === undefined) throw new Error("No load balancer address range is configured.");
     for (const hosts of sizes) {
       await register(frontEnd, hosts);
-      const settings = { address, hosts, seconds: settling + seconds, areHosts: true };
+      const settings = { address, hosts, seconds: settlingSeconds + seconds, areHosts: true };
       const simulation = new Simulation(host, settings);
-      await sleep(settling * 1000);
+      await sleep(settlingSeconds * 1000);
       results.push(await measure(frontEnd));
       await simulation.ended;
     }
@@ -50,10 +52,10 @@ export async function measureSizes<T>(
   }
 }
 
-/** Deploys a front-end whose hypervisors report from elsewhere, and keeps what they report in MariaDB. */
+/** Deploys a front-end with MariaDB and the simulated monitoring driver. */
 async function deploy(): Promise<FrontEnd> {
   const reference = await databaseImageInCluster();
-  const keys = { NAME: "simulated", EXECUTABLE: place, ARGUMENTS: "simulated", THREADS: "0" };
+  const keys = { NAME: "simulated", EXECUTABLE: driverPath, ARGUMENTS: "simulated", THREADS: "0" };
   return FrontEnd.deploy({
     services: little,
     database: { bundled: { reference, size: "5Gi" } },
@@ -67,7 +69,7 @@ async function deploy(): Promise<FrontEnd> {
   });
 }
 
-/** Makes hosts until there are so many. */
+/** Registers hosts until there are `count`. */
 async function register(frontEnd: FrontEnd, count: number): Promise<void> {
   const known = (await answerOf(frontEnd, "hostpool.info")).split("<HOST>").length - 1;
   const missing = Array.from({ length: Math.max(0, count - known) }, (_, number) => known + number);

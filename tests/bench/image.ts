@@ -12,12 +12,12 @@ const tags = {
   plain: "opennebula-kubernetes-bench:plain",
 };
 
-/** The image, beside one into which the same packages are installed without further thought. */
+/** Size and build time of the image, compared with a plain installation of the same packages. */
 export const part: Part = { runs: 2, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
   const repository = await startRepository();
-  const packages = `PACKAGES=${packageNames().join(" ")}`;
+  const packages = `PACKAGES=${listPackages().join(" ")}`;
   try {
     const { ours, plain } = await measureRounds(runs, {
       plain: () =>
@@ -26,8 +26,12 @@ async function measure(runs: number): Promise<readonly string[]> {
     });
     const name = "plain install";
     return [
-      figure("MB", ["size", [await sizeOf(tags.ours)]], [name, [await sizeOf(tags.plain)]]),
-      figure("s", ["build from nothing", ours], [name, plain]),
+      figure(
+        "MB",
+        ["size", [await getImageMegabytes(tags.ours)]],
+        [name, [await getImageMegabytes(tags.plain)]],
+      ),
+      figure("s", ["build without cache", ours], [name, plain]),
     ];
   } finally {
     await repository.stop();
@@ -37,13 +41,13 @@ async function measure(runs: number): Promise<readonly string[]> {
 
 function build(repository: Repository, tag: string, options: readonly string[]): Promise<number> {
   const args = Object.entries(packageArguments(repository));
-  const given = args.flatMap(([name, value]) => ["--build-arg", `${name}=${value}`]);
-  const command = ["build", "--network", "host", "--no-cache", "--tag", tag, ...given, ...options];
+  const flags = args.flatMap(([name, value]) => ["--build-arg", `${name}=${value}`]);
+  const command = ["build", "--network", "host", "--no-cache", "--tag", tag, ...flags, ...options];
   return secondsOf(() => docker(command));
 }
 
-/** Those of the image, and those of the daemons beside oned. */
-function packageNames(): string[] {
+/** Lists the packages of the image, including those of the optional daemons. */
+function listPackages(): string[] {
   const read = (...path: string[]): string => readFileSync(join(context, ...path), "utf8");
   const roles = readdirSync(join(context, "library", "roles"));
   return [
@@ -54,6 +58,6 @@ function packageNames(): string[] {
   ];
 }
 
-async function sizeOf(image: string): Promise<number> {
+async function getImageMegabytes(image: string): Promise<number> {
   return Number(await docker(["image", "inspect", "--format", "{{.Size}}", image])) / 1e6;
 }

@@ -7,30 +7,33 @@ import { deletionByForce, Zone } from "../support/zone";
 import { figure, measureRounds } from "./figure";
 import type { Part } from "./run";
 
-/** What it costs to lose the pod that answers: the leader of three, or the only one. Stand-ins ship no records to others. */
+/**
+ * Write downtime after the leader of three pods is deleted, compared with a single pod. The fake oned replicates
+ * nothing.
+ */
 export const part: Part = { runs: 7, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
   const three = await FrontEnd.deploy({ ...forMembers, replicas: 3 });
-  const alone = await FrontEnd.deploy(forMembers);
+  const single = await FrontEnd.deploy(forMembers);
   try {
     const { leader, only } = await measureRounds(runs, {
       leader: () =>
-        whileWriting(three, async (writers) => {
+        runWithWriters(three, async (writers) => {
           const { writes } = await new Zone(three).lose(deletionByForce, writers);
           return writes;
         }),
-      only: () => whileWriting(alone, (writers) => loseOnly(alone, writers)),
+      only: () => runWithWriters(single, (writers) => deleteSinglePod(single, writers)),
     });
-    const name = "no write, after the leader of three pods was deleted";
+    const name = "write downtime after deleting the leader of three pods";
     return [figure("s", [name, leader], ["the same with one pod", only])];
   } finally {
     await three.remove();
-    await alone.remove();
+    await single.remove();
   }
 }
 
-async function loseOnly(frontEnd: FrontEnd, writers: Writers): Promise<number> {
+async function deleteSinglePod(frontEnd: FrontEnd, writers: Writers): Promise<number> {
   const deleted = Date.now();
   await losePod(frontEnd.place("oned"));
   const pause = (): number => Math.max(0, ...writers.pausesSince(deleted));
@@ -39,8 +42,8 @@ async function loseOnly(frontEnd: FrontEnd, writers: Writers): Promise<number> {
   return pause();
 }
 
-/** Clients write all the while, and must find everything that was acknowledged. */
-async function whileWriting(
+/** Runs `work` while clients write, and checks that no acknowledged write is lost. */
+async function runWithWriters(
   frontEnd: FrontEnd,
   work: (writers: Writers) => Promise<number>,
 ): Promise<number> {
@@ -50,6 +53,6 @@ async function whileWriting(
     .then(() => work(writers))
     .finally(() => writers.stop());
   const lost = await writers.lost();
-  if (lost.length > 0) throw new Error(`acknowledged, and not there: ${lost.join(", ")}`);
+  if (lost.length > 0) throw new Error(`Acknowledged writes were lost: ${lost.join(", ")}`);
   return seconds;
 }

@@ -5,41 +5,41 @@ import { installedScripts } from "../support/imageScripts";
 import { kubectl, read } from "../support/kubectl";
 import { projectFolder } from "../support/projectFiles";
 
-/** What a script of tests/fixtures prints in JSON, which measures its own work on so many things. */
+/** Runs a benchmark script in tests/fixtures with these object counts, and parses its JSON output. */
 export async function printedBy<T>(script: string, counts: readonly unknown[]): Promise<T> {
-  const own = { LIBRARY: installedScripts(), COUNTS: JSON.stringify(counts) };
+  const variables = { LIBRARY: installedScripts(), COUNTS: JSON.stringify(counts) };
   const file = join(projectFolder, "tests/fixtures", script);
-  return JSON.parse(await outputOf("ruby", [file], { env: { ...process.env, ...own } })) as T;
+  return JSON.parse(await outputOf("ruby", [file], { env: { ...process.env, ...variables } })) as T;
 }
 
-/** What a pod takes. */
+/** The resource usage of a pod. */
 export interface Load {
   readonly processors: number;
   readonly megabytes: number;
 }
 
-/** A pod in the figures of its kubelet. */
+/** A pod in the kubelet's stats summary. */
 interface Usage {
   readonly podRef: { readonly name: string; readonly namespace: string };
   readonly cpu: { readonly time: string; readonly usageCoreNanoSeconds: number };
   readonly memory: { readonly workingSetBytes: number };
 }
 
-/** Processors over some seconds, and memory at their end. */
+/** Measures a pod's average CPU usage over `seconds`, and its memory at the end. */
 export async function loadOf(namespace: string, pod: string, seconds: number): Promise<Load> {
-  const { cpu: before } = await usageOf(namespace, pod);
+  const { cpu: before } = await readUsage(namespace, pod);
   await sleep(seconds * 1000);
-  const { cpu, memory } = await usageOf(namespace, pod);
-  const taken = (Date.parse(cpu.time) - Date.parse(before.time)) * 1e6;
-  const processors = (cpu.usageCoreNanoSeconds - before.usageCoreNanoSeconds) / taken;
+  const { cpu, memory } = await readUsage(namespace, pod);
+  const nanoseconds = (Date.parse(cpu.time) - Date.parse(before.time)) * 1e6;
+  const processors = (cpu.usageCoreNanoSeconds - before.usageCoreNanoSeconds) / nanoseconds;
   return { processors, megabytes: memory.workingSetBytes / 1e6 };
 }
 
-async function usageOf(namespace: string, pod: string): Promise<Usage> {
+async function readUsage(namespace: string, pod: string): Promise<Usage> {
   const node = await read("{.spec.nodeName}", "pod", pod, "-n", namespace);
   const text = await kubectl(["get", "--raw", `/api/v1/nodes/${node}/proxy/stats/summary`]);
   const { pods } = JSON.parse(text) as { readonly pods: readonly Usage[] };
   const found = pods.find(({ podRef }) => podRef.namespace === namespace && podRef.name === pod);
-  if (found === undefined) throw new Error(`node ${node} says nothing of pod ${pod}`);
+  if (found === undefined) throw new Error(`Node ${node} has no stats for pod ${pod}.`);
   return found;
 }

@@ -7,7 +7,7 @@ import { MonitorLog, Simulation } from "../support/simulation";
 import { figure, repeated } from "./figure";
 import type { Part } from "./run";
 
-/** What hypervisors report, from a machine outside the cluster to the monitor daemon. */
+/** Delivery of monitoring data from outside the cluster to the monitor daemon. */
 export const part: Part = { runs: 3, measure };
 
 const hosts = 200;
@@ -17,7 +17,7 @@ async function measure(runs: number): Promise<readonly string[]> {
   const host = await OutsideHost.add();
   const { address } = frontEnd;
   try {
-    if (address === undefined) throw new Error("no address range of a load balancer is named");
+    if (address === undefined) throw new Error("No load balancer address range is configured.");
     const rounds = await repeated(runs, async () => {
       const log = new MonitorLog(frontEnd.place("oned"));
       const simulation = new Simulation(host, { address, hosts, seconds: 60, factor: 10 });
@@ -26,12 +26,13 @@ async function measure(runs: number): Promise<readonly string[]> {
       log.stop();
       return { ...simulation.datagrams([log]), ...(await replacePod(frontEnd, host, address)) };
     });
-    const of = (what: keyof (typeof rounds)[number]): number[] => rounds.map((one) => one[what]);
-    const lost = `lost of ${hosts} hypervisors at ten times the default rate`;
-    const heard = `pod deletion until each of ${hosts} hypervisors has been heard again`;
+    const getSeries = (key: keyof (typeof rounds)[number]): number[] =>
+      rounds.map((round) => round[key]);
+    const lost = `lost from ${hosts} hosts at ten times the default rate`;
+    const heard = `pod deletion until all ${hosts} hosts have reported again`;
     return [
-      figure("datagrams", [lost, of("lost")], ["sent", of("sent")]),
-      figure("s", [heard, of("heard")], ["until the pod is ready", of("ready")]),
+      figure("datagrams", [lost, getSeries("lost")], ["sent", getSeries("sent")]),
+      figure("s", [heard, getSeries("heard")], ["until the pod is ready", getSeries("ready")]),
     ];
   } finally {
     await host.remove();
@@ -39,7 +40,7 @@ async function measure(runs: number): Promise<readonly string[]> {
   }
 }
 
-/** Replaces the pod under hypervisors that report at the default rate. */
+/** Replaces the pod while hosts report at the default rate. */
 async function replacePod(
   frontEnd: FrontEnd,
   host: OutsideHost,
@@ -58,12 +59,12 @@ async function replacePod(
   await simulation.ended;
   await sleep(5000);
   log.stop();
-  // When each sent the first message after the deletion that has arrived.
+  // For each host, the send time of its first message that arrived after the deletion.
   const first = new Map<number, number>();
   for (const { number, host: sender, time } of simulation.sent) {
-    const counts = time > deleted && log.numbers.has(number) && !first.has(sender);
-    if (counts) first.set(sender, time);
+    const isFirst = time > deleted && log.numbers.has(number) && !first.has(sender);
+    if (isFirst) first.set(sender, time);
   }
-  if (first.size < hosts) throw new Error(`${first.size} hypervisors alone were heard`);
+  if (first.size < hosts) throw new Error(`Only ${first.size} hosts have reported.`);
   return { heard: (Math.max(...first.values()) - deleted) / 1000, ready };
 }

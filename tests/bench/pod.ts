@@ -7,50 +7,53 @@ import type { Manifest } from "../support/rehearsed";
 import { figure, measureRounds, secondsOf } from "./figure";
 import type { Part } from "./run";
 
-/** From a pod's creation to oned's first answer, beside oned alone; both find a volume that they know. */
+/** Time from pod creation to oned's first response, compared with oned alone. Both start on an initialized volume. */
 export const part: Part = { runs: 5, measure };
 
-// Runs where oned will: over a command for each question, or through a network, the answer would come late.
-const untilAnswered = "until healthy oned 2>/dev/null; do sleep 0.1; done";
+// Polls inside the pod, because an exec or a network hop for each attempt would add latency.
+const waitForOned = "until healthy oned 2>/dev/null; do sleep 0.1; done";
 
 async function measure(runs: number): Promise<readonly string[]> {
   const frontEnd = await FrontEnd.deploy();
-  const alone = new Pod();
+  const standalone = new Pod();
   try {
-    await alone.make(frontEnd.image.reference);
-    await (await alone.boot()).end();
+    await standalone.make(frontEnd.image.reference);
+    await (await standalone.boot()).end();
     const statefulSets = (await frontEnd.manifests()).filter(({ kind }) => kind === "StatefulSet");
     const { pod, oned } = await measureRounds(runs, {
-      pod: () => podStart(frontEnd, statefulSets),
-      oned: () => onedStart(alone),
+      pod: () => measurePodStart(frontEnd, statefulSets),
+      oned: () => measureOnedStart(standalone),
     });
-    const name = "pod creation to the first XML-RPC answer";
+    const name = "pod creation to the first XML-RPC response";
     return [figure("s", [name, pod], ["oned alone, same image", oned])];
   } finally {
-    await alone.remove();
+    await standalone.remove();
     await frontEnd.remove();
   }
 }
 
-/** Takes the StatefulSet and its pod away, and measures from the order to make it anew. */
-async function podStart(frontEnd: FrontEnd, statefulSets: readonly Manifest[]): Promise<number> {
+/** Deletes the StatefulSet and its pod, and measures the time from recreating the StatefulSet. */
+async function measurePodStart(
+  frontEnd: FrontEnd,
+  statefulSets: readonly Manifest[],
+): Promise<number> {
   const { namespace, name } = frontEnd;
   await kubectl(["delete", "statefulset", name, "-n", namespace, "--wait=false"]);
-  const gone = async (): Promise<boolean> => (await frontEnd.findPod()) === undefined;
-  await eventually("the pod is gone", gone, 180);
+  const isGone = async (): Promise<boolean> => (await frontEnd.findPod()) === undefined;
+  await eventually("the pod is gone", isGone, 180);
   const seconds = await secondsOf(async () => {
     await apply(statefulSets);
-    // In the container of the SSH server, which is there long before oned answers.
-    while ((await runIn(frontEnd.place("sshd"), untilAnswered)).code !== 0) await sleep(500);
+    // The sshd container starts long before oned responds.
+    while ((await runIn(frontEnd.place("sshd"), waitForOned)).code !== 0) await sleep(500);
   });
   await frontEnd.ready();
   return seconds;
 }
 
-async function onedStart(alone: Pod): Promise<number> {
+async function measureOnedStart(standalone: Pod): Promise<number> {
   const start = performance.now();
-  const running = await alone.start("oned");
-  await docker(["exec", running.container, "bash", "-c", untilAnswered]);
+  const running = await standalone.start("oned");
+  await docker(["exec", running.container, "bash", "-c", waitForOned]);
   const seconds = (performance.now() - start) / 1000;
   await running.end();
   return seconds;

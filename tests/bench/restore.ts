@@ -2,7 +2,7 @@ import { BusyFrontEnd } from "../image/busyFrontEnd";
 import { figure, measureRounds, secondsOf } from "./figure";
 import type { Part } from "./run";
 
-/** A restore of a database of a gigabyte that can't be compressed, beside a copy of the file. */
+/** Restore of an incompressible 1 GB database, compared with copying the file. */
 export const part: Part = { runs: 3, measure };
 
 const ballast = `CREATE TABLE ballast (b); WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1000)

@@ -2,13 +2,13 @@ import { availableParallelism, cpus, loadavg, totalmem } from "node:os";
 import { dockerClient } from "../support/needs";
 import { namedRepository } from "../support/repository";
 
-/** Each part is a file that measures some figures, in a number of rounds. */
+/** A benchmark module and its default number of rounds. */
 export interface Part {
   readonly runs: number;
   readonly measure: (runs: number) => Promise<readonly string[]>;
 }
 
-const parts = [
+const benchmarks = [
   "image",
   "pod",
   "restore",
@@ -21,25 +21,27 @@ const parts = [
   "check",
 ] as const;
 
-function machine(): string {
+function describeHardware(): string {
   const memory = Math.round(totalmem() / 2 ** 30);
   const load = (loadavg()[0] ?? 0).toFixed(1);
-  // Stand-ins are small and start at once: their figures say nothing of OpenNebula.
-  const packages = namedRepository()?.version ?? "stand-ins of the tests";
+  // The fake packages are small and start at once, so their figures don't apply to OpenNebula.
+  const packages = namedRepository()?.version ?? "fake packages";
   const processors = `${availableParallelism()} × ${cpus()[0]?.model.trim() ?? "?"}`;
   return `${processors}; memory ${memory} GiB; load ${load}; OpenNebula ${packages}`;
 }
 
 /** Prints the lines for docs/reference/benchmarks.md. */
-async function run([named, runs]: readonly string[]): Promise<void> {
-  const asked = parts.filter((part) => named === undefined || part === named);
-  if (asked.length === 0) throw new Error(`${named}: give one of ${parts.join(", ")}`);
+async function run([requested, runs]: readonly string[]): Promise<void> {
+  const selected = benchmarks.filter((part) => requested === undefined || part === requested);
+  if (selected.length === 0) {
+    throw new Error(`Unknown benchmark ${requested}. Use one of ${benchmarks.join(", ")}.`);
+  }
   const docker = await dockerClient();
   if (docker !== undefined) process.env["TEST_DOCKER"] = docker;
-  for (const name of asked) {
-    // Loaded only now: the tests' support looks for Docker then.
+  for (const name of selected) {
+    // Imported late, because the test support reads TEST_DOCKER when it loads.
     const { part } = (await import(`./${name}`)) as { part: Part };
-    const conditions = machine();
+    const conditions = describeHardware();
     const lines = await part.measure(runs === undefined ? part.runs : Number(runs));
     const day = new Date().toISOString().slice(0, 10);
     process.stdout.write(`\n${name}, ${day}: ${conditions}\n${lines.join("\n")}\n`);

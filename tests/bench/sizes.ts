@@ -3,38 +3,41 @@ import { measureSizes } from "./hypervisors";
 import { type Load, loadOf } from "./load";
 import type { Part } from "./run";
 
-/** Processors and memory of a front-end whose hypervisors report, beside the same one without any. */
+/** CPU and memory usage of a front-end with reporting hosts, compared with an idle front-end. */
 export const part: Part = { runs: 1, measure };
 
 const sizes = [0, 10, 100, 1000] as const;
-const measured = 120;
+const sampleSeconds = 120;
 
-/** The pods, and what the figures call them. */
-const pods = { "one-0": "front-end", "one-database-0": "its database" } as const;
+/** The measured pods and their labels in the table. */
+const pods = { "one-0": "front-end", "one-database-0": "database" } as const;
 type Loads = Readonly<Record<keyof typeof pods, Load>>;
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const seconds = runs * (measured + 10);
+  const seconds = runs * (sampleSeconds + 10);
   const [idle = [], ...busy] = await measureSizes(sizes, seconds, ({ namespace }) =>
-    repeated(runs, () => loads(namespace)),
+    repeated(runs, () => measureLoads(namespace)),
   );
-  return busy.flatMap((each, index) => compared(`${sizes[index + 1]} hypervisors`, each, idle));
+  return busy.flatMap((rounds, index) =>
+    formatComparison(`${sizes[index + 1]} hosts`, rounds, idle),
+  );
 }
 
-async function loads(namespace: string): Promise<Loads> {
+async function measureLoads(namespace: string): Promise<Loads> {
   const [frontEnd, database] = await Promise.all([
-    loadOf(namespace, "one-0", measured),
-    loadOf(namespace, "one-database-0", measured),
+    loadOf(namespace, "one-0", sampleSeconds),
+    loadOf(namespace, "one-database-0", sampleSeconds),
   ]);
   return { "one-0": frontEnd, "one-database-0": database };
 }
 
-function compared(what: string, busy: readonly Loads[], idle: readonly Loads[]): string[] {
+function formatComparison(title: string, busy: readonly Loads[], idle: readonly Loads[]): string[] {
   return (["one-0", "one-database-0"] as const).flatMap((pod) =>
     (["processors", "megabytes"] as const).map((unit) => {
-      const values = (each: readonly Loads[]): number[] => each.map((one) => one[pod][unit]);
-      const name = `${pods[pod]} with ${what}`;
-      return figure(unit, [name, values(busy)], ["without hypervisors", values(idle)]);
+      const values = (rounds: readonly Loads[]): number[] =>
+        rounds.map((round) => round[pod][unit]);
+      const name = `${pods[pod]} with ${title}`;
+      return figure(unit, [name, values(busy)], ["without hosts", values(idle)]);
     }),
   );
 }

@@ -18,24 +18,24 @@ const clientPorts = [2633, 2634, 2616, 2474];
 const hypervisorPorts = [22, 4124, 5030];
 const all = [...hypervisorPorts, ...clientPorts];
 const metricsPort = 9925;
-/** What the roles and TLS listen on in the pod, whether a Service leads there or not. */
-const inPod = [...all, 12633, 12634, 12616, 12474, 15030];
+/** All ports on which the pod listens, including those without a Service port. */
+const podPorts = [...all, 12633, 12634, 12616, 12474, 15030];
 
 const ssh = 22;
 const console = 5901;
 const ldaps = 636;
 const web = 443;
 
-/** Prints the serial number of the certificate that an address shows, or nothing if its authority isn't the second word's. */
+/** Prints the serial number of the certificate at address $0, or nothing unless the CA in $1 has signed it. */
 const showSerial =
   'timeout 10 openssl s_client -connect "$0" -CAfile <(echo "$1") -verify_return_error </dev/null 2>/dev/null | openssl x509 -noout -serial';
 
-// One front-end for all of them: each test goes on where the one before has ended.
-describe("a front-end whose ports speak TLS, and are for some alone", () => {
+// The tests share one front-end and depend on their order.
+describe("A front-end with TLS and restricted access", () => {
   let frontEnd: FrontEnd;
   let address: string;
   let podAddress: string;
-  let former: string;
+  let previousSerial: string;
   let hypervisor: OutsideHost;
   let client: OutsideHost;
   let stranger: OutsideHost;
@@ -49,11 +49,11 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
       remains.outsideHost(false),
       remains.outsideHost(false),
     ]);
-    frontEnd = await FrontEnd.deploy(declared);
+    frontEnd = await FrontEnd.deploy(buildArgs);
     remains.add(() => frontEnd.remove());
     address = frontEnd.address ?? "";
-    // Another certificate, which the pod gets in its time: the last test waits for it.
-    former = await serial();
+    // Renews the certificate. The kubelet delivers it with a delay, so the last test checks it.
+    previousSerial = await readSerial();
     const renewed = (await frontEnd.manifests()).filter(({ metadata }) => {
       return metadata.name === "one-tls";
     });
@@ -61,24 +61,24 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
     hypervisor.write(".ssh/authorized_keys", `${frontEnd.sshKey.publicKey}\n`);
     await hypervisor.startSshd();
     const hypervisors = [hypervisor.declared("kvm1")];
-    await frontEnd.update({ ...declared(address), hypervisors });
+    await frontEnd.update({ ...buildArgs(address), hypervisors });
     podAddress = await read("{.status.podIP}", "pod", "one-0", "-n", frontEnd.namespace);
   });
   after(() => remains.remove());
 
   const hosts = (): OutsideHost[] => [hypervisor, client, stranger];
-  const only = (host: OutsideHost): string[] => [`${host.address}/32`];
+  const toRanges = (host: OutsideHost): string[] => [`${host.address}/32`];
 
-  function declared(at = ""): Partial<OpenNebulaArgs> {
+  function buildArgs(at = ""): Partial<OpenNebulaArgs> {
     return {
       services: reached,
       tls: { selfSigned: {} },
       access: {
-        hypervisorRanges: only(hypervisor),
-        clientRanges: only(client),
+        hypervisorRanges: toRanges(hypervisor),
+        clientRanges: toRanges(client),
         destinations: [{ range: `${client.address}/32`, ports: [ldaps] }],
       },
-      // An empty group in a stack's configuration is none.
+      // Stack configuration drops an empty object, so one field is set.
       metrics: { operator: false },
       tproxy: { enabled: false },
       expose: {
@@ -89,29 +89,29 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
     };
   }
 
-  /** The certificate's serial number, as a client sees it at the load balancer. */
-  const serial = async (): Promise<string> => {
+  /** Reads the serial number of the certificate that the load balancer address serves. */
+  const readSerial = async (): Promise<string> => {
     const { certificate } = frontEnd.authority;
     const shown = await client.exec("bash", "-c", showSerial, `${address}:2633`, certificate);
     return shown.stdout.trim();
   };
 
-  it("enrols the hypervisors that may reach it, by Jobs that may too", async () => {
+  it("enrolls the allowed hosts, because the network policies admit the Job", async () => {
     expect(await frontEnd.enrolled()).to.match(/kvm1/);
   });
 
-  it("is reached at the load balancer by each on their own ports, by a stranger on none", async () => {
-    const shut = await Promise.all(hosts().map((host) => host.unreachable(address, all)));
-    expect(shut[0]).to.have.members(clientPorts);
-    expect(shut[1]).to.have.members(hypervisorPorts);
-    expect(shut[2]).to.have.members(all);
+  it("admits hosts and clients only on their ports of the load balancer, and strangers on none", async () => {
+    const blocked = await Promise.all(hosts().map((host) => host.unreachable(address, all)));
+    expect(blocked[0]).to.have.members(clientPorts);
+    expect(blocked[1]).to.have.members(hypervisorPorts);
+    expect(blocked[2]).to.have.members(all);
   });
 
-  it("is reached at the pod's own address on no other port, and on no plain one", async () => {
-    const ports = [...inPod, metricsPort];
+  it("admits no additional or unencrypted port at the pod IP", async () => {
+    const ports = [...podPorts, metricsPort];
     const open = async (host: OutsideHost): Promise<number[]> => {
-      const shut = new Set(await host.unreachable(podAddress, ports));
-      return ports.filter((port) => !shut.has(port));
+      const blocked = new Set(await host.unreachable(podAddress, ports));
+      return ports.filter((port) => !blocked.has(port));
     };
     const found = await Promise.all(hosts().map(open));
     expect(found[0]).to.have.members([22, 4124, 15030]);
@@ -119,7 +119,7 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
     expect(found[2]).to.deep.equal([]);
   });
 
-  it("takes datagrams of hypervisors alone", async () => {
+  it("accepts UDP monitoring only from hosts", async () => {
     const log = new MonitorLog(frontEnd.place("oned"));
     let number = firstSimulated;
     const send = async (host: OutsideHost): Promise<number> => {
@@ -128,32 +128,32 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
       return number;
     };
     try {
-      const others: number[] = [];
-      const own: number[] = [];
+      const fromOthers: number[] = [];
+      const fromHost: number[] = [];
       const arrives = async (): Promise<boolean> => {
-        others.push(await send(client), await send(stranger));
-        own.push(await send(hypervisor));
-        return own.filter((one) => log.numbers.has(one)).length > 1;
+        fromOthers.push(await send(client), await send(stranger));
+        fromHost.push(await send(hypervisor));
+        return fromHost.filter((id) => log.numbers.has(id)).length > 1;
       };
       await eventually("datagrams of the hypervisor arrive", arrives);
-      expect(others.filter((one) => log.numbers.has(one))).to.deep.equal([]);
+      expect(fromOthers.filter((id) => log.numbers.has(id))).to.deep.equal([]);
     } finally {
       log.stop();
     }
   });
 
-  it("reaches hypervisors and what is declared, at their ports, and nobody else", async () => {
+  it("allows egress only to the ports of hosts and configured destinations", async () => {
     const ports = [ssh, console, ldaps, web];
     for (const host of hosts()) {
       const listened = ports.filter((port) => host !== hypervisor || port !== ssh);
       const listen = `for (const port of [${listened.join()}]) require("net").createServer((one) => one.end()).listen(port)`;
       host.spawn(process.execPath, "-e", listen);
-      const answers = async () => (await host.unreachable(host.address, ports)).length === 0;
-      await eventually("the machine answers", answers);
+      const isListening = async () => (await host.unreachable(host.address, ports)).length === 0;
+      await eventually("the destination accepts connections", isListening);
     }
     const open = async (host: OutsideHost): Promise<string> => {
-      const ask = `{ nc -z -w 3 ${host.address} $port && echo $port; } &`;
-      return frontEnd.run(`for port in ${ports.join(" ")}; do ${ask} done | sort -n`);
+      const probe = `{ nc -z -w 3 ${host.address} $port && echo $port; } &`;
+      return frontEnd.run(`for port in ${ports.join(" ")}; do ${probe} done | sort -n`);
     };
     expect(await Promise.all(hosts().map(open))).to.deep.equal([
       `${ssh}\n${console}`,
@@ -162,12 +162,12 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
     ]);
   });
 
-  it("lets pods of others reach the measurements alone, which Prometheus reads", async function () {
+  it("admits other pods only to the metrics port, which serves the Prometheus format", async function () {
     const pod = await Client.start(frontEnd.namespace, frontEnd.image.reference);
-    // Policies follow a new pod a moment after it has started.
-    const measured = async () => (await pod.unreachable(podAddress, [metricsPort])).length === 0;
-    await eventually("the measurements are reached", measured);
-    expect(await pod.unreachable(podAddress, inPod)).to.have.members(inPod);
+    // Network policies apply to a new pod after a short delay.
+    const isReachable = async () => (await pod.unreachable(podAddress, [metricsPort])).length === 0;
+    await eventually("the metrics port is reachable", isReachable);
+    expect(await pod.unreachable(podAddress, podPorts)).to.have.members(podPorts);
     const text = await pod.run(`curl -fsS http://${podAddress}:${metricsPort}/metrics`);
     expect(text).to.match(/^opennebula_oned_up\{.*\} 1$/m);
     expect(text).to.match(/^opennebula_host_state\{.*one_host_name="kvm1"\} 2$/m);
@@ -178,8 +178,8 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
     expect(stderr).not.to.match(/error/i);
   });
 
-  it("has the balancer shut strangers out where there is no policy", async () => {
-    // They are applied by hand, so they are deleted by hand.
+  it("relies on the load balancer's source ranges when there is no network policy", async () => {
+    // The test applied the manifests with kubectl, so nothing prunes the policies.
     await kubectl(["delete", "networkpolicy", "--all", "-n", frontEnd.namespace]);
     const open = async () => (await stranger.unreachable(podAddress, [22])).length === 0;
     await eventually("the policy is gone", open);
@@ -187,9 +187,10 @@ describe("a front-end whose ports speak TLS, and are for some alone", () => {
     expect(await client.unreachable(address, all)).to.deep.equal([]);
   });
 
-  it("takes up a renewed certificate, without a restart", async () => {
-    const another = async (): Promise<boolean> => !["", former].includes(await serial());
-    await eventually("the renewed one is served", another, 180);
+  it("serves a renewed certificate without a restart", async () => {
+    const isRenewed = async (): Promise<boolean> =>
+      !["", previousSerial].includes(await readSerial());
+    await eventually("the renewed certificate is served", isRenewed, 180);
     expect(restarts(await frontEnd.currentPod())["tls"]).to.equal(0);
   });
 });

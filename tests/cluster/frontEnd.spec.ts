@@ -11,7 +11,7 @@ import { databaseImageInCluster } from "../support/otherImages";
 import { isReady, killRole, restarts } from "../support/pods";
 import { toldBy } from "../support/toldBy";
 
-// Nobody but this test makes a backup.
+// A schedule that doesn't fire during the test.
 const never = "0 0 1 1 *";
 const backup = {
   schedule: never,
@@ -27,8 +27,8 @@ interface Result {
   readonly data?: Record<string, string>;
 }
 
-// One front-end for all of them: each test goes on where the one before has ended.
-describe("a front-end with a database of its own, seen from its cluster", () => {
+// The tests share one front-end and depend on their order.
+describe("A front-end with a bundled database, accessed from inside the cluster", () => {
   let frontEnd: FrontEnd;
   let client: Client;
 
@@ -46,7 +46,7 @@ describe("a front-end with a database of its own, seen from its cluster", () => 
 
   const service = (): string => `${frontEnd.name}.${frontEnd.namespace}.svc`;
 
-  it("answers on every TCP port of its Service and of its pod's name", async () => {
+  it("accepts connections on every TCP port of its Service and its pod's DNS name", async () => {
     const { version, reference } = frontEnd.image;
     const ports = listeningPorts(resolveSettings("one", { version, image: { reference } }));
     const tcp = ports.filter(({ protocol }) => protocol === "TCP").map(({ number }) => number);
@@ -55,33 +55,34 @@ describe("a front-end with a database of its own, seen from its cluster", () => 
     expect(await client.unreachable(pod, tcp)).to.deep.equal([]);
   });
 
-  it("is as it was applied: version, pod, addresses, enrolment and hosts", async () => {
+  it("reports its version, pod, addresses, enrollment and hosts in `status`, without drift", async () => {
     await frontEnd.enrolled();
     const host = "onehost create lost.example.net -i kvm -v kvm";
     const [id = ""] = /\d+/.exec(await frontEnd.run(host)) ?? [];
     const { frontEnds, differences } = await toldBy<StackStatus>(frontEnd, "status");
     await frontEnd.run(`onehost delete ${id}`);
     expect(differences).to.deep.equal([]);
-    const [one] = frontEnds;
-    expect(one?.version).to.equal(frontEnd.image.version);
-    expect(one?.pod).to.include({ name: "one-0", state: "ready" });
-    expect(one?.enrolment?.state).to.equal("done");
-    const addresses = one?.services.flatMap((found) => found.addresses) ?? [];
+    const [status] = frontEnds;
+    expect(status?.version).to.equal(frontEnd.image.version);
+    expect(status?.pod).to.include({ name: "one-0", state: "ready" });
+    expect(status?.enrolment?.state).to.equal("done");
+    const addresses = status?.services.flatMap((found) => found.addresses) ?? [];
     expect(addresses).to.have.lengthOf(1);
-    expect(one?.hypervisors.hosts[0]).to.include({ name: "lost.example.net", id: Number(id) });
+    expect(status?.hypervisors.hosts[0]).to.include({ name: "lost.example.net", id: Number(id) });
   });
 
-  describe("that is backed up", () => {
-    /** Makes a Job as the CronJob does. */
+  describe("with backups", () => {
+    /** Runs a Job from a backup CronJob and returns the recorded result. */
     async function run(role: string): Promise<LastBackup> {
       const { namespace } = frontEnd;
       await runJob(namespace, `one-${role}`, role);
       const all = await find<{ items: Result[] }>(["configmaps", "-n", namespace]);
-      const result = (one: Result): boolean => one.metadata.name.startsWith("one-backup-result");
-      return lastBackupOf(all?.items.find(result)?.data);
+      const isResult = (configMap: Result): boolean =>
+        configMap.metadata.name.startsWith("one-backup-result");
+      return lastBackupOf(all?.items.find(isResult)?.data);
     }
 
-    it("goes on meanwhile, and Kubernetes shows the backup", async () => {
+    it("backs up without a restart and emits an event", async () => {
       const { metadata, status } = await frontEnd.currentPod();
       const last = await run("backup");
       expect(last).to.include({ version: frontEnd.image.version });
@@ -93,18 +94,18 @@ describe("a front-end with a database of its own, seen from its cluster", () => 
       expect(after.status.containerStatuses).to.deep.equal(status.containerStatuses);
     });
 
-    it("has its images backed up from the volume that its pod alone mounts", async () => {
+    it("backs up the images on its ReadWriteOnce volume", async () => {
       expect((await run("backup-datastores")).datastores).to.include({ size: 3_000_000 });
     });
 
-    it("has the newest one restored into a scratch folder, which proves it", async () => {
+    it("verifies the newest backup by restoring it into a scratch directory", async () => {
       const { verified = "", verifyError, time = "" } = await run("backup-verify");
       expect(verifyError).to.equal(undefined);
       expect(Date.parse(verified)).to.be.greaterThan(Date.parse(time));
     });
   });
 
-  it("has oned back after kill -9, at the first attempt and in spite of its lock", async () => {
+  it("restarts oned once after SIGKILL, despite the stale lock file", async () => {
     expect(await frontEnd.run("test -e /run/lock/one/one && echo held")).to.equal("held");
     const before = restarts(await frontEnd.currentPod());
     const after = { ...before, oned: (before["oned"] ?? 0) + 1 };

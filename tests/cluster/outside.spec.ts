@@ -9,29 +9,29 @@ import { OutsideView, Questions } from "../support/outsideView";
 import { isReady, killRole, restarts, roles } from "../support/pods";
 import { firstSimulated, MonitorLog, Simulation } from "../support/simulation";
 
-// One front-end for all of them: each test goes on where the one before has ended.
-describe("a front-end, seen from a hypervisor outside the cluster", () => {
+// The tests share one front-end and depend on their order.
+describe("A front-end with a host outside the cluster", () => {
   const view = OutsideView.forChapter();
 
-  /** It is monitored, by what it has reported since then. */
+  /** Waits for a report that is newer than `since`, and asserts that the host is MONITORED. */
   async function expectReports(since: number): Promise<void> {
     let host = "";
     const isNew = async (): Promise<boolean> => {
       host = await answerOf(view.frontEnd, "host.info", 0);
       return Number(/<TIMESTAMP>(\d+)/.exec(host)?.[1]) * 1000 > since;
     };
-    await eventually("a new report of kvm1 has come", isNew, 180);
+    await eventually("kvm1 has sent a new report", isNew, 180);
     expect(host).to.contain("<STATE>2<");
   }
 
-  it("answers on every TCP port of the load balancer", async () => {
+  it("accepts connections on every TCP port of the load balancer", async () => {
     const { version, reference } = view.frontEnd.image;
     const ports = listeningPorts(resolveSettings("one", { version, image: { reference } }));
     const tcp = ports.filter(({ protocol }) => protocol === "TCP").map(({ number }) => number);
     expect(await view.host.unreachable(view.address, tcp)).to.deep.equal([]);
   });
 
-  it("lets oneadmin in by SSH, with the declared host key", async () => {
+  it("accepts SSH logins of oneadmin and presents the configured host key", async () => {
     const { address, frontEnd, host } = view;
     host.write("known_hosts", `${address} ${frontEnd.hostKey.publicKey}\n`);
     host.write("key", frontEnd.sshKey.privateKey);
@@ -41,39 +41,39 @@ describe("a front-end, seen from a hypervisor outside the cluster", () => {
     expect(stdout, stderr).to.equal(`${frontEnd.pod}\noneadmin\n`);
   });
 
-  it("monitors it at the end of the Job that enrols it, which Kubernetes shows", async () => {
+  it("monitors the host after the enrollment Job, which records an event and its result", async () => {
     const { frontEnd } = view;
     const start = Date.now();
-    const said = await frontEnd.enrol({ hypervisors: [view.host.declared("kvm1")] });
-    expect(said).to.contain("kvm1: created, it is host 0");
+    const output = await frontEnd.enrol({ hypervisors: [view.host.declared("kvm1")] });
+    expect(output).to.contain("kvm1: created, it is host 0");
     await expectReports(start);
-    const told = await kubectl(["describe", "statefulset", "-n", frontEnd.namespace, "one"]);
-    expect(told).to.match(/Normal +HypervisorCreated .*kvm1: created, it is host 0/);
-    const maps = await kubectl(["get", "configmap", "-n", frontEnd.namespace, "-o", "json"]);
-    expect(maps).to.match(
+    const description = await kubectl(["describe", "statefulset", "-n", frontEnd.namespace, "one"]);
+    expect(description).to.match(/Normal +HypervisorCreated .*kvm1: created, it is host 0/);
+    const configMaps = await kubectl(["get", "configmap", "-n", frontEnd.namespace, "-o", "json"]);
+    expect(configMaps).to.match(
       /"hypervisors": "\[\{\\"name\\":\\"kvm1\\",\\"id\\":0,\\"state\\":\\"on\\"/,
     );
   });
 
-  it("is found again from there, with the agent that came along", async () => {
-    const back = `ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new ${view.address} hostname`;
-    const there = `ssh -A -o BatchMode=yes -o ControlPath=none kvm1 '${back}'`;
+  it("accepts SSH from the host with a forwarded agent", async () => {
+    const returnHop = `ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new ${view.address} hostname`;
+    const firstHop = `ssh -A -o BatchMode=yes -o ControlPath=none kvm1 '${returnHop}'`;
     const agent = "SSH_AUTH_SOCK=/run/one/ssh-agent.sock";
-    expect(await view.frontEnd.run(`${agent} ${there}`)).to.equal(view.frontEnd.pod);
+    expect(await view.frontEnd.run(`${agent} ${firstHop}`)).to.equal(view.frontEnd.pod);
   });
 
-  it("loses no report and no question while every side role is killed at once", async () => {
+  it("loses no report or API call when all sidecars are killed at once", async () => {
     const { frontEnd, host, address } = view;
     const log = new MonitorLog(frontEnd.place("oned"));
     const [seconds, firstNumber] = [12, firstSimulated];
     const reports = new Simulation(host, { address, hosts: 20, factor: 20, seconds, firstNumber });
     const questions = new Questions(view, seconds);
     const pod = await frontEnd.currentPod();
-    const others = roles(pod).filter((role) => role !== "oned");
-    expect(others).to.include.members(["sshd", "fireedge", "oneflow", "onegate"]);
-    await Promise.all(others.map((role) => runIn(frontEnd.place(role), killRole)));
-    await frontEnd.podIs("they run again", (now) =>
-      others.every((role) => (restarts(now)[role] ?? 0) === (restarts(pod)[role] ?? 0) + 1),
+    const sidecars = roles(pod).filter((role) => role !== "oned");
+    expect(sidecars).to.include.members(["sshd", "fireedge", "oneflow", "onegate"]);
+    await Promise.all(sidecars.map((role) => runIn(frontEnd.place(role), killRole)));
+    await frontEnd.podIs("all sidecars have restarted", (now) =>
+      sidecars.every((role) => (restarts(now)[role] ?? 0) === (restarts(pod)[role] ?? 0) + 1),
     );
     await Promise.all([reports.ended, questions.ended]);
     const arrived = (): boolean => reports.sent.every(({ number }) => log.numbers.has(number));
@@ -85,8 +85,8 @@ describe("a front-end, seen from a hypervisor outside the cluster", () => {
     await frontEnd.podIs("the pod is ready", isReady);
   });
 
-  describe("in a preflight", () => {
-    /** What an enrolment prints, while packets are dropped. */
+  describe("in the network preflight", () => {
+    /** Runs the enrollment while the host drops these packets, and returns its output. */
     async function enrolWithout(...blocked: (readonly string[])[]): Promise<string> {
       const { frontEnd, host, address } = view;
       const drivers = { imDriver: "kvm", vmDriver: "kvm", cluster: "default" };
@@ -113,25 +113,25 @@ describe("a front-end, seen from a hypervisor outside the cluster", () => {
       return stdout;
     }
 
-    async function brokenPaths(...blocked: (readonly string[])[]): Promise<string[]> {
+    async function findBrokenPaths(...blocked: (readonly string[])[]): Promise<string[]> {
       const lines = (await enrolWithout(...blocked)).split("\n");
       const broken = lines.filter((line) => / {2}BROKEN: /.test(line));
       return broken.map((line) => line.split(/ {2,}/)[0] ?? "");
     }
 
-    it("finds nothing broken where nothing is", async () => {
-      expect(await brokenPaths()).to.deep.equal([]);
+    it("reports no broken path on a working network", async () => {
+      expect(await findBrokenPaths()).to.deep.equal([]);
     });
 
-    it("names a hypervisor that has worked and can't be reached, and tries none of its ways", async () => {
-      const said = await enrolWithout(["INPUT", "-p", "tcp", "--dport", "22"]);
-      expect(said).to.match(/kvm1: can't be reached/);
-      expect(said).not.to.contain("BROKEN");
+    it("reports an enrolled host as unreachable without testing its paths", async () => {
+      const output = await enrolWithout(["INPUT", "-p", "tcp", "--dport", "22"]);
+      expect(output).to.match(/kvm1: can't be reached/);
+      expect(output).not.to.contain("BROKEN");
     });
 
-    it("names each way to the front-end, and datagrams that are too large for one", async () => {
+    it("reports a blocked TCP port and dropped large datagrams", async () => {
       const large = ["-m", "length", "--length", "20000:65535"];
-      const paths = await brokenPaths(
+      const paths = await findBrokenPaths(
         ["OUTPUT", "-p", "udp", "--dport", "4124", ...large],
         ["OUTPUT", "-p", "tcp", "--dport", "5030"],
       );
@@ -140,7 +140,7 @@ describe("a front-end, seen from a hypervisor outside the cluster", () => {
     });
   });
 
-  it("is monitored again after the pod was deleted", async () => {
+  it("resumes monitoring after the pod is deleted", async () => {
     const { frontEnd } = view;
     const { uid } = (await frontEnd.currentPod()).metadata;
     const start = Date.now();
@@ -149,13 +149,13 @@ describe("a front-end, seen from a hypervisor outside the cluster", () => {
     await expectReports(start);
   });
 
-  it("gets encrypted reports at another address of the load balancer", async () => {
-    const { frontEnd, host, address: former } = view;
+  it("receives encrypted reports at a new load balancer address", async () => {
+    const { frontEnd, host, address: previousAddress } = view;
     frontEnd.address = await freeAddress();
-    expect(view.address).not.to.equal(former);
+    expect(view.address).not.to.equal(previousAddress);
     const start = Date.now();
-    const said = await frontEnd.enrol({ encryptMonitoring: true });
-    expect(said).to.match(/^kvm1: synchronized, monitoring restarted$/m);
+    const output = await frontEnd.enrol({ encryptMonitoring: true });
+    expect(output).to.match(/^kvm1: synchronized, monitoring restarted$/m);
     await expectReports(start);
     const known = await host.run(`ssh-keygen -F ${view.address} -f .ssh/known_hosts`);
     expect(known.stdout).to.contain(frontEnd.hostKey.publicKey);

@@ -12,34 +12,34 @@ describe(`a front-end with several replicas of ${ofWhat}`, () => {
   });
   after(() => frontEnd.remove());
 
-  /** Addresses to which the Service leads, with blanks between them. */
-  const destinations = (): Promise<string> => {
+  /** Returns the endpoint addresses of the Service, separated by spaces. */
+  const readEndpoints = (): Promise<string> => {
     const slices = ["endpointslices", "-l", "kubernetes.io/service-name=one"];
     return read("{..addresses[*]}", "-n", frontEnd.namespace, ...slices);
   };
 
-  const addressOf = (pod: string): Promise<string> =>
+  const readPodIp = (pod: string): Promise<string> =>
     read("{.status.podIP}", "-n", frontEnd.namespace, "pod", pod);
 
-  it("has one leader, to which the Service leads, and beside which the side roles run", async () => {
+  it("routes the Service to the only leader, and runs OneFlow only there", async () => {
     const leader = await leaderOf(frontEnd);
-    expect(await destinations()).to.equal(await addressOf(leader));
-    const answers = "healthy oneflow && nc -z 127.0.0.1 2474 && echo yes || echo no";
-    const runs = async (pod: string): Promise<boolean> =>
-      (await frontEnd.run(answers, pod, "oneflow")) === "yes";
-    await eventually("OneFlow runs beside the leader", () => runs(leader));
+    expect(await readEndpoints()).to.equal(await readPodIp(leader));
+    const probe = "healthy oneflow && nc -z 127.0.0.1 2474 && echo yes || echo no";
+    const isRunning = async (pod: string): Promise<boolean> =>
+      (await frontEnd.run(probe, pod, "oneflow")) === "yes";
+    await eventually("OneFlow runs beside the leader", () => isRunning(leader));
     for (const other of all.filter((pod) => pod !== leader)) {
-      expect(await runs(other), other).to.equal(false);
+      expect(await isRunning(other), other).to.equal(false);
     }
   });
 
-  it("has another leader when the first one is lost, and all pods again", async () => {
+  it("elects another leader when the leader's pod is lost, and recovers all replicas", async () => {
     const lost = await leaderOf(frontEnd);
     await losePod({ namespace: frontEnd.namespace, pod: lost });
     const next = await leaderOf(frontEnd, lost);
-    const address = await addressOf(next);
-    await eventually("the Service leads to the new leader alone", async () => {
-      return (await destinations()) === address;
+    const address = await readPodIp(next);
+    await eventually("the Service routes only to the new leader", async () => {
+      return (await readEndpoints()) === address;
     });
     expect(await frontEnd.run("oneuser show 0", next)).to.contain("oneadmin");
     await frontEnd.ready();

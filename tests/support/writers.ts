@@ -2,18 +2,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, answerOf } from "../image/xmlRpc";
 import { eventually } from "./docker";
 
-/** A user that oned has said to have made. */
+/** A user whose creation oned has acknowledged. */
 interface Acknowledged {
   readonly id: number;
   readonly name: string;
-  /** When oned said so, in milliseconds of the clock. */
+  /** Time of the acknowledgement in epoch milliseconds. */
   readonly at: number;
 }
 
-/** Calls that wait for an answer at the same time, at most. */
-const most = 5;
+/** The maximum number of calls in flight. */
+const maxCalls = 5;
 
-/** Clients that make users of a front-end all the time, and remember what oned acknowledged. */
+/** Clients that continuously create users and record which ones oned has acknowledged. */
 export class Writers {
   readonly acknowledged: Acknowledged[] = [];
   private readonly calls = new Set<Promise<void>>();
@@ -22,16 +22,18 @@ export class Writers {
 
   constructor(
     private readonly access: Access,
-    /** Beginning of its users' names. */
+    /** Prefix of the user names. */
     private readonly prefix = "user",
-    /** Milliseconds between two calls. Each makes four records, and a pod that comes back has to catch up with all of them. */
+    /**
+     * Milliseconds between two calls. Each call writes four log records, which a returning replica has to catch up on.
+     */
     private readonly pause = 500,
   ) {}
 
-  /** Begins to write, whatever becomes of the calls, and waits for the first acknowledgement. */
+  /** Starts writing, ignoring failed calls, and waits for the first acknowledgement. */
   async start(): Promise<void> {
     this.timer = setInterval(() => {
-      if (this.calls.size === most) return;
+      if (this.calls.size === maxCalls) return;
       const call = this.attempt().finally(() => this.calls.delete(call));
       this.calls.add(call);
     }, this.pause);
@@ -43,37 +45,37 @@ export class Writers {
     await Promise.all(this.calls);
   }
 
-  /** Waits until oned has acknowledged further users. */
+  /** Waits until oned has acknowledged `count` more users. */
   advance(count: number): Promise<void> {
     const goal = this.acknowledged.length + count;
-    const isThere = (): Promise<boolean> => Promise.resolve(this.acknowledged.length >= goal);
-    return eventually("writes are acknowledged", isThere, 120, 50);
+    const isReached = (): Promise<boolean> => Promise.resolve(this.acknowledged.length >= goal);
+    return eventually("writes are acknowledged", isReached, 120, 50);
   }
 
-  /** Times of more than a second without an acknowledgement that have ended since then, in seconds. */
+  /** Returns the gaps of more than a second between acknowledgements that ended after `time`, in seconds. */
   pausesSince(time: number): readonly number[] {
     const times = this.acknowledged.map(({ at }) => at);
     const pauses = times.map((at, index) => (at > time ? at - (times[index - 1] ?? at) : 0) / 1000);
     return pauses.filter((length) => length > 1);
   }
 
-  /** Forgets what was acknowledged after so many: no backup holds it. */
+  /** Keeps only the first `count` acknowledgements, because no backup contains the later ones. */
   forgetAfter(count: number): void {
     this.acknowledged.length = count;
   }
 
-  /** Acknowledged users that aren't there, or at the address that the front-end has now. */
+  /** Lists the acknowledged users that are missing at an address, by default the front-end's. */
   async lost(address = this.access.address): Promise<string[]> {
-    const told = this.acknowledged.map(({ id, name }) => `${name} (${id})`);
-    const ask = () => answerOf({ ...this.access, address }, "userpool.info");
-    // The pod that answers may no longer lead.
-    const pool = await ask().catch(() => sleep(10_000).then(ask));
+    const expected = this.acknowledged.map(({ id, name }) => `${name} (${id})`);
+    const readPool = () => answerOf({ ...this.access, address }, "userpool.info");
+    // The responding pod may have just lost the leadership.
+    const pool = await readPool().catch(() => sleep(10_000).then(readPool));
     const all = pool.matchAll(/<USER><ID>(\d+)<.*?<NAME>(.*?)</gs);
-    const there = new Set([...all].map(([, id = "", name = ""]) => `${name} (${id})`));
-    return told.filter((one) => !there.has(one));
+    const present = new Set([...all].map(([, id = "", name = ""]) => `${name} (${id})`));
+    return expected.filter((user) => !present.has(user));
   }
 
-  /** Deletes the acknowledged users, which an hour of tests would make by the thousand. */
+  /** Deletes the acknowledged users, because a long run creates thousands. */
   async clean(): Promise<void> {
     for (const { id } of this.acknowledged) await answerOf(this.access, "user.delete", id);
     this.forgetAfter(0);
@@ -82,8 +84,8 @@ export class Writers {
   private async attempt(): Promise<void> {
     const name = `${this.prefix}-${++this.number}`;
     const access = { ...this.access, seconds: 2 };
-    const made = answerOf(access, "user.allocate", name, "a-password", "core", []);
-    await made.then(
+    const allocation = answerOf(access, "user.allocate", name, "a-password", "core", []);
+    await allocation.then(
       (id) => this.acknowledged.push({ id: Number(id), name, at: Date.now() }),
       () => undefined,
     );

@@ -1,11 +1,11 @@
-# What the front-end's image is compared with: the same packages on the same base, installed as one would by hand.
+# The baseline for the image benchmark: a plain installation of the same packages on the same base image.
 ARG BASE_IMAGE=debian:12-slim
 FROM ${BASE_IMAGE}
 
 ARG OPENNEBULA_VERSION
 ARG OPENNEBULA_REPOSITORY
 ARG OPENNEBULA_KEY
-# Names of packages, with blanks between them.
+# Space-separated package names.
 ARG PACKAGES
 
 ENV DEBIAN_FRONTEND=noninteractive

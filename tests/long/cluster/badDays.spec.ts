@@ -8,9 +8,9 @@ import { restarts } from "../../support/pods";
 import { skipBecause } from "../../support/skip";
 import { testImage } from "../../support/testImage";
 
-const dry = "--dry-run=server";
+const dryRun = "--dry-run=server";
 
-describe("the manual on a bad day", () => {
+describe("The runbook's commands", () => {
   let frontEnd: FrontEnd;
 
   before(async () => {
@@ -19,67 +19,69 @@ describe("the manual on a bad day", () => {
 
   after(() => frontEnd.remove());
 
-  /** Types commands of the manual, with this front-end's namespace and the cluster's node in the place of its examples. */
-  async function type(text: string, option = ""): Promise<CommandResult> {
+  /** Runs commands from the manual, with the example namespace and node replaced by the real ones. */
+  async function runCommands(text: string, option = ""): Promise<CommandResult> {
     const node = await read("{.items[0].metadata.name}", "nodes");
-    const typed = text
+    const script = text
       .replaceAll("kubectl -n one ", `kubectl -n ${frontEnd.namespace} `)
       .replaceAll(/\bNODE\b/g, node)
       .replaceAll(/^(kubectl [^#\n]*[^#\s])/gm, `$1 ${option}`);
-    return runCommand("bash", ["-euc", typed], { seconds: 180 });
+    return runCommand("bash", ["-euc", script], { seconds: 180 });
   }
 
-  const answers = (user = "0"): Promise<string> =>
+  const canShowUser = (user = "0"): Promise<string> =>
     frontEnd.run(`oneuser show ${user} >/dev/null 2>&1 && echo yes || echo no`);
 
-  it("says how much room the data volume has", async () => {
-    const { stdout } = await type(commandsOf("operations/runbook.md", "Changes fail silently"));
+  it("show the free space of the data volume", async () => {
+    const { stdout } = await runCommands(
+      commandsOf("operations/runbook.md", "Changes fail silently"),
+    );
     expect(stdout).to.match(/ \d+% \/var\/lib\/one$/m);
   });
 
-  it("starts an oned again that hangs, with all it knew", async () => {
+  it("restart a hung oned without losing data", async () => {
     await frontEnd.run("oneuser create kept Kept-1 >/dev/null; pkill -STOP -x oned");
     const command = commandsOf("operations/runbook.md", "OpenNebula hangs or rejects every login");
     expect(commandsOf("operations/troubleshooting.md", "OpenNebula hangs").trim()).to.equal(
       command,
     );
-    const { code, stderr } = await type(command);
+    const { code, stderr } = await runCommands(command);
     expect(code, stderr).to.equal(0);
     await frontEnd.ready();
-    expect(await answers("kept")).to.equal("yes");
+    expect(await canShowUser("kept")).to.equal("yes");
   });
 
-  it("can leave that to Kubernetes, which notices within minutes", async () => {
+  it("are optional for a hung oned, because the liveness probe restarts it within minutes", async () => {
     await frontEnd.run("pkill -STOP -x oned");
-    await frontEnd.podIs("oned was started again", (pod) => restarts(pod)["oned"] === 1, 240);
+    await frontEnd.podIs("oned has restarted", (pod) => restarts(pod)["oned"] === 1, 240);
     await frontEnd.ready();
-    expect(await answers("kept")).to.equal("yes");
+    expect(await canShowUser("kept")).to.equal("yes");
   });
 
-  it("finds oneadmin's password, and sets it back", async function () {
-    if ((await testImage()).standin) skipBecause(this, "the stand-in has no serveradmin");
-    const { stdout } = await type(
+  it("recover and reset the oneadmin password", async function () {
+    if ((await testImage()).standin) skipBecause(this, "the fake oned has no serveradmin");
+    const { stdout } = await runCommands(
       commandsOf("security/key-rotation.md", "Reset a lost oneadmin password"),
     );
     expect(stdout.trim()).to.equal(`oneadmin:${frontEnd.password}`);
     await frontEnd.run("oneuser passwd 0 Changed-1");
-    expect(await answers()).to.equal("no");
+    expect(await canShowUser()).to.equal("no");
     const reset = commandsOf("security/key-rotation.md", "Reset a lost oneadmin password, 2");
-    expect((await type(reset)).code).to.equal(0);
-    expect(await answers()).to.equal("yes");
+    expect((await runCommands(reset)).code).to.equal(0);
+    expect(await canShowUser()).to.equal("yes");
   });
 
-  it("drains the front-end's node, and takes its pod off one that is lost", async () => {
-    // The tests' cluster has only one node, so the API server says what it would do.
+  it("drain the front-end's node, and mark a failed node as out of service", async () => {
+    // The test cluster has only one node, so these are server-side dry runs.
     const drain = commandsOf("configuration/node-failures.md", "Drain a node");
-    const { stdout, stderr } = await type(drain, dry);
+    const { stdout, stderr } = await runCommands(drain, dryRun);
     expect(stdout).to.contain("cordoned (server dry run)");
-    // Others may have pods there that nothing starts again.
+    // Other namespaces may have unmanaged pods on the node.
     expect(stderr).not.to.contain(frontEnd.namespace);
     const taint = commandsOf(
       "configuration/node-failures.md",
       "Recover a single replica from a failed node",
     );
-    expect((await type(taint, dry)).stdout).to.contain("tainted");
+    expect((await runCommands(taint, dryRun)).stdout).to.contain("tainted");
   });
 });

@@ -10,11 +10,11 @@ import { Writers } from "./faults/writers";
 
 const datastore = "/var/lib/one/datastores/0";
 
-describe("`check` on real hypervisors", function () {
+describe("`check` on real KVM hosts", function () {
   this.timeout(1_800_000);
   const remains = new Remains();
   let cloud: RealCloud;
-  let machines: Writers;
+  let vms: Writers;
   let first: Server;
   let second: Server;
 
@@ -22,123 +22,124 @@ describe("`check` on real hypervisors", function () {
     await needRealHosts(this);
     cloud = await startRealCloud(remains, 2, withBackups);
     [first, second] = [made(cloud.servers[0]), made(cloud.servers[1])];
-    machines = new Writers(cloud);
-    await machines.furnish();
+    vms = new Writers(cloud);
+    await vms.furnish();
   });
 
-  afterEach(() => machines.end());
+  afterEach(() => vms.end());
   after(() => remains.remove());
 
-  /** What a check says, as the command asks for it. */
-  async function check(...words: string[]): Promise<JsonObject> {
-    const place = ["-n", cloud.frontEnd.namespace, cloud.frontEnd.pod, "-c", "sshd"];
-    const command = ["/usr/local/bin/entrypoint", "check", ...words];
-    const said = await kubectl(["exec", ...place, "--", ...command], { seconds: 300 });
-    const answer: unknown = JSON.parse(said.trim().split("\n").at(-1) ?? "");
-    return isObject(answer) ? answer : {};
+  /** Runs `check` in the pod as the CLI does, and returns its JSON result. */
+  async function check(...args: string[]): Promise<JsonObject> {
+    const target = ["-n", cloud.frontEnd.namespace, cloud.frontEnd.pod, "-c", "sshd"];
+    const command = ["/usr/local/bin/entrypoint", "check", ...args];
+    const output = await kubectl(["exec", ...target, "--", ...command], { seconds: 300 });
+    const result: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
+    return isObject(result) ? result : {};
   }
 
-  const found = async (...words: string[]): Promise<string[]> =>
-    objectsAt(await check(...words), "findings").map((one) => textAt(one, "id") ?? "");
+  const listFindingIds = async (...args: string[]): Promise<string[]> =>
+    objectsAt(await check(...args), "findings").map((finding) => textAt(finding, "id") ?? "");
 
   async function repair(id: string): Promise<void> {
-    const answer = await check("--repair", id);
-    expect(answer["repaired"], JSON.stringify(answer)).to.deep.equal([id]);
+    const result = await check("--repair", id);
+    expect(result["repaired"], JSON.stringify(result)).to.deep.equal([id]);
   }
 
   async function isLocked(id: number): Promise<boolean> {
-    return (await machines.run(`onevm show -x ${id}`)).includes("<LOCKED>1</LOCKED>");
+    return (await vms.run(`onevm show -x ${id}`)).includes("<LOCKED>1</LOCKED>");
   }
 
-  /** Begins a live migration from the first to the second, and returns in the middle of it. */
-  async function moving(id: number): Promise<void> {
+  /** Starts a live migration from the first host to the second, and returns while it is in progress. */
+  async function startMigration(id: number): Promise<void> {
     await first.inside("virsh", "-c", "qemu:///system", "migrate-setspeed", `one-${id}`, "1");
-    await machines.run(`onevm migrate --live ${id} ${second.host.name}`);
-    const arrives = ["pgrep", "-f", `^/usr/bin/qemu.*guest=one-${id},.*-incoming`];
-    const isArriving = (): Promise<boolean> => second.inside(...arrives).then(Boolean, () => false);
-    await eventually("the machine arrives", isArriving, 60, 50);
+    await vms.run(`onevm migrate --live ${id} ${second.host.name}`);
+    const findIncoming = ["pgrep", "-f", `^/usr/bin/qemu.*guest=one-${id},.*-incoming`];
+    const isArriving = (): Promise<boolean> =>
+      second.inside(...findIncoming).then(Boolean, () => false);
+    await eventually("the VM is migrating", isArriving, 60, 50);
   }
 
-  /** Switches a machine on, which must have its disk. */
-  async function resumes(id: number, starts: number): Promise<void> {
-    await machines.run(`onevm resume ${id}`);
-    await machines.becomes(id, "runn");
-    const isOn = async (): Promise<boolean> => (await machines.written(id)).starts === starts + 1;
-    await eventually("it has all that it had written", isOn, 60);
+  /** Resumes a VM and asserts that its disk is intact. */
+  async function expectResume(id: number, starts: number): Promise<void> {
+    await vms.run(`onevm resume ${id}`);
+    await vms.becomes(id, "runn");
+    const isOn = async (): Promise<boolean> => (await vms.written(id)).starts === starts + 1;
+    await eventually("the VM has booted from its previous disk", isOn, 60);
   }
 
-  it("tells what a killed machine and a dead hypervisor leave of a migration", async () => {
-    const id = await machines.start("moving", first);
-    const { starts } = await machines.written(id);
-    await moving(id);
+  it("reports the remains of a migration after a killed VM or a failed host", async () => {
+    const id = await vms.start("moving", first);
+    const { starts } = await vms.written(id);
+    await startMigration(id);
     await first.inside("pkill", "-KILL", "-f", `^/usr/bin/qemu.*guest=one-${id},`);
-    await machines.becomes(id, "runn");
-    expect(await found()).to.deep.equal([`not-running-${id}`]);
+    await vms.becomes(id, "runn");
+    expect(await listFindingIds()).to.deep.equal([`not-running-${id}`]);
     await repair(`not-running-${id}`);
-    await machines.becomes(id, "poff");
-    await resumes(id, starts);
+    await vms.becomes(id, "poff");
+    await expectResume(id, starts);
 
-    await moving(id);
+    await startMigration(id);
     await first.powerOff();
-    await machines.becomes(id, "runn");
+    await vms.becomes(id, "runn");
     await first.start();
-    // What is left on the other host looks newer than the disk.
-    expect(await found("--lock"))
+    // The leftover on the other host looks newer than the real disk.
+    expect(await listFindingIds("--lock"))
       .to.include("unused-disks")
       .and.not.to.include(`two-copies-${id}`);
     await repair("unused-disks");
-    await machines.run(`onehost forceupdate ${first.host.name}`);
-    await machines.becomes(id, "poff", 300);
-    await resumes(id, starts + 1);
-    expect(await found("--lock")).to.deep.equal([]);
+    await vms.run(`onehost forceupdate ${first.host.name}`);
+    await vms.becomes(id, "poff", 300);
+    await expectResume(id, starts + 1);
+    expect(await listFindingIds("--lock")).to.deep.equal([]);
   });
 
   it("saves the only copy of a disk after a failed migration and a wrong recovery", async () => {
-    const id = await machines.start("stranded", first);
-    const { starts } = await machines.written(id);
-    await machines.run(`onevm poweroff --hard ${id}`);
-    await machines.becomes(id, "poff");
+    const id = await vms.start("stranded", first);
+    const { starts } = await vms.written(id);
+    await vms.run(`onevm poweroff --hard ${id}`);
+    await vms.becomes(id, "poff");
     await second.inside("install", "-d", "-o", "root", datastore);
-    await machines.run(`onevm migrate ${id} ${second.host.name}`);
-    await machines.becomes(id, "fail");
-    expect(await found()).to.deep.equal([`disk-elsewhere-${id}`]);
-    await machines.run(`onevm recover --success ${id}`);
-    await machines.becomes(id, "poff");
-    expect(await found()).to.deep.equal([`disk-elsewhere-${id}`]);
+    await vms.run(`onevm migrate ${id} ${second.host.name}`);
+    await vms.becomes(id, "fail");
+    expect(await listFindingIds()).to.deep.equal([`disk-elsewhere-${id}`]);
+    await vms.run(`onevm recover --success ${id}`);
+    await vms.becomes(id, "poff");
+    expect(await listFindingIds()).to.deep.equal([`disk-elsewhere-${id}`]);
 
-    // It compares by itself soon after that, but not in the first minutes of a front-end.
-    await eventually("the machine is locked", () => isLocked(id), 480, 5000);
+    // The periodic check follows soon, except during the first minutes of a front-end.
+    await eventually("the VM is locked", () => isLocked(id), 480, 5000);
     const back = `onevm migrate ${id} ${first.host.name} 2>&1 || true`;
-    expect(await machines.run(back)).to.contain("VM is locked");
+    expect(await vms.run(back)).to.contain("VM is locked");
     await second.inside("chown", "-R", "oneadmin:", datastore);
     await repair(`disk-elsewhere-${id}`);
-    await machines.run(`onevm migrate ${id} ${first.host.name}`);
-    await machines.becomes(id, "poff");
-    await resumes(id, starts);
+    await vms.run(`onevm migrate ${id} ${first.host.name}`);
+    await vms.becomes(id, "poff");
+    await expectResume(id, starts);
   });
 
-  it("keeps what machines write after a backup that was killed", async () => {
-    const [one, two] = [await machines.start("one", first), await machines.start("two", first)];
-    const before = [await machines.written(one), await machines.written(two)];
+  it("preserves what VMs write after an interrupted backup", async () => {
+    const [one, two] = [await vms.start("one", first), await vms.start("two", first)];
+    const before = [await vms.written(one), await vms.written(two)];
     await killBackup(one, two);
 
-    // A person helps one of them. The next backup would delete what it writes into.
-    await machines.run(`onevm recover --failure ${one}`);
-    await machines.becomes(one, "runn");
-    expect(await found("--lock")).to.include(`unmerged-overlay-${one}`);
+    // An operator recovers one VM by hand. The next backup would delete its active overlay.
+    await vms.run(`onevm recover --failure ${one}`);
+    await vms.becomes(one, "runn");
+    expect(await listFindingIds("--lock")).to.include(`unmerged-overlay-${one}`);
     expect(await isLocked(one)).to.equal(true);
     await repair(`unmerged-overlay-${one}`);
 
     await runJob(cloud.frontEnd.namespace, "one-vm-backup");
-    expect(await found("--lock")).to.deep.equal([]);
-    const after = [await machines.written(one), await machines.written(two)];
+    expect(await listFindingIds("--lock")).to.deep.equal([]);
+    const after = [await vms.written(one), await vms.written(two)];
     expect(after.map(({ starts }) => starts)).to.deep.equal(before.map(({ starts }) => starts));
-    for (const [at, { writes }] of after.entries()) {
-      expect(writes).to.be.greaterThan(made(before[at]).writes);
+    for (const [index, { writes }] of after.entries()) {
+      expect(writes).to.be.greaterThan(made(before[index]).writes);
     }
   });
 
-  /** Kills the front-end while both are backed up. */
+  /** Kills the front-end while the VMs are being backed up. */
   async function killBackup(...ids: number[]): Promise<void> {
     const { frontEnd } = cloud;
     const job = ["job", "-n", frontEnd.namespace, "first"];
@@ -151,12 +152,12 @@ describe("`check` on real hypervisors", function () {
     await kubectl(["create", ...job, "--from=cronjob/one-vm-backup"]);
     for (const id of ids) {
       const overlay = ["test", "-s", `${datastore}/${id}/tmp/overlay_0.qcow2`];
-      const isThere = (): Promise<boolean> =>
+      const hasOverlay = (): Promise<boolean> =>
         first.inside(...overlay).then(
           () => true,
           () => false,
         );
-      await eventually(`machine ${id} writes into an overlay`, isThere, 300);
+      await eventually(`VM ${id} writes to an overlay`, hasOverlay, 300);
     }
     const { uid } = (await frontEnd.currentPod()).metadata;
     await losePod(frontEnd.place("oned"));

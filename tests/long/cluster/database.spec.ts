@@ -7,12 +7,16 @@ import { fewer } from "../../support/members";
 import { databaseImageInCluster } from "../../support/otherImages";
 import { isReady, type Pod, restarts } from "../../support/pods";
 
-const broken = { file: "/etc/one/oneflow-server.conf", path: ":core_auth", value: "nonsense" };
+const brokenSetting = {
+  file: "/etc/one/oneflow-server.conf",
+  path: ":core_auth",
+  value: "nonsense",
+};
 const cause =
   /Liveness probe failed: oneflow is down: it has ended .* with code 1: .*core_auth nonsense/;
 
-// One front-end for all of them: each test goes on where the one before has ended.
-describe("a front-end with a database of its own, in the namespace of another team", () => {
+// The tests share one front-end and depend on their order.
+describe("A front-end with a bundled database in another team's namespace", () => {
   const team = new ForeignTeam();
   let namespace: unknown;
   let frontEnd: FrontEnd;
@@ -21,20 +25,23 @@ describe("a front-end with a database of its own, in the namespace of another te
     const reference = databaseImageInCluster();
     namespace = (await team.namespace())?.metadata;
     const services = { ...fewer, oneflow: { ...fewer.oneflow, onFailure: "warn" as const } };
-    const where = { namespace: team.name, createNamespace: false };
-    frontEnd = await FrontEnd.deploy({ ...where, services, settings: [broken] }, team.name);
+    const placement = { namespace: team.name, createNamespace: false };
+    frontEnd = await FrontEnd.deploy(
+      { ...placement, services, settings: [brokenSetting] },
+      team.name,
+    );
     await frontEnd.run("oneuser create early told-the-truth");
     const bundled = { reference: await reference, size: "1Gi" };
     await frontEnd.update({ ...frontEnd.declared, database: { bundled, migrateFrom: "sqlite" } });
   });
 
-  const server = (): Promise<Pod | undefined> =>
+  const findDatabasePod = (): Promise<Pod | undefined> =>
     find<Pod>(["pod", "-n", team.name, "one-database-0"]);
 
   const scale = (replicas: number): Promise<string> =>
     kubectl(["scale", "-n", team.name, "statefulset/one-database", `--replicas=${replicas}`]);
 
-  it("leaves labels and pods of the team as they are", async () => {
+  it("leaves the team's labels and pods unchanged", async () => {
     expect(namespace).to.have.deep.property("labels", {
       ...team.labels,
       "kubernetes.io/metadata.name": team.name,
@@ -43,7 +50,7 @@ describe("a front-end with a database of its own, in the namespace of another te
     await team.restartPod();
   });
 
-  it("has what was in SQLite", async () => {
+  it("contains the data migrated from SQLite", async () => {
     expect(await frontEnd.run("oneuser show early")).to.contain("early");
     expect(await frontEnd.log("oned")).to.match(/user_pool: 3 rows, the same on both sides/);
     const home = await frontEnd.run("ls /var/lib/one /var/lib/one/backups");
@@ -52,25 +59,25 @@ describe("a front-end with a database of its own, in the namespace of another te
       .and.not.to.match(/^one\.db$/m);
   });
 
-  it("keeps both pods in an update that changes nothing", async () => {
-    const identities = async () =>
-      [await frontEnd.findPod(), await server()].map((pod) => pod?.metadata.uid);
-    const before = await identities();
+  it("keeps both pods in a no-op update", async () => {
+    const readUids = async () =>
+      [await frontEnd.findPod(), await findDatabasePod()].map((pod) => pod?.metadata.uid);
+    const before = await readUids();
     await frontEnd.update();
-    expect(await identities()).to.deep.equal(before);
+    expect(await readUids()).to.deep.equal(before);
   });
 
-  it("is ready although a side role fails that is only warned of, by events of the pod", async () => {
+  it("stays ready and emits an event when a sidecar with `onFailure: warn` fails", async () => {
     const selector = ["--field-selector", `involvedObject.name=${frontEnd.pod}`];
-    const isTold = async (): Promise<boolean> =>
+    const isReported = async (): Promise<boolean> =>
       cause.test(await read("{..message}", "events", "-n", team.name, ...selector));
-    await eventually("an event says why", isTold, 180);
+    await eventually("an event reports the cause", isReported, 180);
     const pod = await frontEnd.currentPod();
     expect(isReady(pod)).to.equal(true);
     expect(restarts(pod)["oneflow"]).to.equal(0);
   });
 
-  it("isn't ready while its database is away, and heals by itself", async () => {
+  it("is unready while its database is unavailable, and recovers automatically", async () => {
     await scale(0);
     await frontEnd.podIs("the pod isn't ready", (pod) => !isReady(pod));
     await scale(1);

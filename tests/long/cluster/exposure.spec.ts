@@ -14,7 +14,7 @@ interface Service extends Manifest {
   spec: { ports: { protocol: string }[] };
 }
 
-describe("a front-end that is exposed in another way", () => {
+describe("A front-end with other `expose` settings", () => {
   const view = OutsideView.forChapter();
   let frontEnd: FrontEnd;
   let host: OutsideHost;
@@ -25,7 +25,9 @@ describe("a front-end that is exposed in another way", () => {
     ({ frontEnd, host, address } = view);
   });
 
-  /** Both kinds of monitoring data come to the monitor daemon by this address; a datagram may get lost on its way. */
+  /**
+   * Asserts that UDP and TCP monitoring reach the monitor daemon at an address. Retries, because datagrams can be lost.
+   */
   async function expectMonitoring(at: string, port = 4124): Promise<void> {
     const log = new MonitorLog(frontEnd.place("oned"));
     const arrives = async (send: (text: string) => Promise<void>): Promise<boolean> => {
@@ -35,8 +37,8 @@ describe("a front-end that is exposed in another way", () => {
       return log.numbers.has(number);
     };
     try {
-      await eventually(`UDP comes to ${at}`, () => arrives((text) => host.send(at, port, text)));
-      await eventually(`TCP comes to ${at}`, () =>
+      await eventually(`UDP reaches ${at}`, () => arrives((text) => host.send(at, port, text)));
+      await eventually(`TCP reaches ${at}`, () =>
         arrives((text) => host.send(at, port, text, "tcp")),
       );
     } finally {
@@ -44,13 +46,13 @@ describe("a front-end that is exposed in another way", () => {
     }
   }
 
-  const ofService = (name: string, template: string): Promise<string> =>
+  const readService = (name: string, template: string): Promise<string> =>
     read(template, "service", "-n", frontEnd.namespace, name);
 
-  const portsOf = async (name: string): Promise<string[]> =>
-    (await ofService(name, "{range .spec.ports[*]}{.port}/{.protocol} {end}")).trim().split(" ");
+  const listPorts = async (name: string): Promise<string[]> =>
+    (await readService(name, "{range .spec.ports[*]}{.port}/{.protocol} {end}")).trim().split(" ");
 
-  it("keeps the TCP port of monitoring when the UDP port comes to a Service that is there", async () => {
+  it("keeps the TCP monitoring port when the UDP port is added to an existing Service", async () => {
     const other = await freeAddress();
     const [external] = (await frontEnd.manifests()).filter(
       ({ kind, metadata }) => kind === "Service" && metadata.name === frontEnd.name,
@@ -62,9 +64,9 @@ describe("a front-end that is exposed in another way", () => {
     };
     const tcp = external.spec.ports.filter(({ protocol }) => protocol === "TCP");
     await apply([{ ...both, spec: { ...external.spec, ports: tcp } }]);
-    expect(await portsOf("both")).not.to.include("4124/UDP");
+    expect(await listPorts("both")).not.to.include("4124/UDP");
     await apply([both]);
-    expect(await portsOf("both")).to.include.members(["4124/TCP", "4124/UDP", "22/TCP"]);
+    expect(await listPorts("both")).to.include.members(["4124/TCP", "4124/UDP", "22/TCP"]);
     await expectMonitoring(other ?? "");
     await kubectl(["delete", "service", "-n", frontEnd.namespace, "both"]);
   });
@@ -75,7 +77,7 @@ describe("a front-end that is exposed in another way", () => {
     expect(await outputIn(place, `bash -c '${ports}' ${address}`)).to.equal("22\n4124");
   });
 
-  it("has one address on two Services", async () => {
+  it("shares one address between two Services with the split layout", async () => {
     await frontEnd.update({
       expose: {
         type: "LoadBalancer",
@@ -85,19 +87,19 @@ describe("a front-end that is exposed in another way", () => {
     });
     await eventually("both have the address", async () => {
       const names = ["one", "one-udp"];
-      const found = await Promise.all(names.map((name) => ofService(name, "{..ingress[*].ip}")));
-      return found.every((one) => one === address);
+      const found = await Promise.all(names.map((name) => readService(name, "{..ingress[*].ip}")));
+      return found.every((ip) => ip === address);
     });
-    expect(await portsOf("one-udp")).to.deep.equal(["4124/UDP"]);
+    expect(await listPorts("one-udp")).to.deep.equal(["4124/UDP"]);
     await expectMonitoring(address);
     expect(await host.unreachable(address, [22, 2633, 5030])).to.deep.equal([]);
-    // It is applied by hand, so it is deleted by hand.
+    // The test applied the manifests with kubectl, so nothing prunes this Service.
     await kubectl(["delete", "service", "-n", frontEnd.namespace, "one-udp"]);
   });
 
-  it("is monitored at the very node port that its monitor daemon has", async function () {
+  it("receives monitoring at a node port equal to `monitorPort`", async function () {
     const node = process.env["TESTBED_NODE_IP"];
-    if (node === undefined) skipBecause(this, "TESTBED_NODE_IP names no node");
+    if (node === undefined) skipBecause(this, "TESTBED_NODE_IP is not set");
     await frontEnd.update({
       monitorPort: 31124,
       monitorAddress: node,
@@ -110,7 +112,7 @@ describe("a front-end that is exposed in another way", () => {
     expect(await frontEnd.run("grep -w PORT /etc/one/monitord.conf")).to.match(/PORT *= *31124/);
   });
 
-  it("is known by a name, to hypervisors and to itself", async () => {
+  it("is reachable by hostname from hosts and from itself", async () => {
     const name = "one.balancer.test";
     await frontEnd.update({
       hostname: name,
@@ -123,14 +125,14 @@ describe("a front-end that is exposed in another way", () => {
     host.write("key", frontEnd.sshKey.privateKey);
     const options =
       "-o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=$HOME/known_hosts";
-    const came = await host.run(`ssh ${options} -i $HOME/key oneadmin@${name} hostname`);
-    expect(came.stdout.trim(), came.stderr).to.equal(frontEnd.pod);
-    // Whatever the load balancer lets through, the pod finds itself under its name.
+    const login = await host.run(`ssh ${options} -i $HOME/key oneadmin@${name} hostname`);
+    expect(login.stdout.trim(), login.stderr).to.equal(frontEnd.pod);
+    // The pod resolves its hostname to loopback, so it doesn't depend on the load balancer.
     const hostAliases = `getent hosts ${name} && for port in 22 4124; do : >/dev/tcp/${name}/$port; done`;
     expect(await frontEnd.run(hostAliases)).to.match(/^127\.0\.0\.1\s/);
   });
 
-  it("is monitored in the network of its node, without a load balancer", async function () {
+  it("receives monitoring with `hostNetwork`, without a load balancer", async function () {
     const node = process.env["TESTBED_NODE_IP"];
     const lowest = Number(readFileSync("/proc/sys/net/ipv4/ip_unprivileged_port_start", "utf8"));
     if (node === undefined || lowest > 22) {

@@ -20,7 +20,7 @@ const formerVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 const first = Number(process.env["OPENNEBULA_TEST_SEED"] ?? 1);
 
-/** What a cloud has that is upgraded. */
+/** The size of the cloud that is upgraded. */
 interface Size {
   readonly hosts: number;
   readonly machines: number;
@@ -29,36 +29,39 @@ interface Size {
   readonly hasServices: boolean;
 }
 
-describe("The outage that a twin announces", function () {
+describe("The downtime that a clone predicts", function () {
   this.timeout(rounds * 1_200_000);
-  let former: Release;
+  let previous: Release;
 
   before(async function () {
     if (formerVersion === undefined || namedRepository() === undefined) {
-      skipBecause(this, "OPENNEBULA_TEST_FORMER_VERSION names no version in a real repository");
+      skipBecause(
+        this,
+        "OPENNEBULA_TEST_FORMER_VERSION doesn't specify a version in a real repository",
+      );
     }
-    former = { version: formerVersion, image: await imageWith(formerVersion) };
+    previous = { version: formerVersion, image: await imageWith(formerVersion) };
   });
 
   for (let seed = first; seed < first + rounds; seed++) {
-    it(`is at most a fifth from that of the upgrade (seed ${seed})`, async () => {
-      const size = sizeOf(chances(seed));
+    it(`is within 20% of the real upgrade (seed ${seed})`, async () => {
+      const size = generateSize(chances(seed));
       const { hasServer, hasServices } = size;
       const services = hasServices ? { oneflow: few.oneflow } : few;
-      const lasting = {
+      const commonArgs = {
         services,
         backup: { schedule: "0 0 1 1 *", password: "a-password-1" },
         ...(hasServer
           ? { database: { bundled: { reference: await databaseImageInCluster() } } }
           : {}),
       };
-      const image = { reference: former.image };
-      const frontEnd = await FrontEnd.deploy({ ...lasting, version: former.version, image });
+      const image = { reference: previous.image };
+      const frontEnd = await FrontEnd.deploy({ ...commonArgs, version: previous.version, image });
       try {
         await fill(frontEnd, size);
-        const announced = await announcedFor(frontEnd, former, lasting);
-        frontEnd.declared = lasting;
-        const real = await outageOf(frontEnd);
+        const announced = await predictDowntime(frontEnd, previous, commonArgs);
+        frontEnd.declared = commonArgs;
+        const real = await measureDowntime(frontEnd);
         const error = (announced - real) / real;
         process.stdout.write(
           `      ${JSON.stringify(size)}: ${announced.toFixed(1)} s announced, ${real.toFixed(1)} s real, ${(100 * error).toFixed(0)} %\n`,
@@ -71,26 +74,40 @@ describe("The outage that a twin announces", function () {
   }
 });
 
-function sizeOf(chance: () => number): Size {
-  const upTo = (most: number): number => Math.ceil(chance() * most);
+function generateSize(chance: () => number): Size {
+  const upTo = (max: number): number => Math.ceil(chance() * max);
   return {
     ...{ hosts: upTo(100), machines: upTo(1500), users: upTo(200) },
     ...{ hasServer: chance() < 0.5, hasServices: chance() < 0.5 },
   };
 }
 
-/** Its hypervisors don't answer, and its machines are on hold: an upgrade reads and copies them like others. */
+/** Fills the database. The hosts are unreachable and the VMs on hold, which makes no difference to an upgrade. */
 async function fill(frontEnd: FrontEnd, size: Size): Promise<void> {
-  const make = async (count: number, call: (number: number) => [string, ...RpcValue[]]) => {
+  const repeatCall = async (count: number, call: (number: number) => [string, ...RpcValue[]]) => {
     for (let number = 0; number < count; number++) await answerOf(frontEnd, ...call(number));
   };
-  await make(size.hosts, (number) => ["host.allocate", `kvm${number}.invalid`, "kvm", "kvm", -1]);
-  await make(size.users, (number) => ["user.allocate", `user${number}`, "a-password-1", ""]);
+  await repeatCall(size.hosts, (number) => [
+    "host.allocate",
+    `kvm${number}.invalid`,
+    "kvm",
+    "kvm",
+    -1,
+  ]);
+  await repeatCall(size.users, (number) => ["user.allocate", `user${number}`, "a-password-1", ""]);
   const template = "CPU=0.1\nMEMORY=64\nGRAPHICS=[TYPE=VNC]";
-  await make(size.machines, (number) => ["vm.allocate", `NAME=vm${number}\n${template}`, true]);
+  await repeatCall(size.machines, (number) => [
+    "vm.allocate",
+    `NAME=vm${number}\n${template}`,
+    true,
+  ]);
 }
 
-async function announcedFor(frontEnd: FrontEnd, running: Release, args: object): Promise<number> {
+async function predictDowntime(
+  frontEnd: FrontEnd,
+  running: Release,
+  args: object,
+): Promise<number> {
   const { subject, verification, api, user } = await twinParts(frontEnd, running, args);
   const readerFor = () => Promise.resolve(readerOfBackups(subject, verification));
   const means = { api, readerFor, keeps: false };
@@ -99,8 +116,8 @@ async function announcedFor(frontEnd: FrontEnd, running: Release, args: object):
   return forecast.outage ?? 0;
 }
 
-/** Upgrades a front-end, and measures the outage as `up` does. */
-async function outageOf(frontEnd: FrontEnd): Promise<number> {
+/** Upgrades a front-end and measures the downtime as `up` does. */
+async function measureDowntime(frontEnd: FrontEnd): Promise<number> {
   const api = await Api.open(findLogin({}, { folder: ".", env: process.env }));
   const manifests = await frontEnd.manifests();
   const objects = JSON.parse(JSON.stringify(manifests)) as readonly JsonObject[];

@@ -6,7 +6,7 @@ import { FrontEnd } from "../../support/frontEnd";
 import { little } from "../../support/members";
 import { toldBy } from "../../support/toldBy";
 
-describe("a front-end that is looked at and changed", () => {
+describe("A deployed front-end", () => {
   let frontEnd: FrontEnd;
 
   before(async () => {
@@ -15,29 +15,29 @@ describe("a front-end that is looked at and changed", () => {
 
   after(() => frontEnd.remove());
 
-  it("lacks nothing on the cluster that an update needs", async () => {
+  it("passes the cluster checks of `doctor`", async () => {
     const findings = await toldBy<TitledFinding[]>(frontEnd, "doctor");
-    const about = ["Cluster", "Storage", "Namespace", "Rights", "Registry"];
+    const subjects = ["Cluster", "Storage", "Namespace", "Rights", "Registry"];
     const failed = findings.filter(
-      ({ verdict, subject }) => verdict === "fails" && about.includes(subject),
+      ({ verdict, subject }) => verdict === "fails" && subjects.includes(subject),
     );
     expect(failed).to.deep.equal([]);
-    const told = findings.map(({ text }) => text).join("\n");
-    expect(told).to.contain("accepts the pod, by a dry run");
+    const messages = findings.map(({ text }) => text).join("\n");
+    expect(messages).to.contain("accepts the pod, by a dry run");
   });
 
-  it("ends cleanly for a newly declared password, and lets the former one in no longer", async () => {
-    const { namespace, pod, password: former, name, image } = frontEnd;
+  it("shuts down cleanly for a new password, and then rejects the old one", async () => {
+    const { namespace, pod, password: oldPassword, name, image } = frontEnd;
     const client = await Client.start(namespace, image.reference);
     await frontEnd.run("oneuser create witness told-the-truth");
     const follow = ["logs", "-n", namespace, pod, "-c", "oned", "--follow", "--tail=1"];
     const log = runCommand("kubectl", follow, { seconds: 120 });
-    frontEnd.password = `${former}-new`;
+    frontEnd.password = `${oldPassword}-new`;
     await frontEnd.update();
     expect((await log).stdout).to.contain("All modules finalized");
     const service = `${name}.${namespace}.svc`;
     expect(await client.logsIn(service, "oneadmin", frontEnd.password)).to.equal(true);
-    expect(await client.logsIn(service, "oneadmin", former)).to.equal(false);
+    expect(await client.logsIn(service, "oneadmin", oldPassword)).to.equal(false);
     expect(await client.logsIn(service, "witness", "told-the-truth")).to.equal(true);
   });
 });

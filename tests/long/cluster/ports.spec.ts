@@ -4,7 +4,7 @@ import { kubectl, read, runIn } from "../../support/kubectl";
 import { OutsideView, Questions } from "../../support/outsideView";
 import { isReady, killRole, waitingFor } from "../../support/pods";
 
-describe("the port of oned, seen from outside", () => {
+describe("The API port, accessed from outside the cluster", () => {
   const view = OutsideView.forChapter();
 
   async function expectAnswers(seconds: number, disturb: () => Promise<void>): Promise<void> {
@@ -14,32 +14,32 @@ describe("the port of oned, seen from outside", () => {
     expect(questions.answered).to.be.greaterThan(seconds * 5);
   }
 
-  it("stays open while every side role is in a crash loop", async () => {
+  it("stays open while every sidecar is in a crash loop", async () => {
     const { frontEnd } = view;
     const crash = async (role: string): Promise<void> => {
-      const loops = async (): Promise<boolean> => {
+      const isLooping = async (): Promise<boolean> => {
         await runIn(frontEnd.place(role), killRole);
         return waitingFor(await frontEnd.currentPod(), role) === "CrashLoopBackOff";
       };
-      await eventually(`${role} is in a crash loop`, loops, 50);
+      await eventually(`${role} is in a crash loop`, isLooping, 50);
     };
-    const sideRoles = ["hem", "fireedge", "guacd", "oneflow", "onegate"];
+    const sidecars = ["hem", "fireedge", "guacd", "oneflow", "onegate"];
     await expectAnswers(60, async () => {
-      await Promise.all(sideRoles.map(crash));
+      await Promise.all(sidecars.map(crash));
     });
     await frontEnd.podIs("the pod is ready", isReady, 180);
   });
 
-  it("leads to the first pod alone when somebody scales the StatefulSet", async () => {
+  it("routes only to pod 0 when a user scales the StatefulSet by hand", async () => {
     const { namespace, name, pod } = view.frontEnd;
     const scale = (replicas: number): Promise<string> =>
       kubectl(["scale", "-n", namespace, `statefulset/${name}`, `--replicas=${replicas}`]);
     await expectAnswers(20, async () => {
       await scale(2);
       const second = ["logs", "-n", namespace, `${name}-1`, "-c", "prepare"];
-      const refuses = async (): Promise<boolean> =>
+      const isRejected = async (): Promise<boolean> =>
         (await kubectl(second).catch(() => "")).includes("is a second replica of the front-end");
-      await eventually("the second pod refuses to start", refuses, 60);
+      await eventually("the second pod refuses to start", isRejected, 60);
       const slices = ["endpointslices", "-l", `kubernetes.io/service-name=${name}`];
       expect(await read("{..targetRef.name}", "-n", namespace, ...slices)).to.equal(pod);
     });

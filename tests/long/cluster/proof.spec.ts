@@ -13,7 +13,7 @@ AUTOMATIC_VLAN_ID=YES
 GUEST_MTU=1450
 AR=[TYPE=ETHER,SIZE=4]`;
 
-describe("`check --all` on real hypervisors", function () {
+describe("`check --all` on real KVM hosts", function () {
   this.timeout(3_600_000);
   const remains = new Remains();
   let frontEnd: FrontEnd;
@@ -22,41 +22,41 @@ describe("`check --all` on real hypervisors", function () {
     await needRealHosts(this);
     ({ frontEnd } = await startRealCloud(remains, 2, withBackups));
     await frontEnd.run(`onevnet create <<<'${vxlan}'`);
-    const isMade = async (): Promise<boolean> =>
+    const hasBackupJob = async (): Promise<boolean> =>
       (await frontEnd.run("onebackupjob list --no-header -l NAME")) !== "";
-    await eventually("there is a backup job", isMade, 300);
+    await eventually("there is a backup job", hasBackupJob, 300);
   });
 
   after(() => remains.remove());
 
-  /** Runs a script where the command has it run. */
-  function inPod(script: string): Promise<string> {
-    const place = ["-n", frontEnd.namespace, frontEnd.pod, "-c", "sshd"];
-    return kubectl(["exec", ...place, "--", "bash", "-c", script], { seconds: 900 });
+  /** Runs a script in the container that the CLI uses. */
+  function runInPod(script: string): Promise<string> {
+    const target = ["-n", frontEnd.namespace, frontEnd.pod, "-c", "sshd"];
+    return kubectl(["exec", ...target, "--", "bash", "-c", script], { seconds: 900 });
   }
 
-  /** What is there beside the network that the test has made. */
-  function left(): Promise<string> {
+  /** Lists the VMs, images and networks. */
+  function listResources(): Promise<string> {
     return frontEnd.run("onevm list --no-header; oneimage list --no-header; onevnet list -l NAME");
   }
 
-  it("proves each step, and leaves nothing behind", async () => {
-    const before = await left();
-    const said = await inPod("/usr/local/bin/entrypoint proof | tail -n 1");
-    const answer: unknown = JSON.parse(said);
-    const steps = objectsAt(isObject(answer) ? answer : {}, "steps");
+  it("passes every step of the smoke test and leaves nothing behind", async () => {
+    const before = await listResources();
+    const output = await runInPod("/usr/local/bin/entrypoint proof | tail -n 1");
+    const report: unknown = JSON.parse(output);
+    const steps = objectsAt(isObject(report) ? report : {}, "steps");
     const results = steps.flatMap((step) => objectsAt(step, "results"));
-    const others = results.filter((one: JsonObject) => textAt(one, "state") !== "proven");
-    expect(others, JSON.stringify(steps, undefined, 1)).to.deep.equal([]);
+    const failures = results.filter((result: JsonObject) => textAt(result, "state") !== "proven");
+    expect(failures, JSON.stringify(steps, undefined, 1)).to.deep.equal([]);
     expect(steps).to.have.length(7);
-    expect(await left()).to.equal(before);
+    expect(await listResources()).to.equal(before);
   });
 
-  it("deletes what a killed one has left", async () => {
-    const before = await left();
-    await inPod("(timeout -s KILL 20 /usr/local/bin/entrypoint proof || true) &>/dev/null");
-    expect(await left()).not.to.equal(before);
-    await inPod("/usr/local/bin/entrypoint proof >/dev/null 2>&1");
-    await eventually("nothing is left", async () => (await left()) === before, 120);
+  it("removes the leftovers of a killed run", async () => {
+    const before = await listResources();
+    await runInPod("(timeout -s KILL 20 /usr/local/bin/entrypoint proof || true) &>/dev/null");
+    expect(await listResources()).not.to.equal(before);
+    await runInPod("/usr/local/bin/entrypoint proof >/dev/null 2>&1");
+    await eventually("nothing is left", async () => (await listResources()) === before, 120);
   });
 });

@@ -16,11 +16,11 @@ import { twinParts } from "../../support/twinParts";
 const ssh =
   "ssh -F /dev/null -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
 
-const addressOf = (namespace: string): Promise<string> =>
+const readPodIp = (namespace: string): Promise<string> =>
   read("{.status.podIP}", "pod", "-n", namespace, "one-0");
 
-// The SSH server of the front-end plays a hypervisor: its oneadmin may log in there.
-describe("A twin that has only one of its barriers left", () => {
+// The front-end's SSH server acts as a host, because it accepts oneadmin's key.
+describe("A clone with only one of its isolation barriers", () => {
   const namespace = `twin-test-${randomBytes(3).toString("hex")}`;
   let frontEnd: FrontEnd;
   let address: string;
@@ -33,12 +33,12 @@ describe("A twin that has only one of its barriers left", () => {
       services: few,
       backup: { schedule: "0 0 1 1 *", password: "a-password-1" },
     });
-    address = await addressOf(frontEnd.namespace);
+    address = await readPodIp(frontEnd.namespace);
     const { version, reference: image } = frontEnd.image;
     const release = { version, image };
     const { subject, verification, api, user } = await twinParts(frontEnd, release, {});
     twin = new Twin(api, user, "one", namespace);
-    // Its pod keeps its network, and no policy closes it.
+    // The pod keeps its network, and no network policy applies.
     await kubectl(["create", "namespace", namespace]);
     const credentials = { oneadminPassword: "a-password-1", ...newKeys() };
     const args = { ...formerArgs(subject, release, { namespace, credentials }), services: few };
@@ -56,11 +56,11 @@ describe("A twin that has only one of its barriers left", () => {
     await frontEnd.remove();
   });
 
-  const inTwin = (script: string, input = "") =>
+  const runInClone = (script: string, input = "") =>
     runIn({ namespace, pod: "one-0", container: "oned" }, script, input);
 
-  it("is refused where the front-end is let in: it has none of its keys", async () => {
-    const { code, stderr } = await inTwin(
+  it("can't log in to a host, because it has none of the front-end's keys", async () => {
+    const { code, stderr } = await runInClone(
       `find / -xdev -type f -readable \\( -name 'id_*' -o -name '*_key' -o -name '*.pem' \\) 2>/dev/null |
         xargs grep -l 'PRIVATE KEY' | while read -r key; do ! ${ssh} -i "$key" oneadmin@${address} true || exit 9; done
       ${ssh} oneadmin@${address} true`,
@@ -69,7 +69,7 @@ describe("A twin that has only one of its barriers left", () => {
     expect(stderr).to.match(/Permission denied/);
   });
 
-  it("reaches nothing with these keys if its network is off", async () => {
+  it("reaches no host with the keys while its network is disabled", async () => {
     const image = frontEnd.image.reference;
     const command = ["sleep", "600"];
     const volumeMounts = [{ name: "tmp", mountPath: "/tmp" }];
@@ -88,18 +88,19 @@ describe("A twin that has only one of its barriers left", () => {
     expect([code, /Network is unreachable/.test(stderr)], stderr).to.deep.equal([255, true]);
   });
 
-  it("connects to no hypervisor, even with keys and network, since its drivers only pretend", async function () {
+  it("connects to no host even with keys and network, because its drivers are simulated", async function () {
     if (frontEnd.image.standin) this.skip();
-    const own = await addressOf(namespace);
-    const logins = async (): Promise<number> => (await frontEnd.log("sshd")).split(own).length;
+    const cloneAddress = await readPodIp(namespace);
+    const countLogins = async (): Promise<number> =>
+      (await frontEnd.log("sshd")).split(cloneAddress).length;
     const key = frontEnd.sshKey.privateKey;
-    const { code, stderr } = await inTwin(
+    const { code, stderr } = await runInClone(
       `umask 077; rm -f ~/.ssh/id_rsa*; cat >~/.ssh/id_rsa; ${ssh} -i ~/.ssh/id_rsa oneadmin@${address} true`,
       key,
     );
     expect(code, stderr).to.equal(0);
-    const before = await logins();
-    const { stdout } = await inTwin(`
+    const before = await countLogins();
+    const { stdout } = await runInClone(`
       onehost create ${address} -i kvm -v kvm >/dev/null
       for ((i = 0; i < 90; i++)); do onehost list -l STAT --csv | grep -q '^on' && break; sleep 1; done
       onehost list -l STAT --csv | tail -n 1
@@ -107,24 +108,27 @@ describe("A twin that has only one of its barriers left", () => {
       for ((i = 0; i < 60; i++)); do onevm list -l STAT --csv | grep -q runn && break; sleep 1; done
       onevm list -l STAT --csv | tail -n 1`);
     expect(stdout.trim().split("\n")).to.deep.equal(["on", "runn"]);
-    expect(await logins()).to.equal(before);
+    expect(await countLogins()).to.equal(before);
   });
 });
 
-describe("An upgrade that is tried on a copy", function () {
+describe("An upgrade test on a clone", function () {
   this.timeout("40m");
 
-  it("is undone with the same backup, and made again for those who keep the copy", async () => {
-    const lasting = { services: few, backup: { schedule: "0 0 1 1 *", password: "a-password-1" } };
-    const frontEnd = await FrontEnd.deploy(lasting);
+  it("rolls back with the same backup, and upgrades again if the clone is kept", async () => {
+    const commonArgs = {
+      services: few,
+      backup: { schedule: "0 0 1 1 *", password: "a-password-1" },
+    };
+    const frontEnd = await FrontEnd.deploy(commonArgs);
     try {
       const { version, reference: image } = frontEnd.image;
-      const parts = await twinParts(frontEnd, { version, image }, lasting);
+      const parts = await twinParts(frontEnd, { version, image }, commonArgs);
       const { subject, verification, api, user } = parts;
       const readerFor = () => Promise.resolve(readerOfBackups(subject, verification));
-      const tried = await attemptFor(subject, { api, readerFor, keeps: true }, user);
-      await tried.kept?.remove();
-      expect(tried.forecast).to.have.property("wayBack").that.is.a("number");
+      const attempt = await attemptFor(subject, { api, readerFor, keeps: true }, user);
+      await attempt.kept?.remove();
+      expect(attempt.forecast).to.have.property("wayBack").that.is.a("number");
     } finally {
       await frontEnd.remove();
     }

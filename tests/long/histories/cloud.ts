@@ -3,59 +3,59 @@ import { expect } from "chai";
 import { type Access, answerOf, type RpcValue } from "../../image/xmlRpc";
 import { eventually } from "../../support/docker";
 
-/** A virtual machine, as OpenNebula has it. */
+/** A VM as OpenNebula reports it. */
 export interface Machine {
   readonly id: number;
   readonly name: string;
-  /** State and sub-state, such as "3/3" for a machine that runs. */
+  /** STATE and LCM_STATE, such as "3/3" for a running VM. */
   readonly state: string;
-  /** Name of the host where it is, or was last; "" if it was never on one. */
+  /** The name of the current or last host, or "" if the VM was never deployed. */
   readonly host: string;
 }
 
-/** A hypervisor, as OpenNebula has it. */
+/** A host as OpenNebula reports it. */
 export interface Host {
   readonly id: number;
   readonly name: string;
   readonly state: number;
 }
 
-/** What a check of the cloud has found. */
+/** A finding of `check`. */
 export interface Finding {
-  /** Its kind, and the number of a machine where there is one, such as "not-running-7". */
+  /** The kind, followed by the VM ID if there is one, such as "not-running-7". */
   readonly id: string;
   readonly kind: string;
 }
 
 export const running = "3/3";
-/** States of a hypervisor. */
+/** Host states. */
 const monitored = 2;
 export const offline = 8;
 const shared = "NAME=shared\nTYPE=SYSTEM_DS\nTM_MAD=shared";
 
-/** How histories reach a front-end, with simulated hypervisors as a rule. */
+/** How the fault scenarios access a front-end, usually one with simulated hosts. */
 export interface FrontEndAccess extends Access {
-  /** What the template of a machine has beside its size, in OpenNebula's words. */
+  /** Additional attributes for the VM template. */
   readonly template?: string;
-  /** Runs a script in the folder of docker/caretaker/simulation/machines.rb, and returns what it prints. */
+  /** Runs a script in the state directory of docker/caretaker/simulation/machines.rb and returns its output. */
   readonly run: (script: string) => Promise<string>;
-  /** Runs the role check, and returns what it prints. */
+  /** Runs the `check` entrypoint command and returns its output. */
   readonly check: () => Promise<string>;
 }
 
-/** A front-end with simulated hypervisors: what oned says, and what really runs. */
+/** A front-end with simulated hosts. Exposes both oned's view and where the VMs really run. */
 export class Cloud {
-  /** Number of the system datastore, which all hosts share, once it is furnished. */
+  /** The ID of the shared system datastore. Set by `populate`. */
   datastore = 0;
 
   constructor(private readonly access: FrontEndAccess) {}
 
-  /** The answer to a method of oned, which must be good. */
+  /** Calls oned and returns the result. Throws if the call fails. */
   call(method: string, ...params: readonly RpcValue[]): Promise<string> {
     return answerOf(this.access, method, ...params);
   }
 
-  /** The answer to a question, which a busy database refuses for a moment, and a zone without a leader for some more. */
+  /** Calls oned with retries, because a busy database or an election rejects calls for a while. */
   private async ask(method: string, ...params: readonly RpcValue[]): Promise<string> {
     for (let attempt = 1; attempt < 60; attempt++) {
       try {
@@ -68,11 +68,11 @@ export class Cloud {
   }
 
   /**
-   * Makes what is missing: hypervisors, a datastore that they share, and machines with the names "vm0" and so on, which take turns
-   * on the hypervisors. Waits until OpenNebula monitors all of them.
+   * Creates whatever is missing: hosts, a shared datastore, and VMs named "vm0" and so on, placed round-robin. Waits
+   * until all hosts are monitored.
    */
   async furnish(names: readonly string[], machines: number): Promise<void> {
-    const stores = elements(await this.ask("datastorepool.info"), "DATASTORE");
+    const stores = splitElements(await this.ask("datastorepool.info"), "DATASTORE");
     const store = stores.find((text) => textAt(text, "NAME") === "shared");
     this.datastore =
       store === undefined
@@ -80,18 +80,18 @@ export class Cloud {
         : Number(textAt(store, "ID"));
     const known = (await this.hosts()).map(({ name }) => name);
     await this.enable(known);
-    for (const name of names.filter((one) => !known.includes(one))) {
+    for (const name of names.filter((candidate) => !known.includes(candidate))) {
       await this.call("host.allocate", name, "kvm", "kvm", -1);
     }
     await this.monitors(names);
-    const there = new Set((await this.machines()).map(({ name }) => name));
+    const existing = new Set((await this.machines()).map(({ name }) => name));
     for (let number = 0; number < machines; number++) {
       const name = `vm${number}`;
-      if (!there.has(name)) await this.start(name, names[number % names.length] ?? "");
+      if (!existing.has(name)) await this.start(name, names[number % names.length] ?? "");
     }
   }
 
-  /** Puts those of these hypervisors that are offline into service again, and waits until all are. */
+  /** Enables those of the hosts that are offline, and waits until all are monitored. */
   async enable(names: readonly string[]): Promise<void> {
     for (const { id, name, state } of await this.hosts()) {
       if (state !== offline || !names.includes(name)) continue;
@@ -115,28 +115,28 @@ export class Cloud {
     );
   }
 
-  /** Makes a machine that starts on a host. */
+  /** Creates a VM and deploys it on a host. */
   async start(name: string, host: string): Promise<number> {
     const template = `NAME=${name}\nCPU=0.1\nMEMORY=64\n${this.access.template ?? ""}`;
     const id = Number(await this.call("vm.allocate", template, true));
-    const target = (await this.hosts()).find((one) => one.name === host);
+    const target = (await this.hosts()).find((candidate) => candidate.name === host);
     await this.call("vm.deploy", id, target?.id ?? -1, false, this.datastore, "");
     return id;
   }
 
   async hosts(): Promise<Host[]> {
     const pool = await this.ask("hostpool.info");
-    return elements(pool, "HOST").map((text) => ({
+    return splitElements(pool, "HOST").map((text) => ({
       id: Number(textAt(text, "ID")),
       name: textAt(text, "NAME"),
       state: Number(textAt(text, "STATE")),
     }));
   }
 
-  /** All machines that haven't ended. */
+  /** Lists the VMs that aren't terminated. */
   async machines(): Promise<Machine[]> {
     const pool = await this.ask("vmpool.info", -2, -1, -1, -1);
-    return elements(pool, "VM").map((text) => ({
+    return splitElements(pool, "VM").map((text) => ({
       id: Number(textAt(text, "ID")),
       name: textAt(text, "NAME"),
       state: `${textAt(text, "STATE")}/${textAt(text, "LCM_STATE")}`,
@@ -144,7 +144,7 @@ export class Cloud {
     }));
   }
 
-  /** Hosts on which machines really run, by their number; a machine that runs twice has two. */
+  /** Returns the host on which each VM really runs, by VM ID. A VM that runs twice has two. */
   async places(): Promise<Map<number, string>> {
     const script = `cd machines && grep -H '' -r . | sed 's|^\\./||' || true`;
     const lines = (await this.access.run(script)).split("\n").filter(Boolean);
@@ -156,17 +156,19 @@ export class Cloud {
     return places;
   }
 
-  /** Tells the simulated drivers what to do with the next actions of a kind: see docker/caretaker/simulation/machines.rb. */
+  /**
+   * Sets the simulated drivers' responses to the next actions of a kind. See docker/caretaker/simulation/machines.rb.
+   */
   async order(action: string, answers: string): Promise<void> {
     await this.access.run(`mkdir -p orders && printf '%b\\n' '${answers}' >orders/${action}`);
   }
 
-  /** Has a machine run on these hypervisors only, or on none, without OpenNebula. */
+  /** Makes a VM run on exactly these hosts without OpenNebula's knowledge. */
   async put(id: number, ...hosts: readonly string[]): Promise<void> {
     await this.access.run(`printf '${hosts.join("\\n")}' >machines/${id}`);
   }
 
-  /** What a check of the cloud finds. */
+  /** Runs `check` and returns its findings. */
   async findings(): Promise<readonly Finding[]> {
     const { findings } = JSON.parse(await this.access.check()) as {
       readonly findings: readonly Finding[];
@@ -174,26 +176,28 @@ export class Cloud {
     return findings;
   }
 
-  /** What has run twice, one line for each time. */
+  /** Returns one line for each time that a VM has run twice. */
   doubles(): Promise<string> {
     return this.access.run("cat doubles 2>/dev/null || true");
   }
 
-  /** Waits until OpenNebula knows what runs where, which it learns from measurements too. Then a check has to find nothing. */
+  /** Waits until monitoring has updated oned's view of the VMs, and asserts that `check` finds nothing. */
   async agrees(): Promise<void> {
-    const isTrue = async (): Promise<boolean> => (await this.contradictions()).length === 0;
-    // Simulated hypervisors report to a new leader when it asks them, and it first does so after three minutes.
-    await eventually("OpenNebula knows what runs where", isTrue, 300, 2000).catch(() => undefined);
+    const isConsistent = async (): Promise<boolean> => (await this.contradictions()).length === 0;
+    // Simulated hosts report to a new leader only on request, which takes three minutes.
+    await eventually("OpenNebula knows what runs where", isConsistent, 300, 2000).catch(
+      () => undefined,
+    );
     expect((await this.contradictions()).join("\n"), "contradictions").to.equal("");
-    expect(await this.findings(), "findings of a check").to.deep.equal([]);
+    expect(await this.findings(), "findings of `check`").to.deep.equal([]);
   }
 
-  /** Machines of which OpenNebula knows something else than their hypervisors, a line each. */
+  /** Lists the VMs whose state in OpenNebula differs from that on the hosts. */
   async contradictions(): Promise<string[]> {
     const machines = await this.machines();
     const places = await this.places();
     const known = new Map(machines.map((machine) => [machine.id, machine]));
-    const wrong = machines
+    const mismatched = machines
       .filter(({ id, state, host }) => (places.get(id) ?? "") !== (state === running ? host : ""))
       .map(
         ({ id, state, host }) =>
@@ -202,11 +206,11 @@ export class Cloud {
     const unknown = [...places]
       .filter(([id, host]) => host !== "" && !known.has(id))
       .map(([id, host]) => `${id} has ended, and runs on ${host}`);
-    return [...wrong, ...unknown];
+    return [...mismatched, ...unknown];
   }
 }
 
-function elements(pool: string, name: string): string[] {
+function splitElements(pool: string, name: string): string[] {
   return pool
     .split(`<${name}><ID>`)
     .slice(1)

@@ -3,18 +3,18 @@ import { oneOf } from "../../support/chances";
 import { eventually } from "../../support/docker";
 import { type Cloud, type Machine, running } from "./cloud";
 
-/** State that OpenNebula has promised for a machine. */
+/** The state that OpenNebula has acknowledged for a VM. */
 type Promised = "runs" | "is off" | "has ended";
 
-const hard = "terminate-hard";
+const terminateHard = "terminate-hard";
 
-/** People who start, move and end machines all the time, and remember what OpenNebula has confirmed. */
+/** Simulates users who continuously start, migrate and terminate VMs, and records what OpenNebula has acknowledged. */
 export class Owners {
   private readonly promised = new Map<number, Promised>();
   private working: Promise<void> | undefined;
   private isEnding = false;
   private number = 0;
-  /** Changes that were confirmed. */
+  /** The number of acknowledged changes. */
   confirmed = 0;
 
   constructor(
@@ -33,16 +33,16 @@ export class Owners {
     await this.working;
   }
 
-  /** Confirmed changes that aren't there, a line each. A machine for which a driver has failed must only be there. */
+  /** Lists the acknowledged changes that are missing. A VM with a failed driver action only has to exist. */
   async lost(refused: ReadonlySet<number>): Promise<string[]> {
     const machines = new Map((await this.cloud.machines()).map((machine) => [machine.id, machine]));
     return [...this.promised].flatMap(([id, promised]) => {
       const state = machines.get(id)?.state;
       const found = state === undefined ? "has ended" : state === running ? "runs" : "is off";
-      const isThere = refused.has(id) && found !== "has ended";
-      return found === promised || isThere
+      const exists = refused.has(id) && found !== "has ended";
+      return found === promised || exists
         ? []
-        : [`${id} ${promised} by OpenNebula's word, and ${found}`];
+        : [`${id} ${promised} according to OpenNebula's acknowledgement, but ${found}`];
     });
   }
 
@@ -55,9 +55,9 @@ export class Owners {
 
   private async change(): Promise<void> {
     const machines = await this.cloud.machines();
-    // Its deployment was refused.
+    // A VM stays on hold if its deployment was rejected.
     const waiting = machines.find(({ state }) => state === "2/0");
-    if (waiting !== undefined) return this.act(waiting, hard, "has ended");
+    if (waiting !== undefined) return this.act(waiting, terminateHard, "has ended");
     const ready = machines.filter(({ state }) => state === running || state === "8/0");
     if (ready.length < this.hosts.length * 2) return this.begin();
     const machine = oneOf(ready, this.chance);
@@ -72,29 +72,29 @@ export class Owners {
   }
 
   private async disturb(machine: Machine): Promise<void> {
-    const luck = this.chance();
-    if (luck < 0.2) return this.act(machine, hard, "has ended");
-    if (luck < 0.5) return this.act(machine, "poweroff-hard", "is off");
+    const draw = this.chance();
+    if (draw < 0.2) return this.act(machine, terminateHard, "has ended");
+    if (draw < 0.5) return this.act(machine, "poweroff-hard", "is off");
     const target = oneOf(await this.cloud.hosts(), this.chance);
     if (target.name === machine.host) return;
     await this.attempt(machine.id, "runs", () =>
-      this.cloud.call("vm.migrate", machine.id, target.id, luck < 0.8, false, -1, 0),
+      this.cloud.call("vm.migrate", machine.id, target.id, draw < 0.8, false, -1, 0),
     );
   }
 
   private act({ id, state }: Machine, action: string, promised: Promised): Promise<void> {
     return this.attempt(id, promised, async () => {
       await this.cloud.call("vm.action", action, id);
-      // OpenNebula answers before it has stored the order, which is lost with a leader that dies just then.
+      // OpenNebula responds before it stores the action, which is lost if the leader fails in between.
       await eventually(`${action} has begun`, () => this.hasLeft(id, state), 10, 200);
     });
   }
 
   private async hasLeft(id: number, state: string): Promise<boolean> {
-    return (await this.cloud.machines()).find((one) => one.id === id)?.state !== state;
+    return (await this.cloud.machines()).find((vm) => vm.id === id)?.state !== state;
   }
 
-  /** Without an answer, nobody knows what has become of a change. */
+  /** Runs a change. Without a response, its outcome is unknown. */
   private async attempt(
     id: number,
     promised: Promised,
@@ -106,7 +106,7 @@ export class Owners {
       await call();
       this.promise(id, promised);
     } catch (error) {
-      // A refusal changes nothing.
+      // A rejected call changes nothing.
       if (before !== undefined && /^vm\./.test(error instanceof Error ? error.message : "")) {
         this.promised.set(id, before);
       }

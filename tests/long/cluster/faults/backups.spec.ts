@@ -14,7 +14,7 @@ const template = `DISK=[TYPE=fs,FORMAT=raw,SIZE=1,DEV_PREFIX=vd]
 OS=[ARCH=x86_64,MACHINE=pc]
 FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
 
-describe("A real hypervisor that dies during a backup, with `recovery`,", function () {
+describe("VM failover from a real host that fails during a backup", function () {
   this.timeout(1_800_000);
   const remains = new Remains();
   const servers = new Map<string, Server>();
@@ -41,26 +41,30 @@ describe("A real hypervisor that dies during a backup, with `recovery`,", functi
     remains.add(() => frontEnd.remove());
     await frontEnd.enrolled();
     const { address = "", password } = frontEnd;
-    const nothing = (): Promise<string> => Promise.resolve("");
-    cloud = new Cloud({ address, password, template, run: nothing, check: nothing });
+    const noOutput = (): Promise<string> => Promise.resolve("");
+    cloud = new Cloud({ address, password, template, run: noOutput, check: noOutput });
     await cloud.furnish([...servers.keys()], 1);
   });
 
   after(() => remains.remove());
 
-  const machine = async (): Promise<string> => {
-    const [one] = await cloud.machines();
-    return one === undefined ? "" : `${one.state} on ${one.host}`;
+  const describeVm = async (): Promise<string> => {
+    const [vm] = await cloud.machines();
+    return vm === undefined ? "" : `${vm.state} on ${vm.host}`;
   };
 
-  it("leaves its machine all that it has written since", async () => {
+  it("preserves everything that the VM has written since the backup began", async () => {
     const [[first, server], [second]] = [...servers] as [[string, Server], [string, Server]];
-    await eventually("it runs", async () => (await machine()) === `${running} on ${first}`, 120);
-    // As OpenNebula begins a backup.
-    const place = `${String(cloud.datastore)}/0`;
-    const folder = join(shared, place);
+    await eventually(
+      "the VM runs",
+      async () => (await describeVm()) === `${running} on ${first}`,
+      120,
+    );
+    // Creates the overlay as OpenNebula does at the start of a backup.
+    const vmPath = `${String(cloud.datastore)}/0`;
+    const directory = join(shared, vmPath);
     const overlay = "tmp/overlay_0.qcow2";
-    const snapshot = `cd /var/lib/one/datastores/${place}
+    const snapshot = `cd /var/lib/one/datastores/${vmPath}
       mkdir tmp && touch ${overlay} && chown -R oneadmin: tmp
       virsh -c qemu:///system snapshot-create-as one-0 one-0-backup --disk-only --diskspec vda,file=$PWD/${overlay}`;
     await server.inside("bash", "-c", snapshot);
@@ -68,18 +72,18 @@ describe("A real hypervisor that dies during a backup, with `recovery`,", functi
       'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "write -P 90 64k 512"';
     const monitor = ["virsh", "-c", "qemu:///system", "qemu-monitor-command", "one-0", "--hmp"];
     await server.inside(...monitor, write);
-    expect(writtenIn(join(folder, "disk.0"))).to.equal(0);
+    expect(readTestByte(join(directory, "disk.0"))).to.equal(0);
 
     await server.powerOff();
-    const isBack = async (): Promise<boolean> => (await machine()) === `${running} on ${second}`;
-    await eventually("it runs elsewhere", isBack, 300);
-    expect(writtenIn(join(folder, "disk.0"))).to.equal(90);
-    expect(existsSync(join(folder, overlay))).to.equal(false);
+    const isBack = async (): Promise<boolean> => (await describeVm()) === `${running} on ${second}`;
+    await eventually("the VM runs on the other host", isBack, 300);
+    expect(readTestByte(join(directory, "disk.0"))).to.equal(90);
+    expect(existsSync(join(directory, overlay))).to.equal(false);
   });
 });
 
-/** The byte that it writes. */
-function writtenIn(disk: string): number {
+/** Reads the byte that the test writes. */
+function readTestByte(disk: string): number {
   const file = openSync(disk, "r");
   const bytes = Buffer.alloc(1);
   readSync(file, bytes, 0, 1, 65_536);

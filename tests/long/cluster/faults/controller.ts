@@ -5,13 +5,13 @@ import type { Server } from "./server";
 
 const root = "/redfish/v1/Systems";
 
-/** The management controller of all servers, with Redfish. It switches them off when it is told to. */
+/** A fake Redfish BMC that reports and switches off the power of all test hosts. */
 export class Controller {
   private readonly http = createServer((request, response) => void this.answer(request, response));
 
   constructor(private readonly servers: ReadonlyMap<string, Server>) {}
 
-  /** Begins to listen at an address that pods reach, and returns its URL. */
+  /** Listens at an address that pods can reach, and returns the URL. */
   async listen(address: string): Promise<string> {
     await new Promise<void>((resolve) => this.http.listen(0, address, resolve));
     return `http://${address}:${(this.http.address() as AddressInfo).port}`;
@@ -24,11 +24,11 @@ export class Controller {
   }
 
   private async answer({ method, url }: IncomingMessage, response: ServerResponse): Promise<void> {
-    const say = (content: object): void => {
+    const respond = (content: object): void => {
       response.end(JSON.stringify(content));
     };
     if (url === root) {
-      say({
+      respond({
         Members: [...this.servers.keys()].map((name) => ({ "@odata.id": `${root}/${name}` })),
       });
       return;
@@ -39,6 +39,6 @@ export class Controller {
       return;
     }
     if (method === "POST") await server.powerOff();
-    say({ PowerState: server.isOn ? "On" : "Off", UUID: server.uuid });
+    respond({ PowerState: server.isOn ? "On" : "Off", UUID: server.uuid });
   }
 }

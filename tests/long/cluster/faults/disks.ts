@@ -1,26 +1,26 @@
 import { closeSync, openSync, readSync } from "node:fs";
 
-/** Milliseconds between two looks. */
-const pause = 20;
+/** Milliseconds between two polls. */
+const pollMilliseconds = 20;
 const sector = 512;
 
 interface Disk {
   readonly file: number;
-  /** What the last start has written: its two numbers, and that of the write. */
+  /** The last record on the disk: two numbers that identify the boot, and the write counter. */
   last: string;
-  /** When somebody wrote, and when a machine wrote first after a start, in milliseconds. */
+  /** Times of the last write and of the first write after the last boot, in epoch milliseconds. */
   written: number;
   started: number;
-  /** How often a machine has found there what it hadn't written. */
+  /** How often the VM has found data that it didn't write. */
   strange: number;
 }
 
-/** Looks at the disks of machines that run tests/outside-host/guest.asm, all the time. */
+/** Polls the disks of VMs that run tests/outside-host/guest.asm. */
 export class Disks {
   private readonly disks: ReadonlyMap<number, Disk>;
   private readonly timer: NodeJS.Timeout;
 
-  /** Takes the files by the numbers of the machines. */
+  /** @param files the disk paths by VM ID */
   constructor(files: ReadonlyMap<number, string>) {
     const open = (path: string): Disk => {
       const file = openSync(path, "r");
@@ -28,23 +28,23 @@ export class Disks {
     };
     this.disks = new Map([...files].map(([id, path]) => [id, open(path)]));
     this.timer = setInterval(() => {
-      for (const disk of this.disks.values()) look(disk);
-    }, pause);
+      for (const disk of this.disks.values()) poll(disk);
+    }, pollMilliseconds);
   }
 
-  /** Machines that have met another writer on their disk. */
+  /** The VMs that have detected a second writer on their disk. */
   get shared(): number[] {
     return [...this.disks].filter(([, { strange }]) => strange > 0).map(([id]) => id);
   }
 
-  /** Machines that haven't written within the last seconds. */
+  /** The VMs that haven't written for three seconds. */
   get silent(): number[] {
     return [...this.disks]
       .filter(([, { written }]) => Date.now() - written > 3000)
       .map(([id]) => id);
   }
 
-  /** When the machine wrote first after its last start, in milliseconds. */
+  /** Returns the time of a VM's first write after its last boot, in epoch milliseconds. */
   started(id: number): number {
     return this.disks.get(id)?.started ?? 0;
   }
@@ -55,13 +55,13 @@ export class Disks {
   };
 }
 
-function look(disk: Disk): void {
-  const both = Buffer.alloc(2 * sector);
-  readSync(disk.file, both, 0, both.length, sector);
-  const start = both.toString("hex", 0, 8);
-  const now = both.toString("hex", 0, 12);
+function poll(disk: Disk): void {
+  const sectors = Buffer.alloc(2 * sector);
+  readSync(disk.file, sectors, 0, sectors.length, sector);
+  const start = sectors.toString("hex", 0, 8);
+  const now = sectors.toString("hex", 0, 12);
   if (!disk.last.startsWith(start)) disk.started = Date.now();
   if (disk.last !== "" && disk.last !== now) disk.written = Date.now();
   disk.last = now;
-  disk.strange = both.readUInt32LE(sector);
+  disk.strange = sectors.readUInt32LE(sector);
 }

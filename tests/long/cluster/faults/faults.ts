@@ -2,14 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { oneOf } from "../../../support/chances";
 import type { Server } from "./server";
 
-/** What a server can lose. */
+/** What a host can lose. "control" is its BMC. */
 type Loss = "power" | "processors" | "network" | "front-end" | "storage" | "control";
 
 interface Fault {
   readonly losses: readonly Loss[];
-  /** It gets all of that back after a while. Otherwise only its power control answers again. */
+  /** Whether the host recovers by itself. Otherwise only its BMC returns. */
   readonly passes?: boolean;
-  /** The leader of the front-end's replicas dies at the same time. */
+  /** Whether the front-end's leader fails at the same time. */
   readonly leader?: boolean;
 }
 
@@ -26,31 +26,31 @@ const faults: readonly Fault[] = [
   { losses: ["control", "storage", "processors"] },
 ];
 
-/** What has happened to a server. */
+/** A fault that was injected into a host. */
 export interface Struck {
   readonly server: Server;
   readonly text: string;
-  /** Whether only its power control can end this. */
+  /** Whether the host stays down until it is fenced. */
   readonly isLost: boolean;
-  /** When it could first be proven that the server is dead, in milliseconds. */
+  /** The earliest time at which fencing could be confirmed, in epoch milliseconds. */
   readonly since: number;
 }
 
-/** What the faults concern beside the server. */
+/** The parts of the front-end that a host fault can involve. */
 export interface Surroundings {
-  /** Networks in which the front-end is, as servers see it. */
+  /** The front-end's networks, as the hosts see them. */
   readonly frontEnd: readonly string[];
   readonly killLeader: () => Promise<void>;
 }
 
-/** Has something happen to a server, by chance, and returns when that is over, but for a server that is dead. */
+/** Injects a random fault into a host. Returns when a transient fault has passed, or a permanent one is in effect. */
 export async function strike(
   server: Server,
   chance: () => number,
   { frontEnd, killLeader }: Surroundings,
 ): Promise<Struck> {
   const { losses, passes = false, leader = false } = oneOf(faults, chance);
-  // Now, since another server may be struck meanwhile: the same seed has to give each the same.
+  // Drawn before any await, so that concurrent faults get the same values for the same seed.
   const pause = 2000 + chance() * 14_000;
   const lose: Record<Loss, () => Promise<void>> = {
     power: () => server.powerOff(),

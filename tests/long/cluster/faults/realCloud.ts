@@ -12,39 +12,39 @@ import { skipBecause } from "../../../support/skip";
 import { testImage } from "../../../support/testImage";
 import { Server } from "./server";
 
-/** A front-end whose hypervisors run real virtual machines, each host with disks of its own. */
+/** A front-end whose hosts run real VMs on local disks. */
 export interface RealCloud {
   readonly frontEnd: FrontEnd;
   readonly servers: readonly Server[];
 }
 
-/** Backups of virtual machines, with a password that a rehearsal knows. */
+/** Enables VM backups, with a fixed password so that offline evaluation knows it. */
 export const withBackups = {
   backup: { password: "of-these-tests", schedule: "0 0 1 1 *" },
   vmBackup: {},
 } as const;
 
-/** Skips all tests of a chapter aloud where there can't be real hypervisors. */
+/** Skips the suite, with the reason, where real hosts can't run. */
 export async function needRealHosts(context: Context): Promise<void> {
   const gap = outsideGap() ?? balancerGap();
   if (gap !== undefined) skipBecause(context, gap);
-  if (!existsSync("/dev/kvm")) skipBecause(context, "libvirt wants a /dev/kvm");
+  if (!existsSync("/dev/kvm")) skipBecause(context, "libvirt requires /dev/kvm");
   if ((await testImage()).standin) {
-    skipBecause(context, "the stand-in of oned has no hypervisors");
+    skipBecause(context, "the fake oned can't manage hosts");
   }
 }
 
-/** Starts hypervisors, and a front-end that has enrolled them. */
+/** Starts hosts and a front-end that has enrolled them. */
 export async function startRealCloud(
   remains: Remains,
   count: number,
-  declared: Partial<OpenNebulaArgs> = {},
+  args: Partial<OpenNebulaArgs> = {},
 ): Promise<RealCloud> {
   const servers: Server[] = [];
   for (let number = 0; number < count; number++) {
     servers.push(await addServer(remains, number, datastores()));
   }
-  // Hypervisors migrate by each other's names.
+  // Migration addresses the target host by name.
   for (const { host } of servers) {
     for (const other of servers) host.knows(other.host.name, other.host.address);
   }
@@ -53,30 +53,34 @@ export async function startRealCloud(
   const frontEnd = await FrontEnd.deploy((address) => ({
     services,
     hypervisors,
-    // Kernels of test machines lack what the transparent proxy needs of nftables.
+    // Test kernels lack the nftables features that the transparent proxy needs.
     tproxy: { enabled: false },
     onegateEndpoint: `http://${address}:5030`,
-    ...declared,
+    ...args,
   }));
   remains.add(() => frontEnd.remove());
   await frontEnd.enrolled();
   return { frontEnd, servers };
 }
 
-/** Switches on a hypervisor whose datastores are in this folder of the test machine. */
-export async function addServer(remains: Remains, number: number, folder: string): Promise<Server> {
+/** Boots a host whose datastores are in this local directory. */
+export async function addServer(
+  remains: Remains,
+  number: number,
+  directory: string,
+): Promise<Server> {
   const host = await remains.outsideHost();
   const uuid = `11111111-0000-4000-8000-${String(number).padStart(12, "0")}`;
-  const server = new Server(host, folder, uuid);
+  const server = new Server(host, directory, uuid);
   remains.add(() => server.powerOff());
   host.write(".ssh/authorized_keys", `${sampleKeys.pkcs1.publicKey}\n`);
   await server.start();
   return server;
 }
 
-/** A folder of oneadmin's, as an export of NFS for OpenNebula is. */
+/** Creates a directory owned by oneadmin, like an NFS export for OpenNebula. */
 export function datastores(): string {
-  const folder = temporaryFolder();
-  chownSync(folder, 9869, 9869);
-  return folder;
+  const directory = temporaryFolder();
+  chownSync(directory, 9869, 9869);
+  return directory;
 }

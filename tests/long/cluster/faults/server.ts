@@ -8,18 +8,18 @@ import type { OutsideHost } from "../../../support/outsideHost";
 const everywhere = "0.0.0.0/0";
 const boot = join(__dirname, "..", "..", "..", "outside-host", "boot");
 
-/** What runs while it has power. */
+/** The processes of a host that is powered on. */
 interface Running {
-  /** Process whose only child is the first process there. */
+  /** The PID of the parent of the host's init process. */
   readonly parent: string;
   readonly ended: Promise<unknown>;
 }
 
-/** A hypervisor whose virtual machines really run. It can lose its power, stand still, and lose a network or its storage. */
+/** A KVM host in Linux namespaces that runs real VMs. It can lose power, freeze, and lose its network or storage. */
 export class Server {
-  /** Whether its management controller answers. */
+  /** Whether the host's BMC responds. */
   hasControl = true;
-  /** Whether its power is just being taken away. */
+  /** Whether the host is being powered off. */
   isEnding = false;
   private running: Running | undefined;
   private regains: (() => Promise<void>)[] = [];
@@ -27,7 +27,7 @@ export class Server {
 
   constructor(
     readonly host: OutsideHost,
-    /** Folder with the datastores that all hypervisors share. */
+    /** The directory with the datastores that all hosts share. */
     private readonly shared: string,
     readonly uuid: string,
   ) {}
@@ -36,41 +36,49 @@ export class Server {
     return this.running !== undefined;
   }
 
-  /** Switches it on, and waits until its SSH server answers. */
+  /** Powers the host on and waits for its SSH server. */
   async start(): Promise<void> {
     await this.regain();
     if (this.isOn) return;
-    // Programs there see for how long it has been on.
+    // A time namespace makes the host's uptime start at zero.
     const uptime = Math.floor(Number(readFileSync("/proc/uptime", "utf8").split(" ")[0]));
-    const own = ["--mount", "--propagation", "private", "--ipc", "--pid", "--fork", "--time"];
-    const command = ["unshare", ...own, `--boottime=-${uptime}`, "--", "bash", boot];
-    const machine = this.host.spawn(...command, this.host.root, this.shared, this.uuid);
-    giveProcessors(made(machine.pid));
-    this.running = { parent: String(machine.pid), ended: once(machine, "exit") };
-    await this.host.listens(machine);
+    const namespaces = [
+      "--mount",
+      "--propagation",
+      "private",
+      "--ipc",
+      "--pid",
+      "--fork",
+      "--time",
+    ];
+    const command = ["unshare", ...namespaces, `--boottime=-${uptime}`, "--", "bash", boot];
+    const child = this.host.spawn(...command, this.host.root, this.shared, this.uuid);
+    reserveCpuShare(made(child.pid));
+    this.running = { parent: String(child.pid), ended: once(child, "exit") };
+    await this.host.listens(child);
   }
 
-  /** Takes its power away. When this settles, none of its programs does anything any more. */
+  /** Cuts the power. When the promise resolves, all processes of the host have exited. */
   async powerOff(): Promise<void> {
     const { running } = this;
     if (running === undefined) return;
     this.isEnding = true;
     if (!this.isCutOff) await this.loseNetwork();
-    // All others end with the first one, and its parent after them.
+    // Killing init ends the PID namespace, and then the parent exits.
     await runCommand("pkill", ["-KILL", "-P", running.parent]);
     await running.ended;
     this.running = undefined;
     this.isEnding = false;
   }
 
-  /** Has everything there stand still, until it regains it. */
+  /** Suspends all processes and the network until `restore`. */
   async freeze(): Promise<void> {
     await this.loseNetwork();
     await this.signal("STOP", "-1");
     this.regains.push(() => this.signal("CONT", "-1"));
   }
 
-  /** Cuts it off from everybody, or only from these networks. */
+  /** Drops all traffic, or only that with these networks. */
   async loseNetwork(networks: readonly string[] = [everywhere]): Promise<void> {
     const blocks = networks.flatMap((network) => [
       this.host.block("INPUT", "-s", network),
@@ -80,36 +88,36 @@ export class Server {
     this.isCutOff ||= networks.includes(everywhere);
   }
 
-  /** Has its shared storage give no answer. */
+  /** Makes the shared storage hang. */
   async loseStorage(): Promise<void> {
     const storage = await this.inside("pgrep", "-x", "bindfs");
     await this.signal("STOP", storage);
     this.regains.push(() => this.signal("CONT", storage));
   }
 
-  /** Gives back what it has lost, but for its power. */
+  /** Undoes all faults except a power loss. */
   async regain(): Promise<void> {
-    const regains = this.regains.reverse();
+    const undoSteps = this.regains.reverse();
     this.regains = [];
     this.isCutOff = false;
-    for (const regain of regains) await regain();
+    for (const undo of undoSteps) await undo();
   }
 
-  /** Sends a signal to its processes, unless it loses its power meanwhile. */
+  /** Signals processes on the host. Ignores failures, because the host may be fenced meanwhile. */
   private async signal(name: string, ...processes: string[]): Promise<void> {
     await this.inside("kill", `-${name}`, "--", ...processes).catch(() => undefined);
   }
 
-  /** Output of a command among its processes. */
+  /** Runs a command on the host and returns its output. */
   async inside(...command: string[]): Promise<string> {
-    const first = await outputOf("pgrep", ["-P", made(this.running).parent]);
-    const place = ["--target", first.trim(), "--pid", "--mount", "--", "chroot", this.host.root];
-    return (await outputOf("nsenter", [...place, ...command])).trim();
+    const initPid = await outputOf("pgrep", ["-P", made(this.running).parent]);
+    const target = ["--target", initPid.trim(), "--pid", "--mount", "--", "chroot", this.host.root];
+    return (await outputOf("nsenter", [...target, ...command])).trim();
   }
 }
 
-/** Real hypervisors have processors of their own. Here, Kubernetes would leave them next to none when its pods are busy, so they get the same share. */
-function giveProcessors(process: number): void {
+/** Gives the hosts the same CPU share as all pods. Real hosts have dedicated CPUs, but busy pods would starve these. */
+function reserveCpuShare(process: number): void {
   const [pods = "", hypervisors = ""] = ["kubepods", "hypervisors"].map((name) =>
     join("/sys/fs/cgroup/cpu", name),
   );

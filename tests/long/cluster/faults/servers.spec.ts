@@ -17,36 +17,36 @@ import { addServer, datastores, needRealHosts } from "./realCloud";
 import type { Server } from "./server";
 import { summaryOf, told, type Way, waysOf } from "./steps";
 
-const count = 4;
-const machines = count + 2;
-/** Seconds between two looks of a hypervisor at its machines. Each starts Ruby, and all hypervisors share the processors of one. */
+const hostCount = 4;
+const vmCount = hostCount + 2;
+/** Seconds between a host's VM probes. Each probe starts Ruby, and all hosts share the same CPUs. */
 const probes = { STATE_VM: "60", EXEC_VM: "60", MONITOR_VM: "120" };
 const template = `DISK=[TYPE=fs,FORMAT=raw,SIZE=1,DEV_PREFIX=vd]
 OS=[ARCH=x86_64,MACHINE=pc]
 FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
 
-describe("Real hypervisors that die, with `recovery`,", function () {
+describe("Real hypervisors that fail, with `recovery` enabled,", function () {
   this.timeout(24 * 3_600_000);
   const remains = new Remains();
   const servers = new Map<string, Server>();
   let shared: string;
-  const ways = new Map<string, Way[]>();
+  const timings = new Map<string, Way[]>();
   let frontEnd: FrontEnd;
   let cloud: Cloud;
-  let disksMade: Disks | undefined;
-  const disks = (): Disks => made(disksMade);
+  let diskMonitor: Disks | undefined;
+  const disks = (): Disks => made(diskMonitor);
 
   before(async function () {
     await needRealHosts(this);
     shared = datastores();
-    for (let number = 0; number < count; number++) {
+    for (let number = 0; number < hostCount; number++) {
       const server = await addServer(remains, number, shared);
       servers.set(server.host.name, server);
     }
     const controller = new Controller(servers);
     remains.add(() => controller.close());
     await deploy(await controller.listen(process.env["TESTBED_NODE_IP"] ?? ""));
-    await furnish();
+    await createVms();
   });
 
   after(() => remains.remove());
@@ -57,7 +57,7 @@ describe("Real hypervisors that die, with `recovery`,", function () {
       powerControl: { redfish, system: host.name },
     }));
     const { services: little, ...volumes } = forMembers;
-    // The watch runs in the container of sshd.
+    // The recovery watch runs in the sshd container.
     const services = { ...little, ...few, sshd: {} };
     const settings = Object.entries(probes).map(([name, value]) => ({
       file: "/etc/one/monitord.conf",
@@ -70,14 +70,14 @@ describe("Real hypervisors that die, with `recovery`,", function () {
     await frontEnd.enrolled();
   }
 
-  /** Makes machines that write to their disks all the time. */
-  async function furnish(): Promise<void> {
+  /** Creates VMs that continuously write to their disks. */
+  async function createVms(): Promise<void> {
     const { address = "", password } = frontEnd;
     const check = async (): Promise<string> =>
       frontEnd.run("entrypoint check", await leaderOf(frontEnd));
     cloud = new Cloud({ address, password, template, run: () => Promise.resolve(""), check });
-    await cloud.furnish([...servers.keys()], machines);
-    await eventually("all machines run", async () => (await left([])).length === 0, 300);
+    await cloud.furnish([...servers.keys()], vmCount);
+    await eventually("all VMs run", async () => (await listUnrecovered([])).length === 0, 300);
     const [{ host }] = [...servers.values()] as [Server];
     const guest = readFileSync(join(host.root, "usr/share/guest"));
     const files = new Map<number, string>();
@@ -88,24 +88,24 @@ describe("Real hypervisors that die, with `recovery`,", function () {
       closeSync(file);
       files.set(id, path);
     }
-    disksMade = new Disks(files);
+    diskMonitor = new Disks(files);
     remains.add(disks().close);
-    await eventually("all machines write", begin, 120, 8000);
-    // Until then, nobody knows whose they are.
-    const tried = async (): Promise<boolean> =>
-      (await cloud.call("hostpool.info")).split("<POWER_TRIED>").length > count;
-    await eventually("all power controls were tried", tried, 120, 1000);
+    await eventually("all VMs write", rebootIdleVms, 120, 8000);
+    // Until then, the BMCs aren't matched to their hosts.
+    const areTested = async (): Promise<boolean> =>
+      (await cloud.call("hostpool.info")).split("<POWER_TRIED>").length > hostCount;
+    await eventually("all fencing devices were tested", areTested, 120, 1000);
   }
 
-  /** True if all machines write. The others start again: one may have looked for its system before that was there. */
-  async function begin(): Promise<boolean> {
+  /** Returns true if all VMs write. Reboots the others, which may have booted before the guest was on their disk. */
+  async function rebootIdleVms(): Promise<boolean> {
     const { silent } = disks();
     for (const id of silent) await cloud.call("vm.action", "reboot-hard", id);
     return silent.length === 0;
   }
 
-  /** Machines that don't run yet, or are on one of these hosts. */
-  async function left(dead: readonly string[]): Promise<number[]> {
+  /** Lists the VMs that aren't running, or are on one of these hosts. */
+  async function listUnrecovered(dead: readonly string[]): Promise<number[]> {
     const all = await cloud.machines();
     return all
       .filter(({ state, host }) => state !== running || dead.includes(host))
@@ -114,7 +114,7 @@ describe("Real hypervisors that die, with `recovery`,", function () {
 
   async function settle(struck: readonly Struck[]): Promise<void> {
     const isOver = async (): Promise<boolean> => {
-      // What passes may have an order to switch the server off on its way.
+      // A host with a transient fault may be fenced just now.
       if (struck.some(({ server }) => server.isEnding)) return false;
       const dead = struck.filter(({ server, isLost }) => isLost || !server.isOn);
       const names = dead.map(({ server }) => server.host.name);
@@ -124,24 +124,24 @@ describe("Real hypervisors that die, with `recovery`,", function () {
       return (
         out.length === dead.length &&
         disks().silent.length === 0 &&
-        (await left(names)).length === 0
+        (await listUnrecovered(names)).length === 0
       );
     };
     const what = struck.map(({ server, text }) => `${server.host.name} lost ${text}`).join("; ");
-    await eventually(`all machines write again after ${what}`, isOver, 300);
+    await eventually(`all VMs write again after ${what}`, isOver, 300);
   }
 
-  async function bringBack(struck: readonly Struck[]): Promise<void> {
+  async function restoreHosts(struck: readonly Struck[]): Promise<void> {
     for (const { server } of struck) await server.start();
     await cloud.enable([...servers.keys()]);
-    expect(await cloud.findings(), "findings of a check").to.deep.equal([]);
+    expect(await cloud.findings(), "findings of `check`").to.deep.equal([]);
   }
 
-  async function play(chance: () => number): Promise<Outcome> {
+  async function runScenario(chance: () => number): Promise<Outcome> {
     const before = await cloud.machines();
     const busy = [...new Set(before.map(({ host }) => host))];
     const victims = someOf(busy, chance() < 0.3 ? 2 : 1, chance);
-    const surroundings = { frontEnd: frontEndNetworks(), killLeader };
+    const surroundings = { frontEnd: getFrontEndNetworks(), killLeader };
     const struck = await Promise.all(
       victims.map((name) => strike(made(servers.get(name)), chance, surroundings)),
     );
@@ -149,13 +149,13 @@ describe("Real hypervisors that die, with `recovery`,", function () {
     for (const { server, text, since } of struck) {
       const moved = server.isOn ? [] : before.filter(({ host }) => host === server.host.name);
       const wrote = new Map(moved.map(({ id }) => [id, disks().started(id)]));
-      const taken = await waysOf(frontEnd.namespace, server.host.name, since, wrote);
-      ways.set(text, [...(ways.get(text) ?? []), ...taken]);
-      const lines = taken.map((way) => `  ${told(way)}\n`);
+      const hostTimings = await waysOf(frontEnd.namespace, server.host.name, since, wrote);
+      timings.set(text, [...(timings.get(text) ?? []), ...hostTimings]);
+      const lines = hostTimings.map((timing) => `  ${told(timing)}\n`);
       process.stdout.write(`${server.host.name} lost ${text}\n${lines.join("")}`);
     }
-    expect(disks().shared, "machines that ran twice").to.deep.equal([]);
-    await bringBack(struck);
+    expect(disks().shared, "VMs that ran twice").to.deep.equal([]);
+    await restoreHosts(struck);
     return { faults: struck.length };
   }
 
@@ -163,14 +163,14 @@ describe("Real hypervisors that die, with `recovery`,", function () {
     await losePod({ namespace: frontEnd.namespace, pod: await leaderOf(frontEnd) });
   }
 
-  /** Servers send to the load balancer, and see pods come from their node, which is the gateway of their network. */
-  function frontEndNetworks(): string[] {
+  /** Hosts send to the load balancer, and see pod traffic from the node, which is their gateway. */
+  function getFrontEndNetworks(): string[] {
     const gateway = (process.env["TESTBED_HOST_NET"] ?? "").replace(/\d+\/\d+$/, "1");
     return [made(frontEnd.address), gateway];
   }
 
-  it("never have two writers on a disk", async () => {
-    await playHistories("faults", 5, play);
-    process.stdout.write(summaryOf(ways));
+  it("never cause a split-brain on a disk", async () => {
+    await playHistories("faults", 5, runScenario);
+    process.stdout.write(summaryOf(timings));
   });
 });

@@ -1,14 +1,14 @@
 import { kubectl } from "../../../support/kubectl";
 
-/** A machine that wrote elsewhere. All are seconds since its hypervisor could first be proven to be dead. */
+/** The steps of one VM's failover, in seconds since fencing of its host first became possible. */
 export interface Way {
   readonly proven: number;
-  /** When OpenNebula got the order to start it elsewhere. */
+  /** When OpenNebula received the request to start the VM on another host. */
   readonly ordered: number;
   readonly wrote: number;
 }
 
-/** Reads in the log of the pod that watches when the last recovery of a hypervisor took these steps, for each of its machines. */
+/** Reads the timing of a host's last failover from the log of the recovery pod, for each of its VMs. */
 export async function waysOf(
   namespace: string,
   host: string,
@@ -19,7 +19,7 @@ export async function waysOf(
   const log = await kubectl(["logs", "-n", namespace, "-l", pod, "--timestamps", "--tail=-1"]);
   const lines = log.split("\n").filter((line) => line.includes(`: ${host}: `));
   const after = (text: string): number => {
-    const line = lines.filter((each) => each.includes(text)).at(-1);
+    const line = lines.filter((line) => line.includes(text)).at(-1);
     return (Date.parse(line?.split(" ")[0] ?? "") - since) / 1000;
   };
   return [...wrote].map(([id, time]) => ({
@@ -29,28 +29,29 @@ export async function waysOf(
   }));
 }
 
-/** For example "dead after 1.5 s, ordered after 2.0 s, wrote after 4.5 s". */
+/** Formats a timing, such as "dead after 1.5 s, ordered after 2.0 s, wrote after 4.5 s". */
 export function told({ proven, ordered, wrote }: Way): string {
   const [dead = "", sent = "", done = ""] = [proven, ordered, wrote].map((time) => time.toFixed(1));
   return `dead after ${dead} s, ordered after ${sent} s, wrote after ${done} s`;
 }
 
-/** What half of the machines took, and 95 % of them: of each fault, and of all. Faults come by chance, so only the same ones compare. */
-export function summaryOf(ways: ReadonlyMap<string, readonly Way[]>): string {
-  const all = [...[...ways].sort(), ["any fault", [...ways.values()].flat()] as const];
+/**
+ * Formats the median and the 95th percentile by fault and overall. Faults are random, so only equal ones are
+ * comparable.
+ */
+export function summaryOf(timings: ReadonlyMap<string, readonly Way[]>): string {
+  const all = [...[...timings].sort(), ["any fault", [...timings.values()].flat()] as const];
   const lines = all.flatMap(([fault, some]) => {
-    const [half, most] = [0.5, 0.95].map((share) => told(within(some, share)));
-    return some.length === 0
-      ? []
-      : `${fault}: ${some.length} machines. Half: ${half}; 95 %: ${most}\n`;
+    const [half, most] = [0.5, 0.95].map((share) => told(getPercentile(some, share)));
+    return some.length === 0 ? [] : `${fault}: ${some.length} VMs. Median: ${half}; 95%: ${most}\n`;
   });
   return lines.join("");
 }
 
-/** The longest time of each step for this share of the machines. */
-function within(ways: readonly Way[], share: number): Way {
+/** Returns a percentile of each step's duration. */
+function getPercentile(timings: readonly Way[], share: number): Way {
   const part = (step: keyof Way): number => {
-    const sorted = ways.map((way) => way[step]).sort((one, other) => one - other);
+    const sorted = timings.map((timing) => timing[step]).sort((a, b) => a - b);
     return sorted[Math.ceil(sorted.length * share) - 1] ?? NaN;
   };
   return { proven: part("proven"), ordered: part("ordered"), wrote: part("wrote") };

@@ -5,24 +5,24 @@ import { made } from "../../../support/made";
 import type { RealCloud } from "./realCloud";
 import type { Server } from "./server";
 
-/** What tests/outside-host/guest.asm has written last. */
+/** The last record that tests/outside-host/guest.asm has written. */
 export interface Written {
-  /** How often the machine has started with this disk. */
+  /** The number of boots from this disk. */
   readonly starts: number;
-  /** How often it has written since. */
+  /** The number of writes since the last boot. */
   readonly writes: number;
 }
 
-/** Virtual machines that write to their disks all the time, in a cloud with real hypervisors. */
+/** VMs on real hosts that continuously write to their disks. */
 export class Writers {
   constructor(private readonly cloud: RealCloud) {}
 
-  /** Output of a script that runs beside oned. */
+  /** Runs a script in the oned container and returns its output. */
   run(script: string): Promise<string> {
     return this.cloud.frontEnd.run(script);
   }
 
-  /** Makes the image of their disks. */
+  /** Creates the VMs' disk image. */
   async furnish(): Promise<void> {
     const { host } = made(this.cloud.servers[0]);
     const guest = readFileSync(join(host.root, "usr/share/guest")).toString("base64");
@@ -36,31 +36,31 @@ export class Writers {
     await eventually("the image is ready", isReady);
   }
 
-  /** Starts a machine on a hypervisor, and returns its number. */
+  /** Starts a VM on a host and returns its ID. */
   async start(name: string, { host }: Server): Promise<number> {
     const template = `NAME=${name} CPU=0.1 MEMORY=64 DISK=[IMAGE=guest] OS=[ARCH=x86_64,MACHINE=pc] FEATURES=[ACPI=yes,GUEST_AGENT=no]`;
     const text = template.replaceAll(/ (?=[A-Z]+=)/g, "\n");
-    const said = await this.run(`onevm create --hold <<<'${text}'`);
-    const id = Number(/\d+/.exec(said)?.[0]);
+    const output = await this.run(`onevm create --hold <<<'${text}'`);
+    const id = Number(/\d+/.exec(output)?.[0]);
     await this.run(`onevm deploy ${id} ${host.name}`);
     await this.becomes(id, "runn");
     await eventually(`${name} writes`, async () => (await this.written(id)).writes > 0, 120);
     return id;
   }
 
-  /** Ends them all: OpenNebula backs up only some machines of a hypervisor at the same time. */
+  /** Terminates all VMs, because OpenNebula limits the concurrent backups per host. */
   async end(): Promise<void> {
     await this.run(
       "for id in $(onevm list --no-header -l ID); do onevm unlock $id; onevm terminate --hard $id || onevm recover --delete $id; done",
     );
     const isOver = async (): Promise<boolean> => (await this.run("onevm list --no-header")) === "";
-    await eventually("all machines have ended", isOver, 180, 1000);
+    await eventually("all VMs have terminated", isOver, 180, 1000);
   }
 
-  /** Waits for a state of a machine, as `onevm list` has it. */
+  /** Waits until `onevm list` shows a VM in this state. */
   async becomes(id: number, state: string, seconds = 180): Promise<void> {
-    const isThere = async (): Promise<boolean> => (await this.state(id)) === state;
-    await eventually(`machine ${id} is ${state}`, isThere, seconds, 1000);
+    const hasState = async (): Promise<boolean> => (await this.state(id)) === state;
+    await eventually(`VM ${id} is ${state}`, hasState, seconds, 1000);
   }
 
   async state(id: number): Promise<string> {
@@ -68,13 +68,13 @@ export class Writers {
     return new RegExp(`^ *${id} +(\\S+)`, "m").exec(list)?.[1] ?? "gone";
   }
 
-  /** What a machine has written, wherever it writes. */
+  /** Reads a VM's last record from its active disk, on whichever host it runs. */
   async written(id: number): Promise<Written> {
     for (const server of this.cloud.servers.filter(({ isOn }) => isOn)) {
       const disk = `disk=$(virsh -c qemu:///system domblklist one-${id} | awk '$1 == "vda" { print $2 }')`;
       const read = 'qemu-io -r -U -c "read -v 512 16" "$disk"';
-      const said = await server.inside("bash", "-c", `${disk}; ${read}`).catch(() => "");
-      const bytes = /^00000200: +((?:\w\w ){16})/m.exec(said)?.[1]?.replaceAll(" ", "");
+      const output = await server.inside("bash", "-c", `${disk}; ${read}`).catch(() => "");
+      const bytes = /^00000200: +((?:\w\w ){16})/m.exec(output)?.[1]?.replaceAll(" ", "");
       if (bytes === undefined) continue;
       const sector = Buffer.from(bytes, "hex");
       return { starts: sector.readUInt32LE(0), writes: sector.readUInt32LE(8) };

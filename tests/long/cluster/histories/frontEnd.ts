@@ -3,44 +3,44 @@ import { FrontEnd } from "../../../support/frontEnd";
 import { outputIn, type Place, read } from "../../../support/kubectl";
 import { Cloud } from "../../histories/cloud";
 
-/** What histories need of a front-end. */
+/** The parts of a front-end that the fault scenarios use. */
 export type Simulated = Pick<FrontEnd, "namespace" | "name" | "address" | "password"> & {
   readonly remove: () => Promise<void>;
 };
 
 /**
- * A front-end with simulated hypervisors: a new one, or that of the namespace in OPENNEBULA_TEST_CLOUD, where the histories of an
- * earlier run have ended. That one stays.
+ * Deploys a front-end with simulated hosts. If OPENNEBULA_TEST_CLOUD specifies a namespace, reuses and keeps the
+ * front-end of an earlier run instead.
  */
 export function simulatedFrontEnd(declared: Partial<OpenNebulaArgs>): Promise<Simulated> {
   const namespace = process.env["OPENNEBULA_TEST_CLOUD"];
   return namespace === undefined
     ? FrontEnd.deploy(declared, undefined, true)
-    : frontEndIn(namespace);
+    : readFrontEnd(namespace);
 }
 
-async function frontEndIn(namespace: string): Promise<Simulated> {
+async function readFrontEnd(namespace: string): Promise<Simulated> {
   const name = "one";
-  const place = ["-n", namespace];
-  const address = await read("{..ingress[0].ip}", "service", name, ...place);
+  const flags = ["-n", namespace];
+  const address = await read("{..ingress[0].ip}", "service", name, ...flags);
   const credentials = "{..volumes[?(@.name=='credentials')].secret.secretName}";
-  const secret = await read(credentials, "statefulset", name, ...place);
-  const encoded = await read("{.data.oneadmin-password}", "secret", secret, ...place);
+  const secret = await read(credentials, "statefulset", name, ...flags);
+  const encoded = await read("{.data.oneadmin-password}", "secret", secret, ...flags);
   const password = Buffer.from(encoded, "base64").toString();
   return { namespace, name, address, password, remove: () => Promise.resolve() };
 }
 
-/** The container of oned in one of its pods. */
+/** Returns the oned container of a replica. */
 export function onedOf({ namespace, name }: Simulated, ordinal = 0): Place {
   return { namespace, pod: `${name}-${ordinal}`, container: "oned" };
 }
 
-/** Its simulated cloud, by the pod with the first ordinal: all share a volume. */
+/** Returns the simulated cloud. It is accessed through pod 0, because all replicas share its volume. */
 export function cloudOf(frontEnd: Simulated): Cloud {
   const { address = "", password } = frontEnd;
-  const folder = "/var/lib/one/datastores/.simulation";
+  const directory = "/var/lib/one/datastores/.simulation";
   const run = (script: string): Promise<string> =>
-    outputIn(onedOf(frontEnd), `cd ${folder} && ${script}`);
+    outputIn(onedOf(frontEnd), `cd ${directory} && ${script}`);
   const check = (): Promise<string> => outputIn(onedOf(frontEnd), "entrypoint check");
   return new Cloud({ address, password, run, check });
 }

@@ -3,22 +3,22 @@ import { createInterface } from "node:readline";
 import { eventually } from "../../../support/docker";
 import type { Place } from "../../../support/kubectl";
 
-/** A program that runs in a pod, reads lines and prints lines. */
+/** A line-oriented program that runs in a pod. */
 export class Program {
   readonly lines: string[] = [];
   private readonly child: ChildProcessWithoutNullStreams;
   private code: number | null | undefined;
 
   constructor({ namespace, pod, container = "oned" }: Place, command: readonly string[]) {
-    const place = ["exec", "-i", "-n", namespace, pod, "-c", container];
-    this.child = spawn("kubectl", [...place, "--", ...command]);
+    const exec = ["exec", "-i", "-n", namespace, pod, "-c", container];
+    this.child = spawn("kubectl", [...exec, "--", ...command]);
     for (const stream of [this.child.stdout, this.child.stderr]) {
       createInterface(stream).on("line", (line) => this.lines.push(line));
     }
     this.child.on("close", (code) => (this.code = code));
   }
 
-  /** Writes a line, and waits until the program has printed another one that says so. */
+  /** Sends a command and waits for its confirmation. */
   async order(text: string, answer = `done: ${text}`): Promise<void> {
     const known = this.lines.length;
     this.write(text);
@@ -29,16 +29,16 @@ export class Program {
     this.child.stdin.write(`${text}\n`);
   }
 
-  /** Waits for a line that contains a text. */
+  /** Waits for an output line that contains `text`. */
   prints(text: string, after = 0, seconds = 60): Promise<void> {
-    const isThere = (): Promise<boolean> => {
+    const isPrinted = (): Promise<boolean> => {
       const found = this.lines.slice(after).some((line) => line.includes(text));
       if (!found && this.code !== undefined) {
-        throw new Error(`the program in the pod has ended: ${this.lines.slice(-5).join("\n")}`);
+        throw new Error(`The program in the pod has exited: ${this.lines.slice(-5).join("\n")}`);
       }
       return Promise.resolve(found);
     };
-    return eventually(`the program in the pod prints "${text}"`, isThere, seconds, 50);
+    return eventually(`the program in the pod prints "${text}"`, isPrinted, seconds, 50);
   }
 
   readonly end = (): void => {

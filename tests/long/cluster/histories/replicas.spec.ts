@@ -17,8 +17,8 @@ import { cloudOf, type Simulated, simulatedFrontEnd } from "./frontEnd";
 const names = Array.from({ length: 6 }, (_, number) => `kvm${number}`);
 const services = { ...forMembers.services, ...few };
 
-/** What simulated drivers do with the next actions of a kind. */
-const orders = ["failure", "silence", "3", "failure\\nfailure"] as const;
+/** How the simulated drivers respond to the next actions of a kind. */
+const driverResponses = ["failure", "silence", "3", "failure\\nfailure"] as const;
 const actions = ["deploy", "migrate", "shutdown", "cancel", "save", "restore"] as const;
 
 describe("A simulated cloud with three replicas", function () {
@@ -30,19 +30,19 @@ describe("A simulated cloud with three replicas", function () {
   let all: readonly Loss[] = [];
 
   before(async function () {
-    if ((await testImage()).standin) skipBecause(this, "the stand-in of oned has no hypervisors");
+    if ((await testImage()).standin) skipBecause(this, "the fake oned can't manage hosts");
     frontEnd = await simulatedFrontEnd({ ...forMembers, services, replicas: 3 });
     remains.add(() => frontEnd.remove());
     cloud = cloudOf(frontEnd);
     zone = new Zone(frontEnd);
-    // Other front-ends of the cluster need the kubelet.
+    // The kubelet is shared with other front-ends in the cluster.
     all = (await losses()).filter(({ name }) => !name.includes("kubelet"));
     await cloud.furnish(names, names.length);
   });
 
   after(() => remains.remove());
 
-  async function play(chance: () => number): Promise<Outcome> {
+  async function runScenario(chance: () => number): Promise<Outcome> {
     const prefix = `h${Math.floor(chance() * 1e9)}`;
     const writers = new Writers(frontEnd, prefix);
     const owners = new Owners(cloud, names, prefix, chance);
@@ -51,7 +51,7 @@ describe("A simulated cloud with three replicas", function () {
     owners.start();
     const faults = 1 + Math.floor(chance() * 2);
     for (let fault = 0; fault < faults; fault++) {
-      await cloud.order(oneOf(actions, chance), oneOf(orders, chance));
+      await cloud.order(oneOf(actions, chance), oneOf(driverResponses, chance));
       await sleep(chance() * 3000);
       await zone.lose(oneOf(all, chance), writers);
     }
@@ -59,14 +59,14 @@ describe("A simulated cloud with three replicas", function () {
     await writers.stop();
     await operator.settle();
     await expectJudged(cloud, chance);
-    expect(await writers.lost(), "users that OpenNebula had confirmed").to.deep.equal([]);
-    expect((await owners.lost(operator.refused)).join("\n"), "broken promises").to.equal("");
+    expect(await writers.lost(), "lost users").to.deep.equal([]);
+    expect((await owners.lost(operator.refused)).join("\n"), "lost VM actions").to.equal("");
     expect(await cloud.doubles()).to.equal("");
     expect(new Set(await zone.users(3)).size, "different databases").to.equal(1);
     await writers.clean();
     return { faults };
   }
 
-  it("loses nothing that it has confirmed, and runs no machine twice", () =>
-    playHistories("replicas", 3, play));
+  it("loses no acknowledged change and runs no VM twice", () =>
+    playHistories("replicas", 3, runScenario));
 });
