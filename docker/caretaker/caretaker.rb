@@ -19,7 +19,7 @@ module Caretaker
 
   def self.start(name = nil, *words)
     folder, *first = COMMANDS[name]
-    return Program.run { raise Problem, "'#{name}' isn't a command of the caretaker: give one of #{COMMANDS.keys.join(', ')}" } if folder.nil?
+    return Program.run { raise Problem, "unknown caretaker command '#{name}': use one of #{COMMANDS.keys.join(', ')}" } if folder.nil?
 
     require_relative "#{folder}/task"
     Object.const_get(folder.split('-').map(&:capitalize).join)::Task.start([*first, *words])

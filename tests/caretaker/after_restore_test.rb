@@ -28,7 +28,7 @@ class AfterRestoreTest < Minitest::Test
   end
 
   def test_it_waits_for_each_hypervisor_that_does_not_answer
-    assert_match(/\Akvm2 \(no route\) can't be asked.*hypervisors dead HOST/, @restored.finish(silent('kvm2')))
+    assert_match(/\Akvm2 \(no route\) can't be queried.*hypervisors dead HOST/, @restored.finish(silent('kvm2')))
     refute_nil Reality.unknown(@cloud)
   end
 
@@ -47,9 +47,9 @@ class AfterRestoreTest < Minitest::Test
 
   def test_it_waits_for_a_declared_hypervisor_that_the_backup_lacks
     File.write(Agreement::Restored::DECLARED, "kvm1\nkvm9\n")
-    assert_match(/\Akvm9 \(it came after the backup: `.*onehost create kvm9 /, @restored.finish(silent))
+    assert_match(/\Akvm9 \(it was added after the backup: add it again with `.*onehost create kvm9 /, @restored.finish(silent))
     out, = capture_io { Recovery::Person.new(@oned).confirm('kvm9') }
-    assert_match(/kvm9 is off/, out)
+    assert_match(/kvm9 is powered off/, out)
     assert_nil @restored.finish(silent)
   end
 
@@ -57,7 +57,7 @@ class AfterRestoreTest < Minitest::Test
   def test_it_waits_until_the_watch_has_said_which_hypervisors_are_declared
     File.delete(Agreement::Restored::DECLARED)
     @cloud.update('host', 0, Agreement::Restored::WATCHED => 'if kvm1 dies, 1 of 1 virtual machines start elsewhere')
-    assert_match(/yet to say/, @restored.finish(silent))
+    assert_match(/has not reported the declared hosts yet/, @restored.finish(silent))
     refute_nil Reality.unknown(@cloud)
     File.utime(1, 1, Agreement::Restored::BEGAN)
     assert_nil @restored.finish(silent)
@@ -127,7 +127,7 @@ class AfterRestoreTest < Minitest::Test
     cloud = @cloud
     Enrolment::Hosts.define_singleton_method(:cloud) { cloud }
     remove = -> { capture_io { Enrolment::Steps.allocate.send(:remove, Enrolment::Hosts.new.select { |host| host.name == 'kvm2' }) }.first }
-    assert_match(/kvm2: is removed by a later `up`, since the database is from/, remove.call)
+    assert_match(/kvm2: will be removed by a later `up`, because the database is from/, remove.call)
     assert @oned.objects['host'].key?(1)
     @restored.finish(silent)
     remove.call
@@ -140,11 +140,11 @@ class AfterRestoreTest < Minitest::Test
     with_uptime(60) do
       assert_equal '', restarts
       @restored.finish(silent)
-      assert_match(/virtual machine 1 stays off.*onevm resume 1/, restarts)
+      assert_match(/VM 1 stays powered off.*onevm resume 1/, restarts)
     end
     # Later, its host loses its power.
     @cloud.update('cluster', 0, Agreement::LeftOff::ENDED => Time.now.to_i - 600)
-    with_uptime(60) { assert_match(/web\) starts again/, restarts) }
+    with_uptime(60) { assert_match(/restarting \d+ \(web\)/, restarts) }
   end
 
   # Its owner had switched it off since the backup. OpenNebula notices that when its host has restarted.
@@ -155,9 +155,9 @@ class AfterRestoreTest < Minitest::Test
     @cloud.update('cluster', 0, Agreement::LeftOff::ENDED => Time.now.to_i - 600)
     @oned.objects['vm'][1].fields.merge!('STATE' => 8, 'LCM_STATE' => 0)
     record.merge!('ACTION' => 44, 'RETIME' => Time.now.to_i)
-    with_uptime(60) { assert_match(/virtual machine 1 stays off.*onevm resume 1/, restarts) }
+    with_uptime(60) { assert_match(/VM 1 stays powered off.*onevm resume 1/, restarts) }
     record['RSTIME'] = Time.now.to_i - 300
-    with_uptime(60) { assert_match(/web\) starts again/, restarts) }
+    with_uptime(60) { assert_match(/restarting \d+ \(web\)/, restarts) }
   end
 
   # Nobody could ask whether it ran there. Who says that the host is off, for the comparison, doesn't say that it should run.
@@ -178,7 +178,7 @@ class AfterRestoreTest < Minitest::Test
     person.define_singleton_method(:sleep) { |_| waits = restored.finish('notCompared' => [{ 'host' => 'kvm1', 'reason' => '' }]) || 'it has ended' }
     person.define_singleton_method(:recover) { |host, *| "#{host.name} is recovered" }
     out, = capture_io { person.confirm('kvm1') }
-    assert_match(/kvm1 is off. Its virtual machines wait, since the database is from 2023.*kvm1 is recovered/m, out)
+    assert_match(/kvm1 is powered off. Failover of its VMs is postponed because the database is from 2023.*kvm1 is recovered/m, out)
     assert_equal 'it has ended', waits
   end
 

@@ -52,7 +52,7 @@ class ChainsTest < Minitest::Test
       cloud.start(machine, files: [gone])
       FileUtils.cp(gone, "#{FileUtils.mkdir_p("#{cloud.root(machine.host)}/deleted").first}/one-2")
       repair = -> { check(cloud, '--repair', 'deleted-disk-2')[:failed].map { |one| one[:reason] }.first }
-      playing('df' => "printf 'Avail\\n2000000\\n' && exit") { assert_match(/no room for \d{7} bytes/, repair.call) }
+      playing('df' => "printf 'Avail\\n2000000\\n' && exit") { assert_match(/doesn't have \d{7} bytes of free space/, repair.call) }
       assert_nil repair.call
     end
   end
@@ -102,7 +102,7 @@ class ChainsTest < Minitest::Test
       other = cloud.path(machine.host, "#{FolderCloud::LOCAL}/77/disk.0")
       cloud.disks.write(other, 'another machine', cloud.main_disk(machine), 2)
       before = contents(other)
-      assert_match(%r{0/77/disk\.0 is based on 0/3/disk}, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
+      assert_match(%r{0/77/disk\.0 has the backing file 0/3/disk}, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
       assert_equal before, contents(other)
       assert_path_exists "#{folder}/tmp/overlay_0.qcow2"
     end

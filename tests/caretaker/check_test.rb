@@ -45,7 +45,7 @@ class CheckTest < Minitest::Test
       cloud.terminate(ours)
       cloud.remove(unknown)
       finding = check(cloud)[:findings].find { |one| one[:id] == 'unused-disks' }
-      assert_match(/\A4 disks of .* moves 2 of them into .*, so they may be another cloud's: 0\/1 on kvm3, 104\/6 on kvm\d\.\z/, finding.values_at(:sentence, :advice).join(' '))
+      assert_match(/\A4 disks of .* moves 2 of them to .*, so they may belong to another cloud: 0\/1 on kvm3, 104\/6 on kvm\d\.\z/, finding.values_at(:sentence, :advice).join(' '))
       assert_repaired cloud, 'unused-disks'
       moved = ->(host, place) { refute_path_exists cloud.path(host, place) }
       moved.(ours.host, ours.place)
@@ -92,7 +92,7 @@ class CheckTest < Minitest::Test
       api(cloud).update('cluster', 0, Reality::MARK => Time.now.to_i - (4 * day))
       finding = check(cloud)[:findings].first
       assert_equal ['unknown-disks', 'lost', []], finding.values_at(:id, :severity, :repair)
-      assert_match(/\ALeave these where they are, since the database is from /, finding[:advice])
+      assert_match(/\ALeave these disks in place, because the database is from /, finding[:advice])
       Reality.compared(api(cloud))
       assert_empty check(cloud, '--repair', 'unused-disks')[:failed]
       assert_equal [true, false], files.map { |file| File.exist?(file) }
@@ -105,7 +105,7 @@ class CheckTest < Minitest::Test
       record = cloud.machines[3].records.last.merge!('STIME' => 5, 'RSTIME' => 5)
       api(cloud).update('cluster', 0, Agreement::LeftOff::LIST => '3', Agreement::LeftOff::ENDED => Time.now.to_i)
       finding = check(cloud)[:findings].first
-      assert_equal ['left-off-3', 'lost', 'If it should, start it: `npx opennebula-kubernetes one onevm resume 3`.'], finding.values_at(:id, :severity, :advice)
+      assert_equal ['left-off-3', 'lost', 'If the VM should be running, start it: `npx opennebula-kubernetes one onevm resume 3`.'], finding.values_at(:id, :severity, :advice)
       record['STIME'] = Time.now.to_i + 1
       assert_empty check(cloud)[:findings]
     end
@@ -118,7 +118,7 @@ class CheckTest < Minitest::Test
       lose_second(cloud, machine)
       finding = check(cloud, '--lock')[:findings].first
       assert_equal ['missing-disk-3', []], finding.values_at(:id, :repair)
-      assert_match(/copy this one file/, finding[:advice])
+      assert_match(/copy only this file/, finding[:advice])
       check(cloud, '--repair', 'missing-disk-3')
       assert_includes File.binread(cloud.main_disk(machine)), 'newer of 3'
       assert_path_exists "#{old}/disk.1"
@@ -146,7 +146,7 @@ class CheckTest < Minitest::Test
       File.write("#{reader}/fdinfo/3", "flags:\t02100000\n")
       File.symlink(File.realpath(cloud.main_disk(machine)), "#{reader}/fd/3")
       repair = -> { check(cloud, '--repair', 'unmerged-overlay-1') }
-      assert_match(/something reads its disks/, repair.()[:failed].first[:reason])
+      assert_match(/is reading its disks/, repair.()[:failed].first[:reason])
       FileUtils.rm_r(reader)
       assert_repaired cloud, 'unmerged-overlay-1'
     end
@@ -159,7 +159,7 @@ class CheckTest < Minitest::Test
       Disagreements.new(cloud, Random.new(1)).put(:restarted, machine)
       FileUtils.rm_rf("#{cloud.root(machine.host)}/proc/#{1000 + machine.id}")
       before = File.binread(cloud.main_disk(machine))
-      assert_match(/oneadmin may not see what QEMU has open/, check(cloud, '--repair', 'unmerged-overlay-1')[:failed].first[:reason])
+      assert_match(/oneadmin can't see QEMU's open files/, check(cloud, '--repair', 'unmerged-overlay-1')[:failed].first[:reason])
       assert_equal before, File.binread(cloud.main_disk(machine))
       # The same where OpenNebula had lost it, and an old folder is to go.
       reason = Check::HostRepair.ask(machine.host, move: [[machine.place]])
@@ -186,12 +186,12 @@ class CheckTest < Minitest::Test
       cloud.silent << other
       before = File.binread(cloud.main_disk(machine))
       repair = -> { check(cloud, '--repair', 'unmerged-overlay-6')[:failed].map { |one| one[:reason] }.first }
-      assert_match(/vm6 may run on #{other}, which gives no answer/, repair.())
+      assert_match(/vm6 may be running on #{other}, which doesn't respond/, repair.())
       # Somebody has put that one offline, though it runs.
       cloud.silent.clear
       cloud.objects['host'][cloud.hosts.index(other)].fields['STATE'] = HostState::OFFLINE
       cloud.start(machine, host: other)
-      Check::Hypervisors.stub(:on?, true) { assert_match(/it runs on #{other} already/, repair.()) }
+      Check::Hypervisors.stub(:on?, true) { assert_match(/it is already running on #{other}/, repair.()) }
       assert_equal before, File.binread(cloud.main_disk(machine, own))
       cloud.stop(machine, other)
       Check::Hypervisors.stub(:on?, false) { assert_nil repair.() }
@@ -206,7 +206,7 @@ class CheckTest < Minitest::Test
       host.fields['STATE'] = HostState::DISABLED
       Disagreements.new(cloud, Random.new(1)).put(:not_running, machine)
       Check::Hypervisors.stub(:on?, true) do
-        assert_match(/#{machine.host} is out of service/, check(cloud, '--repair', 'not-running-1')[:failed].first[:reason])
+        assert_match(/#{machine.host} is in maintenance mode/, check(cloud, '--repair', 'not-running-1')[:failed].first[:reason])
       end
       Check::Hypervisors.stub(:on?, false) { assert_equal [machine.host], check(cloud)[:notCompared].map { |one| one[:host] } }
     end
@@ -248,7 +248,7 @@ class CheckTest < Minitest::Test
       arriving = "#{cloud.path('kvm2', machine.place)}.copy"
       PlayedProbe.meanwhile = -> { cloud.start(machine, host: here) if File.exist?(arriving) }
       told = check(cloud, '--repair', 'disk-elsewhere-3')
-      assert_match(/may run on kvm1 now/, told[:failed].first[:reason])
+      assert_match(/may now be running on kvm1/, told[:failed].first[:reason])
       assert_path_exists cloud.main_disk(machine, here)
       [arriving, cloud.path('kvm2', machine.place)].each { |path| refute_path_exists path }
     ensure
@@ -329,7 +329,7 @@ class CheckTest < Minitest::Test
       cloud.disks.write(overlay, 'newer of 3', cloud.main_disk(machine), 1)
       go_on_with(cloud.main_disk(machine), 5)
       told = check(cloud, '--repair', 'unmerged-overlay-3')
-      assert_match(/may have only a part of .*overlay_0\.qcow2/, told[:failed].first[:reason])
+      assert_match(/may contain only part of .*overlay_0\.qcow2/, told[:failed].first[:reason])
       assert_path_exists overlay
       assert machine.lock
     end
@@ -353,7 +353,7 @@ class CheckTest < Minitest::Test
       cloud.disks.write("#{cloud.path(machine.host, machine.place)}/tmp/overlay_0.qcow2", 'newer of 3', cloud.main_disk(machine), 1)
       File.open(cloud.path(machine.host, '.repair'), File::RDWR | File::CREAT) do |lock|
         lock.flock(File::LOCK_EX)
-        assert_match(/another repair goes on there/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
+        assert_match(/another repair is in progress on the host/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
       end
       assert_repaired cloud, 'unmerged-overlay-3'
     end
@@ -368,10 +368,10 @@ class CheckTest < Minitest::Test
       machine.records << { **machine.records.last, 'SEQ' => 1, 'HOSTNAME' => 'kvm2', 'RSTIME' => 0 }
       machine.become(44)
       cloud.silent << 'kvm1'
-      assert_match(/\ADon't start or delete it before .* has seen kvm1 again/, check(cloud)[:findings].first[:advice])
+      assert_match(/\ADon't start or delete the VM until .* has checked kvm1 again/, check(cloud)[:findings].first[:advice])
       cloud.silent.clear
       finding = check(cloud, '--lock')[:findings].first
-      assert_match(/takes it back to kvm1\. Never run `onevm recover --success 3`/, finding[:advice])
+      assert_match(/rolls it back to kvm1\. Never run `onevm recover --success 3`/, finding[:advice])
       assert_repaired cloud, 'disk-elsewhere-3'
       assert_includes cloud.calls, ['vm.recover', 3, 0]
       assert_includes File.binread("#{whole}/disk.0"), 'the disk of 3'
@@ -384,7 +384,7 @@ class CheckTest < Minitest::Test
       image = "#{FolderCloud::IMAGES}/#{'a' * 32}"
       cloud.disks.write(cloud.path('kvm1', image), 'a persistent image')
       [2, 4].each { |id| cloud.start(cloud.machines[id], files: [cloud.path(cloud.machines[id].host, image)]) }
-      assert_includes sentences(cloud), 'vm2 and vm4 write to one disk. Each destroys what the other writes.'
+      assert_includes sentences(cloud), 'vm2 and vm4 write to the same disk and corrupt each other\'s data.'
     end
   end
 
@@ -404,7 +404,7 @@ class CheckTest < Minitest::Test
   def test_a_machine_is_found_that_stands_still_after_a_failure_of_its_disk
     in_cloud do |cloud|
       cloud.start(cloud.machines[2], state: 3, reason: 5)
-      assert_equal ['vm2 stands still: kvm3 couldn\'t read or write its disk.'], sentences(cloud)
+      assert_equal ['vm2 is paused: kvm3 couldn\'t read or write its disk.'], sentences(cloud)
       # A person has paused it.
       cloud.start(cloud.machines[2], state: 3, reason: 1)
       assert_empty sentences(cloud)
@@ -415,13 +415,13 @@ class CheckTest < Minitest::Test
     in_cloud do |cloud|
       place = cloud.path('kvm1', FolderCloud::SHARED)
       storage = File.readlink(place)
-      hidden = 'The disks of vm6 are on storage that kvm2 shares, and kvm1 doesn\'t see them.'
+      hidden = 'The disks of vm6 are on shared storage that kvm2 can access but kvm1 can\'t.'
       File.delete(place)
-      assert_equal [hidden, 'kvm1 lacks the shared datastore 104. A machine that goes on there finds no disk.'], sentences(cloud)
+      assert_equal [hidden, 'kvm1 doesn\'t mount shared datastore 104. A VM that moves to this host won\'t find its disks.'], sentences(cloud)
       # Those who look for a machine's next host read it there.
       assert_equal ['104', nil, nil], cloud.objects['host'].values.map { |host| host.template['OTHER_STORAGE'] }
       FileUtils.mkdir_p("#{place}/77")
-      assert_equal [hidden, 'kvm1 has other storage for the shared datastore 104 than kvm2 and kvm3. A machine that goes on there finds no disk.'], sentences(cloud)
+      assert_equal [hidden, 'kvm1 mounts different storage for shared datastore 104 than kvm2 and kvm3. A VM that moves to this host won\'t find its disks.'], sentences(cloud)
       FileUtils.rm_r(place)
       File.symlink(storage, place)
       assert_empty sentences(cloud)
@@ -443,7 +443,7 @@ class CheckTest < Minitest::Test
       end
       assert_empty sentences(cloud)
       cloud.objects['image'][900].template.clear
-      assert_equal ['vm2 and vm4 write to one disk. Each destroys what the other writes.', 'vm2 and vm4 have the same disk, the image quorum.'], sentences(cloud).sort.reverse
+      assert_equal ['vm2 and vm4 write to the same disk and corrupt each other\'s data.', 'vm2 and vm4 use the same disk, image quorum.'], sentences(cloud).sort.reverse
     end
   end
 

@@ -37,12 +37,12 @@ class CommandsTest < Minitest::Test
       %w[file 7 /a --in-place] => 'invalid option: --in-place:' }.each do |words, text|
       problem = assert_raises(Problem) { machines.call(*words) }
       assert_equal text, problem.message.lines.first.chomp
-      assert_includes problem.message, "\nrestore MACHINE [TIME]      a virtual machine, by name or number"
+      assert_includes problem.message, "\nrestore MACHINE [TIME]      restores a VM, given by name or ID"
     end
   end
 
   def test_an_unknown_command_is_answered_with_the_known_ones
     _, said = capture_io { assert_raises(SystemExit) { Caretaker.start('reboot') } }
-    assert_match(/\Afailed: 'reboot' isn't a command of the caretaker: give one of check, recover, /, said)
+    assert_match(/\Afailed: unknown caretaker command 'reboot': use one of check, recover, /, said)
   end
 end

@@ -32,7 +32,7 @@ class CopiesOfDisksTest < Minitest::Test
       cloud.start(machine)
       finding = check(cloud)[:findings].first
       assert_equal ['unused-disks', []], finding.values_at(:id, :repair)
-      assert_match(/the disks in use are smaller, so they may be only a part of these: 0.1 on #{former}/, finding[:advice])
+      assert_match(/the disks in use are smaller, so they may be incomplete copies of these: 0.1 on #{former}/, finding[:advice])
       check(cloud, '--repair', 'unused-disks')
       assert_equal whole, File.size(cloud.main_disk(machine, former))
     end
@@ -52,7 +52,7 @@ class CopiesOfDisksTest < Minitest::Test
       # Somebody has started it with the older ones all the same.
       machine.become(FolderCloud::RUNNING)
       cloud.start(machine)
-      assert_match(/from a time that the restored database lacks: 0.3 on kvm2/, check(cloud, '--repair', 'unused-disks')[:findings].first[:advice])
+      assert_match(/from a period that the restored database doesn't cover: 0.3 on kvm2/, check(cloud, '--repair', 'unused-disks')[:findings].first[:advice])
       assert_includes File.binread("#{place}/disk.0.snap/0"), 'newest of 3'
     end
   end

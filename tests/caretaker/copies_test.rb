@@ -94,7 +94,7 @@ class CopiesTest < Minitest::Test
     # The clock is a year behind: a note of now would end too soon.
     @newest += 365 * DAY
     _, said = capture_io { copy('bbbbbbbb', 'cccccccc') }
-    assert_match(/old copies stay, since the newest backup is of .* correct the clock/, said)
+    assert_match(/old backups are kept in the secondary repository because the newest backup is from .* correct the clock/, said)
     assert_empty gone
     @newest -= 365 * DAY
     copy('bbbbbbbb', 'cccccccc')
@@ -132,7 +132,7 @@ class CopiesTest < Minitest::Test
   def test_a_repository_that_has_disappeared_is_not_made_anew
     @copy.there = false
     refused = assert_raises(Problem) { opened('one', '2026-01-01T00:00:00Z') }
-    assert_match(/copies has disappeared, though a copy went there at 2026-01-01T00:00:00Z: put it back/, refused.message)
+    assert_match(/copies has disappeared, although backups were replicated to it at 2026-01-01T00:00:00Z: restore it/, refused.message)
     refute @copy.there
     opened
     assert @copy.there
@@ -145,7 +145,7 @@ class CopiesTest < Minitest::Test
     repository.define_singleton_method(:ask) { |*| answer }
     assert_empty repository.snapshots
     refused = assert_raises(Problem) { repository.snapshots(all: true) }
-    assert_match(/can't be read as a whole: could not load snapshot 44d29468/, refused.message)
+    assert_match(/can't be read completely: could not load snapshot 44d29468/, refused.message)
   end
 
   def test_no_lock_goes_by_a_clock_that_is_ahead
@@ -182,7 +182,7 @@ class CopiesTest < Minitest::Test
       assert_empty written.('pack', 'pack')
       next assert_empty(written.('pack', 'junk')) unless lasts
 
-      %w[junk rubbish].each { |text| assert_match(/somebody has deleted or changed 1 files/, assert_raises(Problem) { written.('pack', text) }.message) }
+      %w[junk rubbish].each { |text| assert_match(/1 files of the secondary repository in .* were deleted or modified/, assert_raises(Problem) { written.('pack', text) }.message) }
     end
   rescue LoadError
     skip 'Ruby has no aws-sdk-s3'
@@ -202,7 +202,7 @@ class CopiesTest < Minitest::Test
       @copy.define_singleton_method(:snapshots) { |**| [backup.('old', 'cloud-a', days)] }
       Copies::FrontEndCopies.new(opened, 'one').run(-> { @first })
     end
-    assert_match(/another front-end has copies in the same place under the name one/, assert_raises(Problem) { run.(1) }.message)
+    assert_match(/another front-end replicates to the same repository under the name one/, assert_raises(Problem) { run.(1) }.message)
     # That one has been given up.
     assert_empty run.(9)
   end
@@ -220,7 +220,7 @@ class CopiesTest < Minitest::Test
   def test_no_copy_goes_where_a_part_of_the_answer_is_missing
     copy('aaaaaaaa', 'bbbbbbbb', 'cccccccc')
     copy('bbbbbbbb', 'cccccccc')
-    assert_match(/lacks the newest backups of 1 virtual machines, web/, copy('bbbbbbbb', 'cccccccc', left: ['bbbbbbbb']).join)
+    assert_match(/is missing the newest backups of 1 VMs, web/, copy('bbbbbbbb', 'cccccccc', left: ['bbbbbbbb']).join)
     @copy.hidden = ['bbbbbbbb']
     copy('bbbbbbbb', 'cccccccc')
     assert_empty lost

@@ -19,18 +19,18 @@ class DrainTest < Minitest::Test
 
   def test_a_machine_that_opennebula_has_elsewhere_still_runs_there
     @oned.add_machine(7, 'db', host: 1)
-    assert_equal [false, "kvm1: out of service, and not empty: OpenNebula doesn't know that one-7 runs there. `npx opennebula-kubernetes check` says what to do\n"],
+    assert_equal [false, "kvm1: in maintenance mode and not empty: one-7 is running there but unknown to OpenNebula. Run `npx opennebula-kubernetes check` for the next steps\n"],
                  drain([[7, 1]])
   end
 
   def test_an_empty_one
-    assert_equal [true, "kvm1: out of service, and empty\n"], drain([[7, 5]])
+    assert_equal [true, "kvm1: in maintenance mode and empty\n"], drain([[7, 5]])
   end
 
   def test_nobody_says_that_a_silent_one_is_empty
     done, said = drain(nil)
     assert done
-    assert_match(/OpenNebula has no virtual machine there, and the host itself can't be asked: No route to host/, said)
+    assert_match(/OpenNebula lists no VMs on the host, but the host itself can't be queried: No route to host/, said)
   end
 
   # An administrator has given it to the machine. Each host has a disk of that name.
@@ -40,9 +40,9 @@ class DrainTest < Minitest::Test
       @oned.add_machine(7, 'db', host: 0, template: { 'MEMORY' => 64, **raw })
       moves = Placement::Evacuation.new(Cloud.new(@oned), 0)
       assert_equal stays, moves.moves.empty?, moves.stuck.values.first
-      assert_match(%r{has /dev/sdb of its host by RAW}, moves.stuck.values.first) if stays
+      assert_match(%r{uses the host device /dev/sdb through RAW}, moves.stuck.values.first) if stays
       require "#{ENV.fetch('LIBRARY')}/recovery/relocation"
-      assert_equal stays, Recovery::Relocation.new(Cloud.new(@oned), 0).stuck.values.any?(/by RAW/)
+      assert_equal stays, Recovery::Relocation.new(Cloud.new(@oned), 0).stuck.values.any?(/through RAW/)
     end
   end
 
@@ -54,12 +54,12 @@ class DrainTest < Minitest::Test
     folder = ->(born) { JSON.generate(version: 1, domains: [], processes: [], images: [], files: [], folders: [{ place: '0/7', inode: 1, born: born, bytes: 9, kept: [], overlays: [], disks: [disk] }]) }
     @answers.merge!('kvm1' => folder.(1), 'kvm2' => folder.(2))
     left = -> { Maintenance::Losses.new(Cloud.new(@oned)).of('kvm1', Placement::Evacuation.new(Cloud.new(@oned), 0).moves).values }
-    assert_equal ["would delete what is in 0/7 on kvm2 already: no machine of OpenNebula's had its disks there, so they may be another cloud's"], left.call
+    assert_equal ["would delete the existing contents of 0/7 on kvm2: no OpenNebula VM has had its disks there, so they may belong to another cloud"], left.call
     # An old copy of its own.
     @oned.objects['vm'][7].records.unshift({ **host, 'HOSTNAME' => 'kvm2', 'ETIME' => Time.now.to_i })
     assert_empty left.call
     @answers['kvm1'] = JSON.generate(version: 1, domains: [], processes: [], images: [], files: [], folders: [])
-    assert_match(/only kvm2 has them/, left.call.first)
+    assert_match(/they exist only on kvm2/, left.call.first)
   end
 
   private

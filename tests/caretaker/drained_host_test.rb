@@ -32,13 +32,13 @@ class DrainedHostTest < Minitest::Test
 
   def test_a_vm_that_runs_on_a_slow_drained_host_is_not_started_again
     with_drained_host(-> { sleep(Recovery::Sightings::PROMPT + 0.2) && answer(domains: [[0, 1]]) }, accepts: true) do
-      assert_match(/runs on kvm1 already/, sightings.obstacle(VM))
+      assert_match(/is already running on kvm1/, sightings.obstacle(VM))
     end
   end
 
   def test_a_drained_host_that_only_the_probe_misses_is_still_heard
     with_drained_host(-> { answer(domains: [[0, 1]]) }, accepts: false) do
-      assert_match(/runs on kvm1 already/, sightings.obstacle(VM))
+      assert_match(/is already running on kvm1/, sightings.obstacle(VM))
     end
   end
 

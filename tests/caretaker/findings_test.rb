@@ -24,9 +24,9 @@ class FindingsTest < Minitest::Test
 
   def test_a_machine_in_danger_is_locked_until_the_danger_is_gone
     in_cloud do |cloud|
-      web, danger = cloud.machines[2], 'vm2 runs on kvm1 and on kvm3, with one disk.'
+      web, danger = cloud.machines[2], 'vm2 is running on kvm1 and on kvm3, with the same disk.'
       cloud.start(web, host: 'kvm1')
-      assert_equal "#{danger} Nobody can start, move or delete it now.", first(check(cloud, '--lock'), :sentence)
+      assert_equal "#{danger} The VM is now locked and can't be started, migrated or deleted.", first(check(cloud, '--lock'), :sentence)
       assert_equal danger, web.notes['LOCK_REASON']
       refute_nil web.lock
       # A host that doesn't answer proves nothing.
@@ -57,8 +57,8 @@ class FindingsTest < Minitest::Test
       web = cloud.machines[3]
       Disagreements.new(cloud, Random.new(1)).put(:left_overlay, web)
       web.fields['LOCK'] = { 'LOCKED' => 3, 'OWNER' => 2, 'TIME' => 5 }
-      refute_match(/Nobody can start/, first(check(cloud, '--lock'), :sentence))
-      assert_match(/`onevm unlock 3` if a person has locked it in part/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
+      refute_match(/The VM is now locked/, first(check(cloud, '--lock'), :sentence))
+      assert_match(/if a user has set a partial lock, run `onevm unlock 3`/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
       assert_equal 5, web.lock
     end
   end
@@ -129,7 +129,7 @@ class FindingsTest < Minitest::Test
       File.rename(cloud.main_disk(web), "#{cloud.main_disk(web)}.old")
       told = check(cloud)[:findings].first
       assert_equal ['missing-disk-3', []], told.values_at(:id, :repair)
-      assert_match(%r{0/3/tmp, which fits only that very disk: move that folder away}, told[:advice])
+      assert_match(%r{0/3/tmp and apply only to the original disk\. Move that directory away}, told[:advice])
     end
   end
 
@@ -139,12 +139,12 @@ class FindingsTest < Minitest::Test
       web.host = 'kvm2'
       told = -> { check(cloud, '--lock')[:findings].first.values_at(:advice, :repair).join(' ') }
       web.become(44)
-      assert_match(/--repair` takes it back to kvm1\. .* --failure 3/, told.call)
+      assert_match(/--repair` rolls it back to kvm1\. .* --failure 3/, told.call)
       # OpenNebula would try in vain, and first delete what is on kvm2.
       web.become(50)
-      assert_match(/copy this one file/, told.call)
+      assert_match(/copy only this file/, told.call)
       FileUtils.mv(cloud.path('kvm1', web.place), cloud.path(FolderCloud::FRONT_END, web.place))
-      assert_match(/--repair` then has it try again\. .* --retry 3/, told.call)
+      assert_match(/--repair` to retry\. .* --retry 3/, told.call)
       refute_nil cloud.machines[3].lock
     end
   end
@@ -157,11 +157,11 @@ class FindingsTest < Minitest::Test
         cloud.machines[id].template.then { |own| own['DISK'] = [own['DISK'], *disks] }
       end
       missing, unused = check(cloud)[:findings].map { |one| one.values_at(:sentence, :advice).join(' ') }
-      assert_includes missing, 'Disk 2 of vm4 is gone: there is no one/one-5-4-2.'
-      assert_match(%r{\A2 disks of 1 KiB on LVM or Ceph belong to no machine\. Leave these where they are, since OpenNebula never had .*: one/one-9-77-0, vg-one-0/lv-one-77-0\.\z}, unused)
+      assert_includes missing, 'Disk 2 of vm4 is missing: one/one-5-4-2 doesn\'t exist.'
+      assert_match(%r{\A2 disks of 1 KiB on LVM or Ceph belong to no VM\. Leave these disks in place, because OpenNebula has no record of .*: one/one-9-77-0, vg-one-0/lv-one-77-0\.\z}, unused)
       cloud.register(77, 'kvm1')
       cloud.terminate(cloud.machines[77])
-      assert_match(%r{no machine\. If no other cloud uses these, rename them .*: vg-one-0/lv-one-77-0, one/one-9-77-0\.\z}, check(cloud)[:findings].last.values_at(:sentence, :advice).join(' '))
+      assert_match(%r{no VM\. If no other cloud uses these volumes, rename them .*: vg-one-0/lv-one-77-0, one/one-9-77-0\.\z}, check(cloud)[:findings].last.values_at(:sentence, :advice).join(' '))
     end
   end
 
@@ -172,10 +172,10 @@ class FindingsTest < Minitest::Test
       ['', 'ssh', '[]', '{}', '{"version":2}', "{#{folder}:[7]}", "{#{folder}:[{\"place\":\"../etc\"}]}", '[' * 100_000].each do |lie|
         PlayedProbe.lies = { 'kvm2' => lie }
         told = check(cloud)
-        assert_equal [[{ host: 'kvm2', reason: "its answer can't be read" }], []], told.values_at(:notCompared, :findings), lie[0, 50]
+        assert_equal [[{ host: 'kvm2', reason: "its response can't be parsed" }], []], told.values_at(:notCompared, :findings), lie[0, 50]
       end
       PlayedProbe.lies = { 'kvm2' => "{#{folder}:[#{JSON.generate(disk)}]}" }
-      assert(check(cloud)[:findings].any? { |one| one[:sentence].include?('Disk 0 of vm1 needs the file /(a strange name), which') })
+      assert(check(cloud)[:findings].any? { |one| one[:sentence].include?('Disk 0 of vm1 needs the backing file /(a strange name), which') })
     end
   ensure
     PlayedProbe.lies = {}
@@ -189,7 +189,7 @@ class FindingsTest < Minitest::Test
         [] => %w[running-twice-2 not-running-4] }.each do |words, found|
         assert_equal found, check(cloud, *words)[:findings].map { |one| one[:id] }
       end
-      assert_match(/\A--repair needs the IDs of findings, and nothing else takes them:/, assert_raises(Problem) { check(cloud, '--repair') }.message)
+      assert_match(/\A--repair requires finding IDs, and finding IDs require --repair:/, assert_raises(Problem) { check(cloud, '--repair') }.message)
     end
   end
 

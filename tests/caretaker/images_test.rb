@@ -135,7 +135,7 @@ class ImagesTest < Minitest::Test
   def test_nothing_is_deleted_where_restic_says_nothing
     save_first
     File.delete("#{@files}/b")
-    { 'ls' => /can't be read: restic names no file in it/, 'backup' => /without a word about the backup/, 'snapshots' => /answer can't be read: it is empty/ }.each do |silent, said|
+    { 'ls' => /can't be read: restic names no file in it/, 'backup' => /without a word about the backup/, 'snapshots' => /output can't be parsed: it is empty/ }.each do |silent, said|
       assert_nil run_task('send-images', silent: silent)
       assert_match(said, @said)
     end

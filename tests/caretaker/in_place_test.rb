@@ -53,7 +53,7 @@ class InPlaceTest < Minitest::Test
       [nil, number].each do |disk|
         calls, reason = restore(SAVED.merge(number => image), disk)
         assert_empty calls
-        assert_match(/not done, since disk #{number} isn't that of the backup/, reason)
+        assert_match(/not done, since disk #{number} doesn't match the backup/, reason)
       end
       # The others can still be replaced.
       assert_nil restore(SAVED.merge(number => image), (number + 1) % 3).last
@@ -63,7 +63,7 @@ class InPlaceTest < Minitest::Test
   # It has no image by which anybody could tell it from another one.
   def test_a_volatile_disk_stays_if_it_may_be_another_one
     detached, attached = 22, 21
-    assert_match(/disk 2 has no image, and may be another one: a disk was detached since the backup/, restore(past: [detached, 201]).last)
+    assert_match(/disk 2 has no image and may be a different disk: a disk was detached since the backup/, restore(past: [detached, 201]).last)
     assert_empty words
     [restore(SAVED, 1, past: [detached, 201]), restore(past: [detached, 199]), restore(past: [attached, 201])].each { |_, reason| assert_nil reason }
   end
@@ -71,7 +71,7 @@ class InPlaceTest < Minitest::Test
   def test_a_disk_that_comes_while_the_machine_is_switched_off_stays
     calls, reason = restore { @oned.objects['vm'][42].template.merge!(own(SAVED.merge(1 => '9'))) }
     assert_equal ['vm.action poweroff 42', 'vm.action resume 42'], calls
-    assert_match(/it has image 9, and had image 8/, reason)
+    assert_match(/it now has image 9, but had image 8/, reason)
   end
 
   # Libvirt was restarted, or a migration has ended well though OpenNebula takes it for failed.
@@ -84,7 +84,7 @@ class InPlaceTest < Minitest::Test
     end
     calls, reason = restore(state: 8)
     assert_empty calls
-    assert_match(/not done, since it runs on kvm1 already/, reason)
+    assert_match(/not done, since it is already running on kvm1/, reason)
   end
 
   # Else its neighbours would pause.
@@ -92,7 +92,7 @@ class InPlaceTest < Minitest::Test
     @free = 3
     calls, reason = restore
     assert_empty calls
-    assert_match(/web stays as it is, since the backup's 1 MB don't fit into the 1 MB that are free on kvm1/, reason)
+    assert_match(/web is left unchanged because the backup needs 1 MB, but only 1 MB are free on kvm1/, reason)
     assert_nil restore(SAVED, 1).last
   end
 
@@ -128,7 +128,7 @@ class InPlaceTest < Minitest::Test
     @oned.define_singleton_method(:vm_recover) { |*| machine.become(0, 8) }
     cloud.define_singleton_method(:interruptions) { asked += 1 }
     refused = assert_raises(Problem) { capture_io { VmBackup::InPlace.new(cloud).run(42, VmBackup::Backup.new(200, nil, 42)) } }
-    assert_match(/web has its former disks, since .* OpenNebula was restarted meanwhile/, refused.message)
+    assert_match(/web keeps its previous disks because .* OpenNebula was restarted during the restore/, refused.message)
     assert_equal ['vm.recover 42 0', 'vm.action resume 42'], words.last(2)
   end
 
@@ -136,7 +136,7 @@ class InPlaceTest < Minitest::Test
     # What a killed process leaves: its folder, and nobody who has locked it.
     restore { Dir["#{VmBackup::Plan::SCRATCH}/restore-*"].each { |folder| FileUtils.cp_r(folder, "#{folder}0") } }
     _, said = capture_io { VmBackup::Attempt.clean(Cloud.new(@oned)) }
-    assert_match(/^web \(42\) was switched off for a restore in place that was killed.*`onevm resume 42`$/, said)
+    assert_match(/^web \(42\) was powered off for an in-place restore that was killed.*`onevm resume 42`$/, said)
     assert_empty Dir["#{VmBackup::Plan::SCRATCH}/restore-*"]
   end
 

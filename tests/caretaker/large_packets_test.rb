@@ -25,7 +25,7 @@ class LargePacketsTest < Minitest::Test
     Command.singleton_class.alias_method(:former_ssh, :ssh)
     Command.define_singleton_method(:ssh) { |host, *words, input: '', **| test.inside(host, *(words.one? ? ['sh', '-c', *words] : words), input: input) }
     # Linux first makes sure that nobody else has the address.
-    40.times { try(1400).include?('also') ? break : sleep(0.2) }
+    40.times { try(1400).include?('including') ? break : sleep(0.2) }
   end
 
   def teardown
@@ -40,26 +40,26 @@ class LargePacketsTest < Minitest::Test
   end
 
   def test_a_network_that_loses_large_packets_is_not_good
-    assert_equal ', also packets of 1450 bytes', try('1450')
-    assert_match(/\Apackets of 1500 bytes to kvm2 get lost: VXLAN adds 50 bytes, so set `GUEST_MTU = "1450"`/, assert_raises(Problem) { try(nil) }.message)
+    assert_equal ', including packets of 1450 bytes', try('1450')
+    assert_match(/\Apackets of 1500 bytes to kvm2 are dropped: VXLAN adds 50 bytes, so set `GUEST_MTU = "1450"`/, assert_raises(Problem) { try(nil) }.message)
     @hosts.each_key do |host|
       { 'cable' => 1550, 'tunnel' => 1500, 'onebr.5' => 1500 }.each { |device, bytes| assert_predicate inside(host, 'ip', 'link', 'set', device, 'mtu', bytes), :success? }
     end
-    assert_equal ', also packets of 1500 bytes', try(nil)
+    assert_equal ', including packets of 1500 bytes', try(nil)
   end
 
   def test_it_says_where_it_cannot_try
     inside('kvm2', 'ip', '-6', 'address', 'flush', 'dev', 'onebr.5')
-    assert_match(/large packets can't be tried: the bridge has no IPv6 link-local address on kvm2\z/, try(nil))
+    assert_match(/large packets can't be tested: the bridge has no IPv6 link-local address on kvm2\z/, try(nil))
   end
 
   def test_it_reports_why_the_probe_did_not_run
     @path = Dir.mktmpdir
     %w[bash sh].each { |name| File.symlink("/bin/#{name}", "#{@path}/#{name}") }
-    assert_match(/can't be tried: ping is not installed on kvm1: install iputils-ping/, try(1400))
+    assert_match(/can't be tested: ping is not installed on kvm1: install iputils-ping/, try(1400))
     FileUtils.remove_entry(@path)
     @path = nil
     inside('kvm2', 'ip', 'link', 'delete', 'onebr.5')
-    assert_match(/can't be tried: reading the addresses of onebr.5 on kvm2 failed: .*does not exist/, try(1400))
+    assert_match(/can't be tested: reading the addresses of onebr.5 on kvm2 failed: .*does not exist/, try(1400))
   end
 end

@@ -28,7 +28,7 @@ class LeftoversTest < Minitest::Test
         cloud.start(machine, files: [file])
         finding = check(cloud, '--lock')[:findings].first
         assert_equal ["older-next-time-#{id}", 'danger', []], finding.values_at(:id, :severity, :repair)
-        assert_match(%r{writes to \S+/0/#{id}/#{name} on .* takes the older /\S+/disk\.0\.snap/0\. }, finding[:sentence])
+        assert_match(%r{writes to \S+/0/#{id}/#{name} on .* will use the older /\S+/disk\.0\.snap/0\. }, finding[:sentence])
         assert_match(/blockcommit one-#{id} vda --shallow --active --pivot/, finding[:advice])
         refute_nil machine.lock
         # The same while OpenNebula copies it to a replica, or merges it.
@@ -51,7 +51,7 @@ class LeftoversTest < Minitest::Test
         lock.flock(File::LOCK_EX)
         assert_equal ['running-twice-2'], task.call('check', '--lock')[:findings].map { |one| one[:id] }
         assert_nil cloud.machines[2].lock
-        assert_match(/another repair goes on/, assert_raises(Problem) { task.call('check', '--repair', 'running-twice-2') }.message)
+        assert_match(/another repair is in progress/, assert_raises(Problem) { task.call('check', '--repair', 'running-twice-2') }.message)
       end
       task.call('check', '--lock')
       refute_nil cloud.machines[2].lock

@@ -33,7 +33,7 @@ class MergesTest < Minitest::Test
   # Libvirt can't merge below it.
   def test_a_snapshot_above_the_overlay_is_named
     answer = 'a snapshot was taken above it: switch the machine off'
-    merge(nil, answer) { assert_match(/can't be merged after an earlier backup, since #{answer}\z/, @reasons.fetch(NUMBER)) }
+    merge(nil, answer) { assert_match(/from an earlier backup can't be merged on \S+, because #{answer}\z/, @reasons.fetch(NUMBER)) }
   end
 
   # Its host has died meanwhile, and the others see its disks.
@@ -48,7 +48,7 @@ class MergesTest < Minitest::Test
       api, merges = api(cloud), Recovery::Merges.new(api(cloud))
       own = Placement::Machine.all(api, shared: [FolderCloud::SHARED]).find { |one| one.id == machine.id }
       sightings = Recovery::Sightings.new(Recovery::Host.all(api), machines: [2, 4])
-      capture_io { assert_match(/\Awaits until/, merges.obstacle(own, target, sightings)) }
+      capture_io { assert_match(/\Ais waiting for/, merges.obstacle(own, target, sightings)) }
       Thread.pass while merges.any?
       assert_nil merges.obstacle(own, target, sightings)
       assert_includes File.binread(cloud.main_disk(machine, target)), 'newer of 2'

@@ -63,7 +63,7 @@ class NvramTest < Minitest::Test
 
   def test_a_restore_says_what_the_backup_lacks
     File.delete("#{@host}/0/42/web_VARS.fd")
-    assert_match(/lacks the settings of its UEFI firmware/, template(saved).losses.join)
+    assert_match(/doesn't include the UEFI firmware settings/, template(saved).losses.join)
     assert_empty template(saved(43)).losses
   end
 

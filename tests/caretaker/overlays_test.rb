@@ -26,7 +26,7 @@ class OverlaysTest < Minitest::Test
       File.write(definition, "<driver discard='unmap'/>")
       later(definition, -600)
       later(disk, 600)
-      assert_match(/may have only a part of .*overlay_0\.qcow2/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
+      assert_match(/may contain only part of .*overlay_0\.qcow2/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
       assert_path_exists overlay
     end
   end
@@ -65,7 +65,7 @@ class OverlaysTest < Minitest::Test
       File.symlink(image, link)
       must('qemu-img', 'rebase', '-u', '-F', 'qcow2', '-b', link, overlay)
       playing('df' => "[[ ${@: -1} != */#{FolderCloud::IMAGES} ]] || { printf 'Avail\\n0\\n' && exit; }") do
-        assert_match(/no room/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
+        assert_match(/bytes of free space/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
       end
       assert_path_exists overlay
     end

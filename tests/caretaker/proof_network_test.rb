@@ -58,6 +58,6 @@ class ProofNetworkTest < Minitest::Test
 
   def test_nothing_starts_where_nobody_knows_the_devices
     started, reasons = join(Networks.new(7), 'kvm1' => 'lo bond0', 'kvm2' => nil)
-    assert_equal [%w[kvm1], "doesn't say which network devices it has"], [started.keys, reasons['kvm2']]
+    assert_equal [%w[kvm1], "doesn't list its network devices"], [started.keys, reasons['kvm2']]
   end
 end

@@ -25,7 +25,7 @@ class QuotasTest < Minitest::Test
     @oned.objects['user'].delete(60)
     said = run_round
     assert_equal [true, '1,2,3,4,5'], [@answer, template('backupjob', 100)['BACKUP_VMS']], said
-    ["eight of eight (6) can't be backed up: it would exceed the quota of group group56, which allows 8 IMAGES in datastore 101: raise it by `onegroup quota group56`",
+    ["eight of eight (6) can't be backed up: it would exceed the quota of group group56, which allows 8 IMAGES in datastore 101: raise it with `onegroup quota group56`",
      "too little space (7) can't be backed up: it would exceed the quota of user user57",
      "orphan (8) can't be backed up: it belongs to the deleted user 60"].each { |text| assert_includes said, text }
   end

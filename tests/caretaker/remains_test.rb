@@ -104,7 +104,7 @@ class RemainsTest < Minitest::Test
     before = there
     @cloud.update('cluster', 0, Reality::MARK => 1_700_000_000)
     assert_match(/not done, since the database is from 2023-11-14/, assert_raises(FinalStep::Refused) { prove }.message)
-    assert_match(/no trial now, since the database is from/, try)
+    assert_match(/restore test is skipped because the database is from/, try)
     assert_equal before, there
   end
 

@@ -17,7 +17,7 @@ class RemovalTest < Minitest::Test
   def test_one_where_a_machine_runs_that_opennebula_has_elsewhere_stays
     @oned.add_machine(7, 'db', host: 1)
     problem = assert_raises(Problem) { refuse_running([[7, 1], [8, 5]]) }
-    assert_match(/\Akvm1 \(virtual machines 7\) can't be removed while virtual machines are there: .* Nothing was changed\. OpenNebula doesn't know that 7 runs there/, problem.message)
+    assert_match(/\Akvm1 \(VMs 7\) can't be removed while hosting VMs: .* Nothing was changed\. 7 is running there but unknown to OpenNebula/, problem.message)
   end
 
   def test_an_empty_one_and_one_that_is_off_may_go
@@ -52,7 +52,7 @@ class RemovalTest < Minitest::Test
   def test_one_stays_on_which_a_machine_has_started_since_the_first_look
     hear([[9, 1]])
     problem = assert_raises(Problem) { capture_io { Enrolment::Steps.allocate.send(:remove, [Enrolment::Hosts.new.named('kvm1')]) } }
-    assert_equal 'kvm1 stays, since virtual machines 9 run there now', problem.message
+    assert_equal 'kvm1 was not removed because VMs 9 are now running on it', problem.message
     assert_equal 'on', Enrolment::Hosts.new.named('kvm1').state
   end
 

@@ -87,7 +87,7 @@ class RepositoriesTest < Minitest::Test
     know(*@oned.objects['image'].keys.map { |id| "aaaaa#{id}ff" })
     @oned.to_h['refusals'] << { 'method' => 'image.delete', 'values' => '^201', 'text' => 'IMAGE is in use' }
     said = round(1)
-    assert_match(/stay, since somebody has locked them, or restores them now: images 101.*in use/m, said)
+    assert_match(/kept because they are locked or being restored: images 101.*in use/m, said)
     assert_includes asked, "forget aaaaa201ff aaaaa301ff\nprune\n"
     assert_equal [101, 102, 201, 202, 302], @oned.objects['image'].keys
   end

@@ -68,8 +68,8 @@ class RestartTest < Minitest::Test
   def test_a_host_stays_on_as_long_as_a_machine_runs_there_that_opennebula_does_not_know
     root = RootOn.new(['one-99'])
     reason, said = restart(root)
-    assert_equal ['one-99 runs there', 0], [reason, root.restarts]
-    assert_includes said, "kvm1: isn't restarted yet, since one-99 runs there"
+    assert_equal ['one-99 is running on it', 0], [reason, root.restarts]
+    assert_includes said, "kvm1: not rebooted yet, because one-99 is running on it"
   end
 
   def test_oned_refuses_older_plans_in_the_moment_of_the_restart
@@ -82,7 +82,7 @@ class RestartTest < Minitest::Test
   def test_a_host_that_does_not_name_its_system_is_not_restarted
     Command.define_singleton_method(:ssh) { |*, **| new('', 'busy', Struct.new(:success?, :exitstatus).new(false, 255)) }
     reason, = restart(root = RootOn.new([]))
-    assert_equal ['it doesn\'t say which system runs there', 0], [reason, root.restarts]
+    assert_equal ['it doesn\'t report its boot ID', 0], [reason, root.restarts]
   end
 
   # Its pods would end without a warning.
@@ -92,7 +92,7 @@ class RestartTest < Minitest::Test
       { 'ps' => "echo '#{program}'", 'apt-get' => 'exit 1' }.each { |file, text| File.write("#{folder}/#{file}", "#!/bin/sh\n#{text}\n", perm: 0o755) }
       script = %w[enrolment/host-packages maintenance/patch-host].map { |file| File.read("#{ENV.fetch('LIBRARY')}/#{file}") }.join
       out, = Open3.capture2e({ 'PATH' => "#{folder}:#{ENV.fetch('PATH')}" }, 'sh', '-s', stdin_data: "action=count\n#{script}")
-      assert name == out[/a node of Kubernetes too, .* service of `(.+?)` there/, 1], out
+      assert name == out[/also a Kubernetes node, .* stop the `(.+?)` service/, 1], out
     end
   end
 
@@ -108,7 +108,7 @@ class RestartTest < Minitest::Test
     Cloud.new(@oned).update('cluster', Reality::CLUSTER, Reality::MARK => 1_700_000_000)
     root = RootOn.new([])
     refused = assert_raises(FinalStep::Refused) { restart(root) }
-    assert_match(/restart kvm1: not done, since the database is from 2023/, refused.message)
+    assert_match(/reboot of kvm1: not done, since the database is from 2023/, refused.message)
     assert_equal 0, root.restarts
   end
 end

@@ -7,7 +7,7 @@ class RestoresTest < Minitest::Test
 
   def test_a_machine_that_is_gone_comes_back_with_its_name_owner_disk_and_addresses
     begin_with { |objects| objects[:vm][42] = machine(42, 'web', state: 6) }
-    assert_match(/web is virtual machine 77.*it runs/m, type('restore', 'web'))
+    assert_match(/web was restored as VM 77.*the VM is running/m, type('restore', 'web'))
     refute_equal false, @answer
     assert_equal %w[web 2 3], own(77).fields.values_at('NAME', 'UID', 'STATE').map(&:to_s)
     assert_includes JSON.generate(own(77).to_h), '10.0.0.5'
@@ -19,7 +19,7 @@ class RestoresTest < Minitest::Test
     begin_with { |objects| objects[:vm].delete(42) }
     host = { **EMPTY_HOST, processes: [{ machine: 42, uuid: '', arriving: false, files: [] }] }
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(host)}'")
-    assert_match(/note: vm-42 runs on kvm1 already, which OpenNebula doesn't know/, type('restore', '42'))
+    assert_match(/note: vm-42 is already running on kvm1, unknown to OpenNebula/, type('restore', '42'))
     refute_match(/<(IP|MAC)>/, @oned.calls.select { |method,| method == 'vm.allocate' }.join)
   end
 
@@ -28,17 +28,17 @@ class RestoresTest < Minitest::Test
     add('image', 300, fields: { NAME: 'web-disk-0', STATE: '4' }, template: {})
     cloud, asked = Cloud.new(Oned.new(port: 2633)), 0
     cloud.define_singleton_method(:interruptions) { asked += 1 }
-    assert_match(/restarted while it stored a disk/, assert_raises(Problem) { VmBackup::Restorer.new(cloud).await(300) }.message)
+    assert_match(/restarted while storing a disk/, assert_raises(Problem) { VmBackup::Restorer.new(cloud).await(300) }.message)
   end
 
   def test_it_works_again_and_again_beside_the_machine_and_with_other_addresses
-    %w[web-restored web-restored-2 web-restored-3].each { |name| assert_match(/#{name} is virtual/, type('restore', '42')) }
+    %w[web-restored web-restored-2 web-restored-3].each { |name| assert_match(/#{name} was restored as VM/, type('restore', '42')) }
     made = @oned.calls.select { |method, *| method == 'vm.allocate' }
     assert_equal 3, made.size
     refute_match(/<(IP|MAC)>/, made.join)
     # Disks stay when somebody deletes a restored machine.
     [77, 78, 79].each { |id| @oned.objects['vm'].delete(id) }
-    assert_match(/web-restored is virtual machine/, type('restore', '42'))
+    assert_match(/web-restored was restored as VM/, type('restore', '42'))
     assert_equal 4, disks.size
     assert_includes disks, 'web-restored-disk-0-2'
   end
@@ -46,7 +46,7 @@ class RestoresTest < Minitest::Test
   def test_the_newest_backup_until_a_time_is_taken
     begin_with { |objects| objects[:image][201] = backup(42, MONDAY + DAY) }
     assert_match(/of 2023-11-14T22:13:20Z/, type('restore', 'web', '2023-11-15T12:00'))
-    assert_match(/only those of 2023-11-14T22:13:20Z, 2023-11-15T22:13:20Z/, type('restore', 'web', '2023-11-14'))
+    assert_match(/only from 2023-11-14T22:13:20Z, 2023-11-15T22:13:20Z/, type('restore', 'web', '2023-11-14'))
   end
 
   # Its database knows neither them nor machines that came later.
@@ -68,8 +68,8 @@ class RestoresTest < Minitest::Test
     begin_again.("#{MONDAY + 60}-#{night + 3600}")
     assert_match(/\A2023-11-14T22:13:20Z .*\n2023-11-15T22:13:20Z .*\n\z/, type('list', 'web'))
     assert_match(/^ *43  vm-43 .* 2023-11-15T22:13:20Z .* unknown to OpenNebula$/, type('list'))
-    assert_match(/from its backup of 2023-11-15T22:13:20Z.*it runs/m, type('restore', 'web'))
-    assert_match(/vm-43 is virtual machine/, type('restore', '43'))
+    assert_match(/from its backup of 2023-11-15T22:13:20Z.*the VM is running/m, type('restore', 'web'))
+    assert_match(/vm-43 was restored as VM/, type('restore', '43'))
     # OpenNebula does that itself.
     assert_match(/from its backup of 2023-11-14T22:13:20Z/, type('restore', 'web', '--in-place'))
   end
@@ -95,21 +95,21 @@ class RestoresTest < Minitest::Test
   def test_a_machine_that_its_owner_cannot_have_stays_on_hold
     refuse('vm.chown', 'quota reached')
     said = type('restore', 'web')
-    ['77 is restored, and waits on hold', 'quota reached', '`onevm chown 77 2 2` and `onevm release 77`'].each { |text| assert_includes said, text }
+    ['77 is restored but on hold', 'quota reached', '`onevm chown 77 2 2` and `onevm release 77`'].each { |text| assert_includes said, text }
     assert_equal [false, 2, 1], [@answer, own(77).state, disks.size]
   end
 
   def test_the_machine_itself_gets_the_disks_of_a_backup
-    assert_match(/web has the disks of its backup/, type('restore', 'web', '--in-place'))
+    assert_match(/web now has the disks from its backup/, type('restore', 'web', '--in-place'))
     assert_equal ['vm.action poweroff 42', 'vm.restore 42 200 -1 -1', 'vm.action resume 42'], @oned.calls.map { |call| call.join(' ') }
     own(42).plays['fails'] = 'pack is damaged'
-    assert_match(/web has its former disks.*pack is damaged/m, type('restore', 'web', '--in-place'))
+    assert_match(/web keeps its previous disks.*pack is damaged/m, type('restore', 'web', '--in-place'))
     assert_equal [false, ['vm.action', 'resume', 42]], [@answer, @oned.calls.last]
   end
 
   def test_one_disk_of_several_becomes_an_image
     restic('first disk', 'second disk')
-    assert_match(/onevm disk-attach MACHINE --image/, type('restore', 'web', '--disk', '1'))
+    assert_match(/onevm disk-attach VM --image/, type('restore', 'web', '--disk', '1'))
     assert_equal({ 'web-disk-1' => 'second disk' }, fetched)
     assert_match(/this backup has no disk 2; it has 0, 1/, type('restore', 'web', '--disk', '2'))
   end
@@ -130,8 +130,8 @@ class RestoresTest < Minitest::Test
     tried = [1, 2].to_h { |id| [id, machine(id, "vm#{id}")] }
     begin_with { |objects| objects[:datastore].delete(101) && objects.update(vm: tried, image: { 200 => backup(1, MONDAY), 201 => backup(2, MONDAY) }) }
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(EMPTY_HOST)}'\necho its guest agent")
-    assert_match(/starting virtual machine 1.*its guest agent/m, type('trial', '60'))
-    assert_match(/starting virtual machine 2/, type('trial', '60'))
+    assert_match(/starting VM 1.*its guest agent/m, type('trial', '60'))
+    assert_match(/starting VM 2/, type('trial', '60'))
     assert_equal [[1, 2], 2], [@oned.objects['vm'].reject { |_, one| one.state == 6 }.keys, @oned.objects['image'].size]
     assert_equal %w[2 -], @oned.objects['backupjob'][100].template.values_at('TRIAL_VM', 'TRIAL_ERROR')
   end
@@ -139,7 +139,7 @@ class RestoresTest < Minitest::Test
   def test_a_trial_finds_a_spoiled_backup_and_a_broken_repository
     begin_with { |objects| objects[:datastore].delete(101) && objects.update(vm: { 1 => machine(1, 'web') }, image: { 200 => backup(1, MONDAY) }) }
     restic(read: SPOILED)
-    assert_match(/^failed: virtual machine 1, backup of 2023-11-14T22:13:20Z: disk 0/, type('trial', '60'))
+    assert_match(/^failed: VM 1, backup of 2023-11-14T22:13:20Z: disk 0/, type('trial', '60'))
     assert_equal [false, [1]], [@answer, @oned.objects['vm'].reject { |_, one| one.state == 6 }.keys]
     command('restic', 'echo Fatal: a hole >&2; exit 1')
     assert_match(/^failed: repository job_100: a hole/, type('trial', '60'))
@@ -152,7 +152,7 @@ class RestoresTest < Minitest::Test
     ours = '<USER_TEMPLATE><TEMPORARY>vm-backup-trial</TEMPORARY><MANAGED_BY>opennebula-kubernetes</MANAGED_BY><RESTORE>unfinished one-0 0a</RESTORE><A>b</A></USER_TEMPLATE>'
     restic(machine: MACHINE.sub('<USER_TEMPLATE/>', ours))
     begin_with { |objects| objects[:vm].delete(42) }
-    assert_match(/it runs/, type('restore', '42'))
+    assert_match(/the VM is running/, type('restore', '42'))
     assert_equal %w[b], own(77).notes.slice('A', 'TEMPORARY', 'MANAGED_BY').values
     capture_io { VmBackup::Remains.delete(Cloud.new(Oned.new(port: 2633)), 'vm-backup-trial') }
     assert_equal 3, own(77).state
@@ -164,7 +164,7 @@ class RestoresTest < Minitest::Test
     raw = ->(text) { MACHINE.sub('</TEMPLATE>', "<RAW><TYPE>kvm</TYPE><DATA><![CDATA[#{text}]]></DATA></RAW></TEMPLATE>") }
     made = -> { Nokogiri::XML(@oned.calls.reverse.find { |method,| method == 'vm.allocate' }[1]).at_xpath('//RAW/DATA')&.text }
     restic(machine: raw.(own))
-    assert_match(/it lacks what web has of its hypervisor by RAW/, type('restore', 'web'))
+    assert_match(/the copy omits the host resources that web uses through RAW/, type('restore', 'web'))
     left = '<devices><watchdog model="i6300esb"/></devices><cputune/>'
     assert_equal left, made.()
     begin_with { |objects| objects[:datastore].delete(101) && objects.update(vm: { 42 => machine(42, 'web') }) }
@@ -185,7 +185,7 @@ class RestoresTest < Minitest::Test
   def test_machines_with_any_name_come_back
     ['ü' * 64, "web \n of Jörg's team", "#{'a' * 127} "].each do |name|
       begin_with { |objects| objects[:vm][42] = machine(42, name, state: 6) }
-      assert_match(/it runs/, type('restore', '42'), name)
+      assert_match(/the VM is running/, type('restore', '42'), name)
       type('restore', '42')
       names = %w[vm image].flat_map { |kind| @oned.objects[kind].values.map { |one| CGI.unescapeHTML(one.fields['NAME']) } }
       assert_equal [name], names.first(1)
@@ -193,7 +193,7 @@ class RestoresTest < Minitest::Test
     end
     begin_with { |objects| objects[:vm][42] = machine(42, 'Büro', state: 6) }
     @oned.to_h['refusals'] << { 'method' => 'image.allocate', 'values' => 'ro-disk-0<', 'text' => 'NAME is already taken by IMAGE 7.' }
-    assert_match(/it runs/, type('restore', '42'))
+    assert_match(/the VM is running/, type('restore', '42'))
     assert_equal ['Büro-disk-0-2'], disks.map { |name| CGI.unescapeHTML(name) }
   end
 
@@ -205,11 +205,11 @@ class RestoresTest < Minitest::Test
   def test_a_disk_that_comes_in_part_is_none
     ['', 'printf first'].each do |read|
       restic(read: ": ; #{read}")
-      assert_match(/disk 0 of the backup can't be read: only \d of its 10 bytes have come/, type('restore', 'web'))
+      assert_match(/disk 0 of the backup can't be read: only \d of its 10 bytes were received/, type('restore', 'web'))
       assert_empty disks
     end
     command('restic', 'exit 0')
-    assert_match(/the backup can't be read: restic names no file in it/, type('restore', 'web'))
+    assert_match(/the backup can't be read: restic lists no files in it/, type('restore', 'web'))
     assert_equal false, @answer
   end
 
@@ -220,7 +220,7 @@ class RestoresTest < Minitest::Test
     [[10, false], [11, true], [21, false], [22, true]].each do |free, fits|
       FileUtils.mkdir_p(images) if free == 21
       command('df', "echo Avail; echo #{free}")
-      assert_includes type('restore', 'web'), fits ? 'it runs' : 'needs 1 MB for a while, and 1 MB are free'
+      assert_includes type('restore', 'web'), fits ? 'the VM is running' : 'temporarily needs 1 MB, but only 1 MB are free'
     end
     assert_equal 2, disks.size
   ensure

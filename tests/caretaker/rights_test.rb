@@ -9,7 +9,7 @@ class RightsTest < Minitest::Test
   ANNOUNCED = { 'Actions' => { '#ComputerSystem.Reset' => { 'target' => "#{PLACE}/Reset", 'ResetType@Redfish.AllowableValues' => %w[On ForceOff] } } }.freeze
 
   def test_a_user_of_redfish_who_may_only_read_is_a_fault
-    assert_match(/\Aits user may read.*role Operator \(.*403/, redfish('403', ANNOUNCED).fault)
+    assert_match(/\Athe user of its fencing device can read.*Operator role \(.*403/, redfish('403', ANNOUNCED).fault)
     assert_equal 1, @orders.size
   end
 
@@ -33,7 +33,7 @@ class RightsTest < Minitest::Test
 
       Command.new('', 'Set Chassis Power Control to Up/On failed: Insufficient privilege level', ended.new(false, 1))
     end
-    assert_match(/\Aits user may read.*Insufficient privilege/, power.fault)
+    assert_match(/\Athe user of its fencing device can read.*Insufficient privilege/, power.fault)
   end
 
   private

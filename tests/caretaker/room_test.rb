@@ -26,7 +26,7 @@ class RoomTest < Minitest::Test
     assert_empty reasons([5, 5], free: 20)
     found = reasons([5, 30], free: 20)
     assert_equal [2], found.keys
-    assert_match(/copies its disks on kvm1, and these 3\d MB don't fit into the 21 MB that are free there; all machines there would pause/, found[2])
+    assert_match(/copies its disks on kvm1 and needs 3\d MB, but only 21 MB are free; all VMs on the host would pause/, found[2])
   end
 
   # OpenNebula makes two at once on a host, and five in all.
@@ -34,7 +34,7 @@ class RoomTest < Minitest::Test
     assert_empty reasons([6] * 6, free: 20)
     found = reasons([6, 6, 6, 6, 15], free: 20)
     assert_equal [5], found.keys
-    assert_match(/beside another copy: make room, or set `MAX_BACKUPS_HOST = 1`/, found[5])
+    assert_match(/alongside another backup: free up space, or set `MAX_BACKUPS_HOST = 1`/, found[5])
     assert_equal 4, reasons([6] * 6, free: 16, hosts: 3, source: 'nas:/machines').size
   end
 

@@ -87,11 +87,11 @@ class RoundsTest < Minitest::Test
     run_machine(2, 'db', state: 8)
     host = { **EMPTY_HOST, processes: [{ machine: 2, uuid: '', arriving: false, files: [] }] }
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(host)}'")
-    assert_match(/^failed: db \(2\): it runs on kvm1 already, which OpenNebula doesn't know/, run_round)
+    assert_match(/^failed: db \(2\): it is already running on kvm1, unknown to OpenNebula/, run_round)
     assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(EMPTY_HOST)}'")
     template('cluster', 0)[Reality::MARK] = MONDAY.to_s
-    assert_match(/^db \(2\) can't be backed up: it may run elsewhere, since the database is from/, run_round(Time.now.to_i + 100))
+    assert_match(/^db \(2\) can't be backed up: it may be running on another host, because the database is from/, run_round(Time.now.to_i + 100))
     assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
   end
 
@@ -109,7 +109,7 @@ class RoundsTest < Minitest::Test
     run_machine(2, 'own', more: IN_JOB, owner: 5)
     run_machine(3, 'team', more: "#{IN_JOB}<PERMISSIONS><GROUP_M>1</GROUP_M></PERMISSIONS>")
     run_machine(4, 'db')
-    assert_match(/web \(1\) was in the backup job 7 of user 5, who may not manage it/, run_round)
+    assert_match(/web \(1\) was removed from backup job 7 of user 5, who isn't authorized to manage the VM/, run_round)
     assert_equal '2,3', template('backupjob', 7)['BACKUP_VMS']
   end
 
@@ -126,8 +126,8 @@ class RoundsTest < Minitest::Test
     run_machine(2, 'db')
     run_round
     run_machine(2, 'db', wish: 'NO')
-    assert_includes run_round(9_999_999_999), "db (2) isn't backed up any more: its template has BACKUP = \"NO\""
-    refute_match(/any more/, run_round(9_999_999_999))
+    assert_includes run_round(9_999_999_999), "db (2) is no longer backed up: its template has BACKUP = \"NO\""
+    refute_match(/no longer/, run_round(9_999_999_999))
   end
 
   def test_only_marked_machines_are_backed_up_if_that_is_declared
@@ -174,7 +174,7 @@ class RoundsTest < Minitest::Test
   def test_nothing_is_backed_up_to_a_datastore_that_opennebula_cannot_measure
     use({ **state, room: 0 })
     run_machine(1, 'web')
-    assert_match(/OpenNebula can't measure datastore 101/, run_round)
+    assert_match(/OpenNebula can't monitor backup datastore 101/, run_round)
     assert_equal false, @answer
   end
 
@@ -195,8 +195,8 @@ class RoundsTest < Minitest::Test
   end
 
   def test_what_cannot_be_done_is_refused_with_a_sentence
-    { ['settings', { **SETTINGS, password: "it's-a-password" }] => "has a ' in it", ['settings', { password: 'x' }] => "the settings on stdin can't be read: key not found",
-      ['list', SETTINGS] => 'no backups of virtual machines are declared' }.each do |(word, settings), text|
+    { ['settings', { **SETTINGS, password: "it's-a-password" }] => "contains a '", ['settings', { password: 'x' }] => "the settings on stdin can't be read: key not found",
+      ['list', SETTINGS] => 'VM backups are not configured' }.each do |(word, settings), text|
       assert_includes type(word, settings: settings), text
       assert_equal false, @answer
     end

@@ -24,7 +24,7 @@ class SightingsTest < Minitest::Test
       sightings = Recovery::Sightings.new([Host.new(0, 'whole'), Host.new(1, 'dies')], silent: -> { silent })
       assert_raises(Timeout::Error) { Timeout.timeout(0.5) { sightings.obstacle(Machine.new(7, '0/7')) } }
       silent << 1
-      Timeout.timeout(5) { assert_match(/runs on whole already/, sightings.obstacle(Machine.new(7, '0/7'))) }
+      Timeout.timeout(5) { assert_match(/is already running on whole/, sightings.obstacle(Machine.new(7, '0/7'))) }
     end
   end
 
@@ -40,7 +40,7 @@ class SightingsTest < Minitest::Test
     Check::Hypervisors.stub(:run, answer) do
       sightings = Recovery::Sightings.new(hosts, machines: [7, 8])
       Timeout.timeout(5) do
-        assert_match(/runs on hangs already/, sightings.obstacle(seven))
+        assert_match(/is already running on hangs/, sightings.obstacle(seven))
         assert_nil sightings.obstacle(eight)
         # Also where they are to start on the host that hangs.
         %w[whole hangs].each { |host| assert_equal([true, false], [seven, eight].map { |machine| sightings.overlays?(machine, host) }) }

@@ -35,7 +35,7 @@ class StorageTest < Minitest::Test
       machine.template['DISK'] = [machine.template['DISK'], { 'DISK_ID' => 2, 'TYPE' => 'FILESYSTEM', 'TM_MAD' => 'virtiofs' }]
       assert_empty check(cloud, '--lock')[:findings].map { |one| one[:sentence] }
       cloud.volumes = " vg-one-201 other 1024\n"
-      assert_equal ['Disk 0 of vm1 is gone: there is no vg-one-201/lv-one-1-0.'], check(cloud)[:findings].map { |one| one[:sentence] }
+      assert_equal ['Disk 0 of vm1 is missing: vg-one-201/lv-one-1-0 doesn\'t exist.'], check(cloud)[:findings].map { |one| one[:sentence] }
     end
   end
 
@@ -83,7 +83,7 @@ class StorageTest < Minitest::Test
       assert_empty check(cloud, '--lock')[:findings].map { |one| one[:sentence] }
       assert_nil machine.lock
       cloud.ceph = %w[other]
-      assert_equal ['Disk 2 of vm1 is gone: there is no one/one-sys-1-2.'], check(cloud)[:findings].map { |one| one[:sentence] }
+      assert_equal ['Disk 2 of vm1 is missing: one/one-sys-1-2 doesn\'t exist.'], check(cloud)[:findings].map { |one| one[:sentence] }
     end
   end
 
@@ -119,7 +119,7 @@ class StorageTest < Minitest::Test
       disk = "#{cloud.path(machine.host, machine.place)}/disk.0"
       File.delete(disk)
       File.symlink("#{File.realpath(cloud.path(machine.host, FolderCloud::IMAGES))}/#{'a' * 32}.snap/0", disk)
-      assert_match(%r{\ADisk 0 of vm3 isn't on kvm1\. It is the image /\S+/1/a{32}: see first whether its datastore is mounted there\.\z}, check(cloud)[:findings].first[:sentence])
+      assert_match(%r{\ADisk 0 of vm3 is missing on kvm1\. The disk is the image /\S+/1/a{32}\. First check that its datastore is mounted on the host\.\z}, check(cloud)[:findings].first[:sentence])
     end
   end
 

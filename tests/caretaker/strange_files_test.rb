@@ -37,7 +37,7 @@ class StrangeFilesTest < Minitest::Test
       File.binwrite("#{folder}/disk.0", based_on(File.realpath(cloud.main_disk(machine))))
       definition = "<disk type='file'><source file='/var/lib/one//datastores/0/77/disk.0'/><driver name='qemu' type='%s'/></disk>"
       File.write("#{folder}/deployment.0", format(definition, 'qcow2'))
-      assert_match(/0\/77\/disk\.0 is based on/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
+      assert_match(/0\/77\/disk\.0 has the backing file/, check(cloud, '--repair', 'unmerged-overlay-3')[:failed].first[:reason])
       File.write("#{folder}/deployment.0", format(definition, 'raw'))
       assert_repaired cloud, 'unmerged-overlay-3'
     end

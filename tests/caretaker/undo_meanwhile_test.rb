@@ -10,7 +10,7 @@ class UndoMeanwhileTest < Minitest::Test
     copy
     @cloud.sql("DELETE FROM acl WHERE oid = 5; UPDATE user_pool SET gid = 0 WHERE oid = 2;
                 UPDATE group_pool SET body = replace(replace(body, '<ID>2</ID>', ''), 'cloud', 'admin')")
-    assert_equal ['TEMPLATE/VIEWS was cloud, is admin', 'USERS lacks 2, and stays'], task.plan('group', '1', @time.to_f)[:steps].last[:differences]
+    assert_equal ['TEMPLATE/VIEWS was cloud, is now admin', 'USERS no longer includes 2 (not reverted)'], task.plan('group', '1', @time.to_f)[:steps].last[:differences]
     task.back(@time.to_f, 'group/1')
     assert_equal [['group.update', 1, '<TEMPLATE><VIEWS>cloud</VIEWS></TEMPLATE>', Cloud::REPLACE]], @cloud.calls
   end
@@ -41,7 +41,7 @@ class UndoMeanwhileTest < Minitest::Test
     copy
     @cloud.sql("DELETE FROM acl WHERE oid > 9; UPDATE vdc_pool SET body = replace(body, '#{cluster}', ''); UPDATE group_pool SET body = replace(body, '#{admin}', '')")
     assert_equal ['rule/14'], task.plan('all', 'all', @time.to_f)[:steps].map { |step| "#{step[:kind]}/#{step[:id]}" }
-    assert_match(/with a part of a VDC/, assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'rule/10') }.message)
+    assert_match(/when a VDC resource/, assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'rule/10') }.message)
     @cloud.restored(1_700_000_000)
     assert_match(/hasn't been compared/, assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'rule/14') }.message)
     assert_empty @cloud.calls
@@ -72,7 +72,7 @@ class UndoMeanwhileTest < Minitest::Test
     @cloud.sql('DELETE FROM network_pool WHERE oid = 3')
     assert_nil task.plan('network', 'net3', @time.to_f)[:steps].last[:reason]
     network(5, '802.1Q', 50)
-    assert_match(/network 5 net5 has its VLAN 50 now/, task.plan('network', 'net3', @time.to_f)[:steps].last[:reason])
+    assert_match(/network 5 net5 now uses its VLAN 50/, task.plan('network', 'net3', @time.to_f)[:steps].last[:reason])
   end
 
   def test_addresses_that_a_new_network_gives_away_do_not_come_back
@@ -85,7 +85,7 @@ class UndoMeanwhileTest < Minitest::Test
     network(4, 'bridge', '') && place[4, '10.0.0.20']
     assert_nil task.plan('network', 'net3', @time.to_f)[:steps].last[:reason]
     network(5, 'bridge', '') && place[5, '10.0.0.1']
-    assert_equal 'network 5 net5 has its addresses now', task.plan('network', 'net3', @time.to_f)[:steps].last[:reason]
+    assert_equal 'network 5 net5 now uses its addresses', task.plan('network', 'net3', @time.to_f)[:steps].last[:reason]
   end
 
   def test_a_user_of_a_directory_comes_back_with_rules_and_without_groups
@@ -110,7 +110,7 @@ class UndoMeanwhileTest < Minitest::Test
     @cloud.sql("INSERT INTO template_pool VALUES (7, '007', '<VMTEMPLATE/>', 0, 0)")
     copy
     @cloud.sql('DELETE FROM template_pool')
-    assert_match(/write the number instead, of [67] of \w+, [67] of/, assert_raises(Problem) { task.plan('template', '007', @time.to_f) }.message)
+    assert_match(/specify one of these IDs instead: [67] of \w+, [67] of/, assert_raises(Problem) { task.plan('template', '007', @time.to_f) }.message)
     assert_equal [6], task.plan('template', '6', @time.to_f)[:steps].map { |step| step[:id] }
   end
 
@@ -142,7 +142,7 @@ class UndoMeanwhileTest < Minitest::Test
     @cloud.sql('DELETE FROM image_pool')
     assert_nil task.plan('image', 'i3', @time.to_f)[:steps].last[:reason]
     @cloud.sql(image[4])
-    assert_equal 'image 4 i4 has its file now', task.plan('image', 'i3', @time.to_f)[:steps].last[:reason]
+    assert_equal 'image 4 i4 now uses its file', task.plan('image', 'i3', @time.to_f)[:steps].last[:reason]
   end
 
   # A month of copies, and one of a moment when the clock was ten years ahead.
@@ -154,7 +154,7 @@ class UndoMeanwhileTest < Minitest::Test
     assert_includes 28..30, left
     later.(3650)
     assert_equal left, @memory.files.size
-    assert_match(/the clock says 1970-01-01/, assert_raises(Problem) { @memory.add(database, Time.at(0)) }.message)
+    assert_match(/the system date is 1970-01-01/, assert_raises(Problem) { @memory.add(database, Time.at(0)) }.message)
   end
 
   def test_copies_keep_their_order_when_the_clock_was_ahead

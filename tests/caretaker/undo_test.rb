@@ -7,7 +7,7 @@ class UndoTest < Minitest::Test
     @cloud.sql("DELETE FROM template_pool WHERE oid = 5; UPDATE template_pool SET body = replace(body, '>64<', '>8192<')")
     template(7, 'new', 1)
     assert_equal [['gone', 'template', 5], ['changed', 'template', 6], ['new', 'template', 7]], states
-    assert_equal ['TEMPLATE/MEMORY was 64, is 8192'], task.list[:changes][1][:differences]
+    assert_equal ['TEMPLATE/MEMORY was 64, is now 8192'], task.list[:changes][1][:differences]
   end
 
   def test_a_deleted_object_gets_its_row_back_as_it_was
@@ -79,7 +79,7 @@ class UndoTest < Minitest::Test
     @cloud.sql('DELETE FROM network_pool')
     assert_nil task.plan('network', '3', @time.to_f)[:steps].last[:reason]
     network(4, vlan)
-    assert_match(/network 4 net 4 has its VLAN 7 now/, task.plan('network', '3', @time.to_f)[:steps].last[:reason])
+    assert_match(/network 4 net 4 now uses its VLAN 7/, task.plan('network', '3', @time.to_f)[:steps].last[:reason])
     assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'network/3') }
   end
 
@@ -120,7 +120,7 @@ class UndoTest < Minitest::Test
     template(9, '007', 1)
     answer = task.back(@time.to_f, *steps)
     assert_equal [steps - ['template/6'], 1], [answer[:done], answer[:problems].size]
-    assert_match(/template 6: .* 9 has its name now/, answer[:problems].first)
+    assert_match(/template 6: .* 9 now has the same name/, answer[:problems].first)
   end
 
   def test_a_renamed_object_is_found_by_its_new_name
@@ -130,7 +130,7 @@ class UndoTest < Minitest::Test
 
   def test_it_replaces_nothing
     @cloud.sql("DELETE FROM user_pool WHERE oid = 2; INSERT INTO user_pool VALUES (9, 'alice', '<USER/>', 9, 1)")
-    assert_match(/\Auser 9 has its name now/, task.plan('user', '2')[:steps].last[:reason])
+    assert_match(/\Auser 9 now has the same name/, task.plan('user', '2')[:steps].last[:reason])
     assert_raises(FinalStep::Refused) { task.back(@time.to_i, 'user/2') }
     assert_equal %w[0 9], rows('user_pool').map { |row| row['oid'] }
   end
@@ -141,7 +141,7 @@ class UndoTest < Minitest::Test
     assert_match(/hasn't been compared/, assert_raises(FinalStep::Refused) { task.back(@time.to_i, 'template/5') }.message)
     @cloud.restored('')
     @cloud.sql("UPDATE pool_control SET last_oid = 4 WHERE tablename = 'template_pool'")
-    assert_match(/never|ever given away the number 5/, task.plan('template', '5')[:steps].last[:reason])
+    assert_match(/never|no record of having assigned ID 5/, task.plan('template', '5')[:steps].last[:reason])
   end
 
   def test_what_was_deleted_before_an_upgrade_stays_away

@@ -21,7 +21,7 @@ module Agreement
       findings = JSON.parse(done.out.lines.last.to_s).fetch('findings')
       findings.each { |one| puts "danger: #{one['sentence'].to_s.gsub(/\s+/, ' ')}" if one['severity'] == 'danger' }
     rescue JSON::ParserError, KeyError
-      puts "OpenNebula can't be compared with its hypervisors: #{done.reason}"
+      puts "The consistency check failed: #{done.reason}"
     end
   end
 end

@@ -61,7 +61,7 @@ module Agreement
 
     # Ends it if the role check has compared all that it must, and returns nil; else what is missing, in words.
     def finish(compared)
-      return 'the pod that watches the hypervisors has yet to say which are declared' if declaration_comes?
+      return 'the host monitoring pod has not reported the declared hosts yet' if declaration_comes?
 
       dead, missing = missing(compared.fetch('notCompared')).partition { |name, _| off.include?(name) }
       return Restored.advice(missing) unless missing.empty?
@@ -86,7 +86,7 @@ module Agreement
 
     def self.advice(missing)
       names = missing.map { |name, reason| "#{name} (#{reason})" }.join(', ')
-      "#{names} can't be asked what runs there. Bring each back, or see that it is off and type `npx opennebula-kubernetes hypervisors dead HOST`"
+      "#{names} can't be queried for running VMs. Bring each host back online, or confirm that it is powered off and run `npx opennebula-kubernetes hypervisors dead HOST`"
     end
 
     private
@@ -123,7 +123,7 @@ module Agreement
       hosts = @cloud.list('host').map { |element| Enrolment::Host.new(element) }
       others = hosts.reject(&:kvm?).map(&:name)
       new = Restored.unlisted(hosts).to_h do |name|
-        [name, "it came after the backup: `npx opennebula-kubernetes one onehost create #{name} --im kvm --vm kvm` adds it again"]
+        [name, "it was added after the backup: add it again with `npx opennebula-kubernetes one onehost create #{name} --im kvm --vm kvm`"]
       end
       { **silent.to_h { |one| one.values_at('host', 'reason') }.except(*others), **new }
     end

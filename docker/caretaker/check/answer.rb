@@ -112,7 +112,7 @@ module Check
     private
 
     def refuse
-      raise Unreadable, 'its answer can\'t be read'
+      raise Unreadable, 'its response can\'t be parsed'
     end
 
     def list(value)

@@ -116,13 +116,13 @@ module Check
     def restore(place, links, _day)
       domain = "one-#{place[/\d+\z/]}"
       lost = lost_disks(domain, place, links.to_h)
-      return "libvirt doesn't say which disks are missing" if lost.empty?
+      return "libvirt doesn't report which disks are missing" if lost.empty?
 
       lost.map { |disk| bring_back(domain, place, disk) }.compact.first
     end
 
     def bring_back(domain, place, disk)
-      return "nobody knows which file was disk #{disk.number}" if disk.file.nil?
+      return "the file of disk #{disk.number} can't be identified" if disk.file.nil?
 
       reason = restore_snapshots(place, disk)
       reason ||= disk.cd ? restore_cd(disk) : restore_disk(domain, disk) if disk.gone
@@ -173,7 +173,7 @@ module Check
       disk.snapshots.each do |file, opened|
         path = "#{@base}/#{file}"
         if File.basename(file).start_with?('.nfs') && !disk.gone
-          return "nobody knows which file was which snapshot of disk #{disk.number}" if disk.snapshots.size > 1
+          return "the files of disk #{disk.number} can't be matched to its snapshots" if disk.snapshots.size > 1
 
           path = chain("#{@base}/#{place}/disk.#{disk.number}").last || path
         end

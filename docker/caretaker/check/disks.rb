@@ -25,8 +25,8 @@ module Check
       whole = @picture.folders(machine.id).select { |(_, datastore), folder| datastore == machine.datastore && lacks(machine, folder).empty? }
       other = whole.keys.map(&:first).min or return
 
-      find('missing-disk', machine, [host, other], "The disks of #{machine.name} are on storage that #{other} shares, and #{host} doesn't see them.",
-           "Don't start, move or delete it before #{path(machine.datastore)} is mounted on #{host} as on #{other}.")
+      find('missing-disk', machine, [host, other], "The disks of #{machine.name} are on shared storage that #{other} can access but #{host} can't.",
+           "Don't start, migrate or delete the VM until #{path(machine.datastore)} is mounted on #{host} as it is on #{other}.")
     end
 
     # One#8040: its disks have moved to another datastore, and OpenNebula still takes the old ones for its own.
@@ -38,9 +38,9 @@ module Check
       return if folders.empty? || folders.include?(place) || (written & @picture.home(machine).to_h[:disks].to_a.flat_map(&:chain)).any?
 
       find('other-datastore', machine, [host],
-           "#{machine.name} writes to #{path(folders.first)} on #{host}, and OpenNebula takes #{path(place)} for its disks. It would start with old ones.",
-           "Don't switch it off or move it before you have saved what is in it. Then shut it down from inside, rename #{path(place)}, " \
-           "and copy #{path(folders.first)} to its place. Delete neither before it has started.")
+           "#{machine.name} writes to #{path(folders.first)} on #{host}, but OpenNebula expects its disks in #{path(place)}. The VM would next boot from outdated disks.",
+           "Don't power off or migrate the VM until you have saved its data. Then shut it down from the guest, rename #{path(place)}, " \
+           "and copy #{path(folders.first)} to that path. Keep both directories until the VM has started.")
     end
 
     # A file goes when its last reader does, so the machine still runs.
@@ -50,9 +50,9 @@ module Check
 
         renamed = renamed(machine, host, home, seen.written.to_a) and return renamed
         return find('deleted-disk', machine, [host],
-                    "#{machine.name} writes to a disk that somebody has deleted on #{host}. When it is switched off, all of it is gone.",
-                    "Don't switch it off. `#{COMMAND} --repair` copies the disk back while #{machine.name} runs.",
-                    repair: ['copy its disks back to their place while it runs'])
+                    "#{machine.name} writes to a disk that was deleted on #{host}. All data on the disk will be lost when the VM is powered off.",
+                    "Don't power off the VM. `#{COMMAND} --repair` restores the disk while #{machine.name} is running.",
+                    repair: ['copy its disks back to their original paths while the VM is running'])
       end
       nil
     end
@@ -73,8 +73,8 @@ module Check
       number = missing.first.number
       right = home&.disk(number)&.missing || "#{machine.place}/disk.#{number}"
       find('deleted-disk', machine, [host],
-           "Somebody has renamed disk #{number} of #{machine.name} on #{host}, which still writes to it. Its next start doesn't find it.",
-           "Don't switch it off. Give the file its name back while it runs: `mv -n #{path(strange.first)} #{path(right)}` on #{host}.")
+           "Disk #{number} of #{machine.name} was renamed on #{host} while in use. The VM won't find the disk at its next boot.",
+           "Don't power off the VM. Restore the file name while the VM is running: run `mv -n #{path(strange.first)} #{path(right)}` on #{host}.")
     end
 
     # Disks that a folder doesn't have.
@@ -125,26 +125,26 @@ module Check
 
     # It has run without these copies since, so only a person can say what they are worth.
     def old(machine, host, number, others)
-      copies = others.map { |(name, _), folder| "#{name} has one#{day(folder.disk(number))}" }.sort
+      copies = others.map { |(name, _), folder| "#{name} has a copy#{day(folder.disk(number))}" }.sort
       find('missing-disk', machine, [host, *others.keys.map(&:first)],
-           "Disk #{number} of #{machine.name} isn't on #{host}. #{list(copies)}, and #{machine.name} has run without #{others.one? ? 'it' : 'them'} since.",
-           "Don't start, move or delete it.#{" Look on #{list(@picture.silent.keys)} first, which didn't answer." if @picture.silent.any?}#{overlay(machine, number)} " \
-           "Restore that disk from a backup, if there is a newer one. Else copy this one file to #{path(machine.place)} on #{host}, and leave all others there as they are.")
+           "Disk #{number} of #{machine.name} is missing on #{host}. #{list(copies)}, but #{machine.name} has since run without #{others.one? ? 'it' : 'them'}.",
+           "Don't start, migrate or delete the VM.#{" First check #{list(@picture.silent.keys)}, which didn't respond." if @picture.silent.any?}#{overlay(machine, number)} " \
+           "Restore the disk from a backup if a newer one exists. Otherwise copy only this file to #{path(machine.place)} on #{host}, and leave the other files there unchanged.")
     end
 
     def day(disk)
-      disk.time ? " of #{Time.at(disk.time).utc.strftime('%-d %B %Y')}" : ''
+      disk.time ? " from #{Time.at(disk.time).utc.strftime('%-d %B %Y')}" : ''
     end
 
     def stranded(machine, host, others)
-      sentence = "The disks of #{machine.name} are on #{list(others)}, and OpenNebula looks for them on #{host}. The next move deletes them."
+      sentence = "The disks of #{machine.name} are on #{list(others)}, but OpenNebula expects them on #{host}. The next migration will delete them."
       return failed_return(machine, host, others, sentence) if machine.returning?
 
       from = others.first
       able = others.one? && from != Hypervisors::FRONT_END && still?(machine)
       find('disk-elsewhere', machine, [host, *others], sentence,
-           "Don't start, move or delete it before its disks are on #{host}.#{" `#{COMMAND} --repair` copies them there." if able}",
-           repair: able ? ["copy its disks from #{from} to #{host}", "keep the old ones on #{from} in a folder with a date", *restart(machine)] : [],
+           "Don't start, migrate or delete the VM until its disks are on #{host}.#{" `#{COMMAND} --repair` copies them there." if able}",
+           repair: able ? ["copy its disks from #{from} to #{host}", "keep the old disks on #{from} in a dated directory", *restart(machine)] : [],
            place: { from: from, to: host }, bytes: @picture.folders(machine.id).values.map(&:bytes).max)
     end
 
@@ -155,53 +155,53 @@ module Check
     end
 
     def restart(machine)
-      machine.unstarted? ? ["have OpenNebula start it (onevm recover --retry #{machine.id})"] : []
+      machine.unstarted? ? ["retry starting the VM (onevm recover --retry #{machine.id})"] : []
     end
 
     # OpenNebula refuses to recover a locked machine, so people can't just run the command.
     def failed_migration(machine, host, others, home)
-      part = home && home.disks.any? ? ', which has a part of them at most' : ''
+      part = home && home.disks.any? ? ', which has at most a partial copy' : ''
       find('disk-elsewhere', machine, [host, *others],
-           "The disks of #{machine.name} are on #{list(others)}, and OpenNebula looks for them on #{host}#{part}. The next move deletes them.",
-           "Its migration has failed. `#{COMMAND} --repair` takes it back to #{list(others)}. Never run `onevm recover --success #{machine.id}`.",
-           repair: ["have OpenNebula take it back to #{list(others)} (onevm recover --failure #{machine.id})"])
+           "The disks of #{machine.name} are on #{list(others)}, but OpenNebula expects them on #{host}#{part}. The next migration will delete them.",
+           "The VM's migration failed. `#{COMMAND} --repair` rolls it back to #{list(others)}. Never run `onevm recover --success #{machine.id}`.",
+           repair: ["roll the VM back to #{list(others)} (onevm recover --failure #{machine.id})"])
     end
 
     def failed_before(machine, host, former)
-      find('disk-elsewhere', machine, [host], "The migration of #{machine.name} from #{former} to #{host} has failed, and #{former} isn't compared. Its disks may be whole only there.",
-           "Don't start or delete it before `#{COMMAND}` has seen #{former} again. Never run `onevm recover --success #{machine.id}`.")
+      find('disk-elsewhere', machine, [host], "The migration of #{machine.name} from #{former} to #{host} failed, and #{former} wasn't checked. That host may have the only complete copy of the disks.",
+           "Don't start or delete the VM until `#{COMMAND}` has checked #{former} again. Never run `onevm recover --success #{machine.id}`.")
     end
 
     def failed_return(machine, host, others, sentence)
       find('disk-elsewhere', machine, [host, *others], sentence,
-           "OpenNebula couldn't bring them to #{host}. See why by `#{ONE} onevm show #{machine.id}`. `#{COMMAND} --repair` then has it try again. " \
+           "OpenNebula failed to transfer the disks to #{host}. Run `#{ONE} onevm show #{machine.id}` for the reason, then `#{COMMAND} --repair` to retry. " \
            "Never run `onevm recover --success #{machine.id}`.",
-           repair: ["have OpenNebula bring them to #{host} (onevm recover --retry #{machine.id})"])
+           repair: ["retry the disk transfer to #{host} (onevm recover --retry #{machine.id})"])
     end
 
     def nowhere(machine, host, number)
       silent, image = @picture.silent.keys, @picture.home(machine)&.disk(number)&.missing.to_s[%r{\d+/\h{32}(?=[/.]|\z)}]
-      more = if image then "It is the image #{path(image)}: see first whether its datastore is mounted there."
+      more = if image then "The disk is the image #{path(image)}. First check that its datastore is mounted on the host."
              elsif silent.empty? then 'No other host has it.'
-             else "It may be on #{list(silent)}, which #{silent.one? ? "wasn't" : "weren't"} compared."
+             else "It may be on #{list(silent)}, which #{silent.one? ? "wasn't" : "weren't"} checked."
              end
-      find('missing-disk', machine, [host], "Disk #{number} of #{machine.name} isn't on #{host}. #{more}",
-           "Don't start, move or delete it before you know where the disk is.#{overlay(machine, number)} If it is lost, restore it from a backup.")
+      find('missing-disk', machine, [host], "Disk #{number} of #{machine.name} is missing on #{host}. #{more}",
+           "Don't start, migrate or delete the VM until you have located the disk.#{overlay(machine, number)} If the disk is lost, restore it from a backup.")
     end
 
     # Merged into an older disk, it would destroy that.
     def overlay(machine, number)
       return unless @picture.home(machine)&.overlays.to_a.include?(number)
 
-      " What it wrote last is in #{path(machine.place)}/tmp, which fits only that very disk: move that folder away before you put another one there."
+      " The VM's latest writes are in #{path(machine.place)}/tmp and apply only to the original disk. Move that directory away before you put another disk in place."
     end
 
     def broken(machine, host, home)
       disks = machine.disks.select { |one| one.file? && one.qcow2? }
       disk = disks.find { |one| home.disk(one.number).missing && home.disk(one.number).chain.any? } or return
       missing = path(home.disk(disk.number).missing)
-      find('missing-base', machine, [host], "Disk #{disk.number} of #{machine.name} needs the file #{missing}, which isn't on #{host}.",
-           "Bring that file back, such as from a backup of the datastore. If the machine runs, don't switch it off before.")
+      find('missing-base', machine, [host], "Disk #{disk.number} of #{machine.name} needs the backing file #{missing}, which is missing on #{host}.",
+           "Restore the file, for example from a datastore backup. If the VM is running, don't power it off until then.")
     end
 
     # While it runs, the disks that it has open are the right ones, and others are old: unused.rb has these.
@@ -213,9 +213,9 @@ module Check
       return if others.empty?
 
       find('two-copies', machine, [host, *others],
-           "#{machine.name} has disks on #{list([host, *others])}, and they differ. OpenNebula uses those on #{host}.",
-           "Find out which are whole and right. A newer date proves nothing: a copy that was cut has one too, and is smaller. Start a copy of both elsewhere, or " \
-           "compare them by `qemu-img check`. Then rename the wrong folder #{path(machine.place)}, and delete it when nobody has missed it.")
+           "#{machine.name} has differing copies of its disks on #{list([host, *others])}. OpenNebula uses the copy on #{host}.",
+           "Determine which copy is complete and current. Don't rely on the date: an interrupted copy is also newer, but smaller. Boot a clone of each elsewhere, or " \
+           "compare them with `qemu-img check`. Then rename the wrong directory #{path(machine.place)}, and delete it once you are sure that it isn't needed.")
     end
 
     # True if a migration has left a folder: the same disks as at home, since it couldn't delete the old ones, or a part of them, since it failed.
@@ -239,8 +239,8 @@ module Check
         next if lost.empty?
 
         return find('missing-snapshot', machine, [host],
-                    "Disk #{disk.number} of #{machine.name} lacks the snapshot #{lost.first} on #{host}. Going back to it fails.",
-                    "Delete it by `#{ONE} onevm disk-snapshot-delete #{machine.id} #{disk.number} #{lost.first}`, and make a new one.")
+                    "Disk #{disk.number} of #{machine.name} is missing snapshot #{lost.first} on #{host}. Reverting to the snapshot will fail.",
+                    "Delete the snapshot with `#{ONE} onevm disk-snapshot-delete #{machine.id} #{disk.number} #{lost.first}`, and create a new one.")
       end
       nil
     end

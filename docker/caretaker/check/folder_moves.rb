@@ -15,7 +15,7 @@ module Check
     def move(place, seen, day)
       path = "#{@base}/#{place}"
       return unless File.exist?(path)
-      return 'a disk is based on it' if based?(place)
+      return 'a disk uses it as a backing file' if based?(place)
       return 'a process has its files open' if open?(place)
       # Last, since a machine may have come while the others took their time.
       return 'it has changed' if seen && seen.compact != [File.stat(path).ino, (folder(place).to_h[:changed] if seen.last)].compact
@@ -36,7 +36,7 @@ module Check
     def arrive(place, _inode, day)
       path = "#{@base}/#{place}"
       copy = "#{path}.copy"
-      return 'its disks haven\'t arrived' unless File.directory?(copy)
+      return 'its disks were not transferred' unless File.directory?(copy)
       return 'a process has its files open' if open?(place)
 
       put_away(path, "#{File.dirname(path)}/unused-#{day}") if File.exist?(path)

@@ -16,17 +16,17 @@ module Check
     # Bytes that each merge writes in a second, also on busy storage.
     SLOWEST = 4 << 20
     # Why an overlay can't be merged which QEMU has open, or may have, and libvirt doesn't name.
-    UNSEEN = 'a snapshot was taken above it, or oneadmin may not see what QEMU has open: `onevm unlock` and `onevm poweroff` the machine, and repair it then'.freeze
+    UNSEEN = 'a snapshot was taken on top of the overlay, or oneadmin can\'t see QEMU\'s open files: run `onevm unlock` and `onevm poweroff` for the VM, then repeat the repair'.freeze
     # Why nobody knows into which file an overlay belongs.
-    SEVERAL = 'several snapshots were taken since the backup: base the overlay on the file below the first of them by `qemu-img rebase -u -F qcow2 -b FILE %s`, ' \
-              'and repair it then'.freeze
+    SEVERAL = 'several snapshots were taken since the backup: rebase the overlay onto the file below the first snapshot with `qemu-img rebase -u -F qcow2 -b FILE %s`, ' \
+              'then repeat the repair'.freeze
 
     # Reasons by folder; empty if all is done. A former repair may still run here.
     def run
       steps = ACTIONS.flat_map { |action| @request[action].to_a.map { |place, fact| [action, place, fact] } }
       File.open("#{@base}/#{LOCK}", File::RDWR | File::CREAT, 0o600) do |lock|
         free = TRIES.times.any? { lock.flock(File::LOCK_EX | File::LOCK_NB) || (sleep(PAUSE) && false) }
-        return steps.map { |_, place, _| [place, 'another repair goes on there'] }.to_h unless free
+        return steps.map { |_, place, _| [place, 'another repair is in progress on the host'] }.to_h unless free
 
         day = Time.now.strftime('%F')
         steps.map { |action, place, fact| [place, attempt { send(action, place, fact, day) }] }.to_h.compact
@@ -93,7 +93,7 @@ module Check
     # Disks that come from elsewhere mustn't take the room of those that grow here.
     def room(place, bytes, _day = nil)
       left = output('df', '--output=avail', '-B1', "#{@base}/#{place[/\A\d+/]}").to_s.lines.last.to_i
-      "its datastore has no room for #{bytes} bytes" if left < bytes + bytes / 10
+      "its datastore doesn't have #{bytes} bytes of free space" if left < bytes + bytes / 10
     end
 
     # Writes what a machine has in its overlays into its disks. Where that is too late, it keeps them in a folder, and returns its path. OpenNebula
@@ -120,8 +120,8 @@ module Check
       end
       return if file.nil?
 
-      "#{file} is based on #{base}, so nothing is merged. If its format is qcow2 in OpenNebula, copy what it has by `qemu-img convert`, and put the copy in " \
-        'its place while nothing uses it. If it is raw, its user has only written that there'
+      "#{file} has the backing file #{base}, so nothing is merged. If its format in OpenNebula is qcow2, flatten it with `qemu-img convert`, and replace it with " \
+        'the result while it is not in use. If its format is raw, the guest wrote that header itself'
     end
 
     # A full datastore stops all machines on it. That of a persistent image is another one.
@@ -155,8 +155,8 @@ module Check
         disk = below(file) || disk_under(file)
         (File.mtime(disk) - File.mtime(file)).between?(0, A_MINUTE + File.size(file) / SLOWEST) && !Open3.capture2e('qemu-img', 'compare', '-q', file, disk).last.success?
       end or return
-      "#{below(overlay) || disk_under(overlay)} may have only a part of #{overlay}. Copy both, merge them in the copy by `qemu-img commit`, and see which " \
-        'disk is whole. Keep that one, and delete the overlay'
+      "#{below(overlay) || disk_under(overlay)} may contain only part of #{overlay}. Copy both files, merge the copies with `qemu-img commit`, and check which " \
+        'disk is intact. Keep that disk, and delete the overlay'
     end
 
     # This empties the overlay at its end. If it is killed before, the disk is newer, and it has to go on all the same.
@@ -174,7 +174,7 @@ module Check
 
     # Libvirt does that while the machine runs.
     def merge_running(place, overlays)
-      return 'something reads its disks, such as a backup' if read?(place)
+      return 'another process, such as a backup, is reading its disks' if read?(place)
 
       domain, folder = "one-#{place[/\d+\z/]}", "#{@base}/#{place}"
       text, told = virsh('domblklist', domain)
@@ -210,7 +210,7 @@ module Check
     def busy(domain, target)
       text, = virsh('blockjob', domain, target, '--info')
       return unless text.include?('%')
-      return "libvirt does something else with #{target}: #{text}" unless text =~ /\A(?:Active Block Commit|Block Copy)/ && !attended?(domain)
+      return "libvirt is running another job on #{target}: #{text}" unless text =~ /\A(?:Active Block Commit|Block Copy)/ && !attended?(domain)
 
       virsh('blockjob', domain, target, '--abort')
       nil
@@ -233,7 +233,7 @@ module Check
     # What a command says, and whether it has succeeded. One that was killed says nothing.
     def answer(*words)
       text, status = Open3.capture2e({ 'LC_ALL' => 'C' }, *words)
-      [text.strip.empty? ? "`#{words.join(' ')}` gives no reason" : text.strip, status.success?]
+      [text.strip.empty? ? "`#{words.join(' ')}` printed no message" : text.strip, status.success?]
     end
   end
 end

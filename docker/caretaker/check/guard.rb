@@ -56,7 +56,7 @@ module Check
       @cloud.call('vm.lock', id, LEVEL, true)
       true
     rescue Cloud::Refusal => e
-      warn "machine #{id} can't be locked: #{e.message}"
+      warn "VM #{id} can't be locked: #{e.message}"
       false
     end
 

@@ -32,7 +32,7 @@ module Check
       def reasons(host, silence: SILENCE, **request)
         JSON.parse(Hypervisors.run(host, SCRIPT, request, tries: 1, silence: silence)).to_h.transform_values(&:to_s)
       rescue JSON::ParserError, TypeError, NoMethodError
-        raise Problem, "its answer can't be read"
+        raise Problem, "its response can't be parsed"
       end
 
       # Folders that belong to nobody.

@@ -25,7 +25,7 @@ module Check
       def obstacle(restored)
         return 'it is offline' if offline? && !restored
 
-        "it has the driver #{vm_driver}, and only those of KVM are compared" unless kvm?
+        "it uses the #{vm_driver} driver, and only KVM hosts are checked" unless kvm?
       end
     end
 
@@ -61,7 +61,7 @@ module Check
     # Whether a machine runs there: true, false, or why nobody knows. OpenNebula may say something else after a host or a leader has died.
     def self.runs?(name, machine)
       runs = answer(name, tries: 1).runs?(machine)
-      runs.nil? ? "libvirt on #{name} doesn't answer" : runs
+      runs.nil? ? "libvirt on #{name} doesn't respond" : runs
     rescue Problem => e
       e.message
     end
@@ -94,7 +94,7 @@ module Check
     end
 
     def told(host, machines)
-      raise Problem, 'it is disabled, and gives no answer' if host.disabled? && !Hypervisors.on?(host.name)
+      raise Problem, 'it is disabled and doesn\'t respond' if host.disabled? && !Hypervisors.on?(host.name)
 
       request = { own: machines.map(&:place), **@stores.request(host.cluster_id, witness?(host)) }
       Hypervisors.run(host.name, PROBE, request, tries: TRIES, silence: SILENCE)

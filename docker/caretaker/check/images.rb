@@ -26,8 +26,8 @@ module Check
       return unless image.persistent && !image.common && users.size > 1
 
       find('image-twice', users.first, users.map(&:host_name).reject(&:empty?),
-           "#{list(users.map(&:name))} have the same disk, the image #{image.name}.",
-           'Leave only one of them switched on. Detach the image from the others.', object: image.id, involved: users)
+           "#{list(users.map(&:name))} use the same disk, image #{image.name}.",
+           'Keep only one of the VMs powered on. Detach the image from the others.', object: image.id, involved: users)
     end
 
     def free(image, users)
@@ -35,15 +35,15 @@ module Check
       return if lost.empty?
 
       names = "#{list(lost.map(&:name))} #{lost.one? ? 'uses' : 'use'}"
-      find('free-image', lost.first, [], "#{names} the image #{image.name}, and OpenNebula doesn't know it: the image can be deleted.", "Don't delete it. #{FSCK}", object: image.id)
+      find('free-image', lost.first, [], "#{names} image #{image.name}, but OpenNebula doesn't list the image as used, so it can be deleted.", "Don't delete the image. #{FSCK}", object: image.id)
     end
 
     def used(image, users)
       gone = image.machines - users.map(&:id)
       return if gone.empty? || gone.any? { |id| @picture.known?(id) && !@picture.settled.include?(id) }
 
-      names = list(gone.map { |id| "machine #{id}" })
-      find('used-image', nil, [], "OpenNebula says that #{names} #{gone.one? ? 'uses' : 'use'} the image #{image.name}. That isn't true, and nobody can delete the image.",
+      names = list(gone.map { |id| "VM #{id}" })
+      find('used-image', nil, [], "OpenNebula wrongly reports that #{names} #{gone.one? ? 'uses' : 'use'} image #{image.name}, so the image can't be deleted.",
            FSCK, object: image.id)
     end
 
@@ -57,8 +57,8 @@ module Check
     def missing(image)
       return unless image.made && @stores.files.include?(image.datastore)
 
-      find('missing-image', nil, [], "The file of the image #{image.name} is gone: #{path(image.file)}.",
-           "See first whether #{path(image.datastore)} is mounted in the front-end's pod. If it is, bring the file back from a backup of the datastores.", object: image.id)
+      find('missing-image', nil, [], "The file of image #{image.name} is missing: #{path(image.file)}.",
+           "First check that #{path(image.datastore)} is mounted in the front-end pod. If it is, restore the file from a datastore backup.", object: image.id)
     end
 
     # OpenNebula may still be writing a new one, and a host that isn't compared may have a disk that is based on it.

@@ -25,17 +25,17 @@ module Check
         machines = all.map(&:first)
         address = all.first.last.address
         find('address-twice', machines.first, machines.map(&:host_name),
-             "#{list(machines.map(&:name))} have one address in the network #{network.name}: #{address}.",
-             'Detach the network card of one of them, and attach a new one.', object: "#{network.id}-#{address}")
+             "#{list(machines.map(&:name))} have the same address in network #{network.name}: #{address}.",
+             'Detach the NIC from one of the VMs, and attach a new NIC.', object: "#{network.id}-#{address}")
       end
     end
 
     def free(network, cards)
       cards.reject { |machine, card| network.leases.key?([card.range, card.mac]) || !settled?([machine]) }.map do |machine, card|
         find('free-address', machine, [],
-             "#{machine.name} has the address #{card.address} of the network #{network.name}, and OpenNebula may give it to another machine.",
-             "`#{COMMAND} --repair` keeps the address for it. #{FSCK}", object: "#{network.id}-#{card.address}",
-             repair: ["hold the address for it (onevnet hold #{network.id} #{card.address})"], place: [network.id, card.address])
+             "#{machine.name} uses address #{card.address} of network #{network.name}, but OpenNebula may lease it to another VM.",
+             "`#{COMMAND} --repair` puts the address on hold for the VM. #{FSCK}", object: "#{network.id}-#{card.address}",
+             repair: ["put the address on hold (onevnet hold #{network.id} #{card.address})"], place: [network.id, card.address])
       end
     end
 
@@ -43,7 +43,7 @@ module Check
       network.leases.reject { |key, id| id.nil? || users.fetch(key, []).any? { |machine, _| machine.id == id } }.filter_map do |(_, mac), id|
         next if @picture.known?(id) && !@picture.settled.include?(id)
 
-        find('unused-address', nil, [], "The address #{mac} of the network #{network.name} is kept for machine #{id}, which doesn't have it.",
+        find('unused-address', nil, [], "Address #{mac} of network #{network.name} is leased to VM #{id}, which doesn't use it.",
              FSCK, object: "#{network.id}-#{mac}")
       end
     end

@@ -36,11 +36,11 @@ module Check
     end
 
     def other(datastore, host, mount, right)
-      where = "the shared datastore #{datastore}"
-      sentence = mount.inode ? "#{host} has other storage for #{where} than #{list(right.first(SHOWN))}." : "#{host} lacks #{where}."
-      find('other-storage', nil, [host], "#{sentence} A machine that goes on there finds no disk.",
-           "Mount it on #{host} as on the others: `findmnt -T #{path(datastore)}` shows how. If machines have written into the folder there, " \
-           'shut them down first, and keep it under another name.', object: "#{datastore}-#{host}", place: datastore)
+      where = "shared datastore #{datastore}"
+      sentence = mount.inode ? "#{host} mounts different storage for #{where} than #{list(right.first(SHOWN))}." : "#{host} doesn't mount #{where}."
+      find('other-storage', nil, [host], "#{sentence} A VM that moves to this host won't find its disks.",
+           "Mount the datastore on #{host} as on the other hosts, where `findmnt -T #{path(datastore)}` shows the mount. If VMs have written to the local directory, " \
+           'shut them down first, and keep the directory under another name.', object: "#{datastore}-#{host}", place: datastore)
     end
   end
 end

@@ -36,9 +36,9 @@ module Check
     def older(machine, disk, file, next_one)
       host = machine.host_name
       find('older-next-time', machine, [host],
-           "#{machine.name} writes to #{path(file)} on #{host}, and its next start takes the older #{path(next_one)}. A snapshot has led to that.",
-           "Don't switch it off. If it is being backed up, wait until that has ended. Then " \
-           "`virsh --connect qemu:///system blockcommit one-#{machine.id} #{disk.target} --shallow --active --pivot` on #{host} brings all into it.")
+           "#{machine.name} writes to #{path(file)} on #{host}, but its next boot will use the older #{path(next_one)}. A snapshot caused this.",
+           "Don't power off the VM. If a backup is in progress, wait for it to finish. Then run " \
+           "`virsh --connect qemu:///system blockcommit one-#{machine.id} #{disk.target} --shallow --active --pivot` on #{host} to merge the writes into the older file.")
     end
   end
 end

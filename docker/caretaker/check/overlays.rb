@@ -26,17 +26,17 @@ module Check
       return suspended(machine, host) if machine.suspended?
 
       writes = @picture.sightings(machine.id)[host]&.written&.any? { |file| OVERLAY.match?(file.path) }
-      sentence = writes ? "After a backup, #{machine.name} still writes into an overlay on #{host} that the next backup would delete."
-                        : "What #{machine.name} wrote after a backup isn't in its disks on #{host}, and the next backup would delete it."
+      sentence = writes ? "After a backup, #{machine.name} still writes to an overlay on #{host} that the next backup would delete."
+                        : "Data that #{machine.name} wrote after a backup is not merged into its disks on #{host}, and the next backup would delete it."
       find('unmerged-overlay', machine, [host], sentence,
-           "Don't switch it off or back it up before. `#{COMMAND} --repair` merges the overlay into its disk.",
-           repair: ['merge the overlay into the disk, or keep it in a folder with a date if the disk has changed since'])
+           "Don't power off or back up the VM yet. `#{COMMAND} --repair` merges the overlay into its disk.",
+           repair: ['merge the overlay into the disk, or keep it in a dated directory if the disk has changed since'])
     end
 
     # Libvirt starts it with the files that it had.
     def suspended(machine, host)
-      find('unmerged-overlay', machine, [host], "#{machine.name} is #{machine.state_name}, and what it wrote after a backup isn't in its disks on #{host}.",
-           "It can't go on without the overlay, which can only be merged while it runs: type `#{ONE} onevm unlock #{machine.id}` and `#{ONE} onevm resume #{machine.id}`, " \
+      find('unmerged-overlay', machine, [host], "#{machine.name} is #{machine.state_name}, and data that it wrote after a backup is not merged into its disks on #{host}.",
+           "The VM can't resume without the overlay, which can only be merged while the VM is running. Run `#{ONE} onevm unlock #{machine.id}` and `#{ONE} onevm resume #{machine.id}`, " \
            "and then `#{COMMAND} --repair`.")
     end
 
@@ -44,8 +44,8 @@ module Check
     def former(machine, host, home)
       return if home.kept.empty?
 
-      find('former-writes', machine, [host], "The disks of #{machine.name} may lack what it wrote between a backup and its next start.",
-           "The files are in #{path(home.place)}/#{home.kept.min} on #{host}. Copy what is missing, if anything is, and delete the folder.")
+      find('former-writes', machine, [host], "The disks of #{machine.name} may be missing data written between a backup and the VM's next boot.",
+           "The overlay files are in #{path(home.place)}/#{home.kept.min} on #{host}. Copy any missing data, then delete the directory.")
     end
   end
 end

@@ -25,13 +25,13 @@ module Check
 
     # Its storage doesn't say how old it is.
     def volume(item)
-      "OpenNebula never had their machines, so they may be another cloud's, or newer than a restored backup" if Stores.history(@cloud, item.machine).empty?
+      "OpenNebula has no record of their VMs, so they may belong to another cloud or be newer than a restored backup" if Stores.history(@cloud, item.machine).empty?
     end
 
     # Nothing is left of an image that was deleted.
     def image(item)
-      return 'their datastore is mounted from elsewhere, so they may be another cloud\'s' unless item.own == 1
-      return "#{@strangers.first} runs and OpenNebula doesn't know it, so it may lack images too" if @strangers.any?
+      return 'their datastore is mounted from elsewhere, so they may belong to another cloud' unless item.own == 1
+      return "#{@strangers.first} is running but unknown to OpenNebula, so images may be missing from the database too" if @strangers.any?
 
       lacking(item)
     end
@@ -39,7 +39,7 @@ module Check
     # After a restore, OpenNebula may know an older place of a machine, or an older end.
     def lacking(item)
       @gaps ||= Reality.gaps(@cloud)
-      'they are from a time that the restored database lacks' if @gaps.any? { |gap| gap.cover?(item.day) }
+      'they date from a period that the restored database doesn\'t cover' if @gaps.any? { |gap| gap.cover?(item.day) }
     end
 
     def folder(item)
@@ -48,11 +48,11 @@ module Check
         record.at_xpath('DS_ID')&.text == datastore &&
           (@mounted.include?(datastore) || [record.at_xpath('HOSTNAME')&.text, Hypervisors::FRONT_END].include?(item.host))
       end
-      return "no machine of OpenNebula's had its disks there, so they may be another cloud's" if records.empty?
-      return "the disks in use are smaller, so they may be only a part of these" if item.larger
+      return "no OpenNebula VM has had its disks there, so they may belong to another cloud" if records.empty?
+      return "the disks in use are smaller, so they may be incomplete copies of these" if item.larger
 
       left = records.map { |record| record.at_xpath('ETIME')&.text.to_i }
-      return 'somebody has written there since their machine had left' if left.none?(&:zero?) && item.day.to_i > left.max + SLACK
+      return 'they were modified after their VM left' if left.none?(&:zero?) && item.day.to_i > left.max + SLACK
 
       lacking(item)
     end

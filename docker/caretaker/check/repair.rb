@@ -31,7 +31,7 @@ module Check
 
     # Nil if all steps are done.
     def reason(finding)
-      return "only people can do that: #{finding.advice}" if finding.repair.to_a.empty?
+      return "this requires manual repair: #{finding.advice}" if finding.repair.to_a.empty?
 
       case finding.kind
       when 'running-though-off', 'not-running' then final(finding, still_so: -> { out_of_service(finding.machine) }) { ask_again(finding.machine.host) }
@@ -56,7 +56,7 @@ module Check
     # It would be in service afterwards.
     def out_of_service(machine)
       name = machine.host_name
-      "#{name} is out of service: `npx opennebula-kubernetes hypervisors resume #{name}` has OpenNebula ask it, too" if Hypervisors::Host.new(@cloud.show('host', machine.host)).out_of_service?
+      "#{name} is in maintenance mode: run `npx opennebula-kubernetes hypervisors resume #{name}`, which also makes OpenNebula monitor it" if Hypervisors::Host.new(@cloud.show('host', machine.host)).out_of_service?
     end
 
     # OpenNebula gives an address that is held to nobody.
@@ -82,7 +82,7 @@ module Check
       return if item.image?
 
       machine = Machine.new(@cloud.show('vm', item.place[/\d+\z/].to_i))
-      "#{machine.name} has its disks in #{item.place} on #{item.host} now" if !machine.ended? && machine.place == item.place && same_place?(machine, item)
+      "#{machine.name} now has its disks in #{item.place} on #{item.host}" if !machine.ended? && machine.place == item.place && same_place?(machine, item)
     end
 
     def same_place?(machine, item)
@@ -113,7 +113,7 @@ module Check
 
     # Nobody may start the machine meanwhile, or before all is done. What has begun before the lock goes on, such as a backup.
     def alone(finding, &step)
-      raise Problem, "#{finding.machine.name} can't be locked: type `onevm unlock #{finding.machine.id}` if a person has locked it in part" unless @guard.close(finding)
+      raise Problem, "#{finding.machine.name} can't be locked: if a user has set a partial lock, run `onevm unlock #{finding.machine.id}`" unless @guard.close(finding)
 
       reason = final(finding, ours: -> { elsewhere(finding.machine) }, still_so: -> { changed(finding.machine) }, &step)
       release(finding) if reason.nil?
@@ -135,22 +135,22 @@ module Check
     # On shared storage, another host may write to its disks, also one that wasn't compared.
     def elsewhere(machine)
       host = (@look.picture.sightings(machine.id).keys - [machine.host_name]).first
-      return "#{machine.name} runs on #{host}" if host
+      return "#{machine.name} is running on #{host}" if host
       return if !machine.shared? || machine.running? || (silent = @look.picture.silent.keys).empty?
 
       others = Recovery::Host.all(@cloud).select { |other| silent.include?(other.name) && other.kvm? }
-      lost = others.reject(&:out_of_service?).first and return "#{machine.name} may run on #{lost.name}, which gives no answer"
+      lost = others.reject(&:out_of_service?).first and return "#{machine.name} may be running on #{lost.name}, which doesn't respond"
       Recovery::Sightings.new(others).obstacle(machine)&.then { |reason| "it #{reason}" }
     end
 
     # On the hosts themselves, since a lock of OpenNebula stops nobody there, and a copy takes hours.
     def started(finding)
       host = finding.place.values.find { |name| Hypervisors.runs?(name, finding.machine.id) != false }
-      "#{finding.machine.name} may run on #{host} now" if host
+      "#{finding.machine.name} may now be running on #{host}" if host
     end
 
     def changed(machine)
-      "OpenNebula does something with #{machine.name}" unless Machine.new(@cloud.show('vm', machine.id)).mark == machine.mark
+      "OpenNebula is performing an operation on #{machine.name}" unless Machine.new(@cloud.show('vm', machine.id)).mark == machine.mark
     end
 
     # Back to where its disks are after a failed migration, and otherwise once more what has failed.

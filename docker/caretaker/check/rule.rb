@@ -7,7 +7,7 @@ module Check
     # What people type.
     COMMAND, ONE = 'npx opennebula-kubernetes check'.freeze, 'npx opennebula-kubernetes one'.freeze
     # Only `onedb fsck` corrects some of the database, while oned is stopped.
-    FSCK = 'The next upgrade of OpenNebula corrects that, by `onedb fsck`.'.freeze
+    FSCK = 'The next OpenNebula upgrade corrects this with `onedb fsck`.'.freeze
 
     def initialize(picture, stores)
       @picture, @stores = picture, stores

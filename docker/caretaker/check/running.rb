@@ -20,17 +20,17 @@ module Check
     end
 
     def twice(machine, hosts)
-      disks = machine.shared? ? 'with one disk' : 'each with its own disks'
-      find('running-twice', machine, hosts, "#{machine.name} runs on #{hosts.sort.join(' and on ')}, #{disks}.",
-           "Log in to both, and see which one people use. End the other by `virsh --connect qemu:///system destroy one-#{machine.id}` on its host.")
+      disks = machine.shared? ? 'with the same disk' : 'each with its own disks'
+      find('running-twice', machine, hosts, "#{machine.name} is running on #{hosts.sort.join(' and on ')}, #{disks}.",
+           "Log in to both instances to see which one is in use. Stop the other with `virsh --connect qemu:///system destroy one-#{machine.id}` on its host.")
     end
 
     # Its memory has what its disk lacks.
     def halted(machine)
       host = @picture.sightings(machine.id).select { |_, seen| seen.halted }.keys.first or return
-      find('halted', machine, [host], "#{machine.name} stands still: #{host} couldn't read or write its disk.",
-           "Don't switch it off. See why on #{host}, such as by `df -h #{path(machine.datastore)}`. When its storage has room and answers, " \
-           "`virsh --connect qemu:///system resume one-#{machine.id}` there lets it go on.")
+      find('halted', machine, [host], "#{machine.name} is paused: #{host} couldn't read or write its disk.",
+           "Don't power off the VM. Find the cause on #{host}, for example with `df -h #{path(machine.datastore)}`. When the storage has free space and responds, " \
+           "run `virsh --connect qemu:///system resume one-#{machine.id}` on the host to resume the VM.")
     end
 
     # Another machine under its number, or one that libvirt has lost.
@@ -44,15 +44,15 @@ module Check
 
     def another(machine, host)
       find('another-machine', machine, [host],
-           "On #{host}, another machine runs under the number of #{machine.name}, and OpenNebula takes it for #{machine.name}.",
-           'It comes from another database, such as one from before a restore. Log in to it, save what people need, ' \
-           "and end it by `virsh --connect qemu:///system destroy one-#{machine.id}` on #{host}.")
+           "On #{host}, a different VM is running with the ID of #{machine.name}, and OpenNebula mistakes it for #{machine.name}.",
+           'That VM comes from another database, for example from before a restore. Log in to it, save any data that is needed, ' \
+           "and stop it with `virsh --connect qemu:///system destroy one-#{machine.id}` on #{host}.")
     end
 
     def lost(machine, host)
       find('lost-by-libvirt', machine, [host],
-           "#{machine.name} runs on #{host}, but libvirt there has lost it. OpenNebula takes it for off, and a start makes a second one.",
-           "Shut it down from inside, and see that its process `qemu … guest=one-#{machine.id}` has ended on #{host}. Then start it.")
+           "#{machine.name} is running on #{host}, but libvirt has lost track of it. OpenNebula considers the VM powered off, so starting it creates a second instance.",
+           "Shut the VM down from the guest, and verify that its process `qemu … guest=one-#{machine.id}` has exited on #{host}. Then start the VM.")
     end
 
     def runs(machine, host)
@@ -63,31 +63,31 @@ module Check
 
     def elsewhere(machine, host)
       belief = if machine.away? || machine.waiting? then "it is #{machine.state_name}"
-               else "it is #{'off, and its disks are ' if machine.resting?}on #{machine.host_name}"
+               else "it is #{'powered off and its disks are ' if machine.resting?}on #{machine.host_name}"
                end
       find('running-elsewhere', machine, [host, *(machine.host_name unless machine.away? || machine.waiting?)].uniq,
-           "#{machine.name} runs on #{host}; OpenNebula says #{belief}. A start there makes a second one.", back(machine, host))
+           "#{machine.name} is running on #{host}, but OpenNebula reports that #{belief}. Starting the VM creates a second instance.", back(machine, host))
     end
 
     def back(machine, host)
       if machine.away? || machine.waiting? || !machine.shared?
-        return "Shut it down from inside, and run `#{COMMAND}` again: it says what becomes of its disks."
+        return "Shut the VM down from the guest, and run `#{COMMAND}` again to see what to do with its disks."
       end
 
       return lost_home(machine, host) unless @picture.compared?(machine.host_name)
 
       "Run `virsh --connect qemu:///system migrate --live one-#{machine.id} qemu+ssh://#{machine.host_name}/system` on #{host}. " \
-        'OpenNebula then finds it.'
+        'OpenNebula then finds the VM.'
     end
 
     # It can't go back to a host that is dead.
     def lost_home(machine, host)
-      "Run `#{COMMAND}` again when #{machine.host_name} is back. If it never comes back, shut #{machine.name} down from inside, see that it has ended on #{host}, " \
-        "and type `#{ONE} onevm unlock #{machine.id}` and `npx opennebula-kubernetes hypervisors dead #{machine.host_name}`: it then starts elsewhere."
+      "Run `#{COMMAND}` again when #{machine.host_name} is back online. If the host is lost for good, shut #{machine.name} down from the guest, verify that it has stopped on #{host}, " \
+        "and run `#{ONE} onevm unlock #{machine.id}` and `npx opennebula-kubernetes hypervisors dead #{machine.host_name}`. The VM then fails over."
     end
 
     def though_off(machine, host)
-      monitored('running-though-off', machine, host, "#{machine.name} runs on #{host}; OpenNebula says it is off.")
+      monitored('running-though-off', machine, host, "#{machine.name} is running on #{host}, but OpenNebula reports it as powered off.")
     end
 
     def rests(machine)
@@ -96,7 +96,7 @@ module Check
       return left_off(machine, host) if left_off?(machine, host)
       return unless machine.running? && @picture.compared?(host)
 
-      monitored('not-running', machine, host, "#{machine.name} is off; OpenNebula says it runs on #{host}.")
+      monitored('not-running', machine, host, "#{machine.name} is powered off, but OpenNebula reports it as running on #{host}.")
     end
 
     # OpenNebula notices within minutes that it is off, unless its host is.
@@ -107,20 +107,20 @@ module Check
 
     def left_off(machine, host)
       steps = [*("migrate #{machine.id} HOST" unless @picture.compared?(host)), *("resume #{machine.id}" if machine.off?)]
-      all = " If #{host} is dead, `npx opennebula-kubernetes hypervisors dead #{host}` starts all of its machines elsewhere." unless @picture.compared?(host)
-      find('left-off', machine, [host], "#{machine.name} is off. It was on when the restored backup was made, and nobody knows whether it should be.",
-           "If it should, start it: #{steps.map { |step| "`#{ONE} onevm #{step}`" }.join(', then ')}.#{all}")
+      all = " If #{host} has failed, `npx opennebula-kubernetes hypervisors dead #{host}` fails over all of its VMs." unless @picture.compared?(host)
+      find('left-off', machine, [host], "#{machine.name} is powered off. It was running when the restored backup was taken, and its intended state is unknown.",
+           "If the VM should be running, start it: #{steps.map { |step| "`#{ONE} onevm #{step}`" }.join(', then ')}.#{all}")
     end
 
     def monitored(kind, machine, host, sentence)
-      find(kind, machine, [host], sentence, "OpenNebula notices that within minutes. If it doesn't, `#{COMMAND} --repair` has it ask #{host} again.",
-           repair: ["have OpenNebula ask #{host} again"])
+      find(kind, machine, [host], sentence, "OpenNebula normally detects this within minutes. If it doesn't, `#{COMMAND} --repair` makes it monitor #{host} again.",
+           repair: ["make OpenNebula monitor #{host} again"])
     end
 
     def unknown(id)
       hosts = @picture.sightings(id).keys
-      find('unknown-machine', nil, hosts, "one-#{id} runs on #{list(hosts)}, and OpenNebula doesn't know it.",
-           "Log in to it. If nobody needs it, end it by `virsh --connect qemu:///system destroy one-#{id}` on #{list(hosts)}.", object: id)
+      find('unknown-machine', nil, hosts, "one-#{id} is running on #{list(hosts)}, but is unknown to OpenNebula.",
+           "Log in to the VM. If it isn't needed, stop it with `virsh --connect qemu:///system destroy one-#{id}` on #{list(hosts)}.", object: id)
     end
   end
 end

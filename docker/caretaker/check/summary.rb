@@ -36,18 +36,18 @@ module Check
     # Those that are ours, and sentences about the others.
     def sorted(items)
       ours, others = items.group_by { |item| @owners.doubt(item) }.partition { |doubt, _| doubt.nil? }
-      [ours.flat_map(&:last), others.map { |doubt, all| "Leave these where they are, since #{doubt}: #{places(all.sort_by(&:place))}." }]
+      [ours.flat_map(&:last), others.map { |doubt, all| "Leave these disks in place, because #{doubt}: #{places(all.sort_by(&:place))}." }]
     end
 
     def moved(items, partly)
-      "`#{Rule::COMMAND} --repair` moves #{partly ? "#{items.sum(&:disks)} of them" : 'them'} into folders with a date, in the same datastores. " \
-        'Delete these when nobody has missed them.'
+      "`#{Rule::COMMAND} --repair` moves #{partly ? "#{items.sum(&:disks)} of them" : 'them'} to dated directories in the same datastores. " \
+        'Delete those directories once you are sure that the disks aren\'t needed.'
     end
 
     # oneadmin may not rename volumes, and another cloud may have its images in the same pool.
     def storage(items)
       ours, left = sorted(items)
-      advice = "If no other cloud uses these, rename them by `lvrename` or `rbd mv`, and delete them when nobody has missed them: #{places(ours)}." if ours.any?
+      advice = "If no other cloud uses these volumes, rename them with `lvrename` or `rbd mv`, and delete them once you are sure that they aren't needed: #{places(ours)}." if ours.any?
       unused('unused-volumes', items, ' on LVM or Ceph', '.', [*advice, *left].join(' '), [])
     end
 
@@ -60,13 +60,13 @@ module Check
     def unused(kind, items, where, age, advice, repair, place = items)
       number, bytes = items.sum(&:disks), items.sum(&:bytes)
       what = "#{number} #{number == 1 ? 'disk' : 'disks'}#{" of #{Summary.size(bytes)}" if bytes.positive?}#{where}"
-      owner = @restored ? 'machine or image that OpenNebula\'s database has' : 'machine'
+      owner = @restored ? 'VM or image in OpenNebula\'s database' : 'VM'
       Finding.new(kind: @restored ? kind.sub('unused', 'unknown') : kind, hosts: items.map(&:host).uniq, bytes: bytes, place: place, repair: repair,
                   advice: advice, sentence: "#{what} #{number == 1 ? 'belongs' : 'belong'} to no #{owner}#{age}")
     end
 
     def steps(items)
-      all = items.map { |item| "#{item.host}: move #{item.place} (#{Summary.size(item.bytes)}) into a folder with a date" }
+      all = items.map { |item| "#{item.host}: move #{item.place} (#{Summary.size(item.bytes)}) to a dated directory" }
       all.size > SHOWN ? [*all.first(SHOWN), "and #{all.size - SHOWN} more"] : all
     end
   end

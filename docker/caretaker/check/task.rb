@@ -11,7 +11,7 @@ module Check
     include Clock
 
     VERSION = 1
-    LOCKED = 'Nobody can start, move or delete it now.'.freeze
+    LOCKED = 'The VM is now locked and can\'t be started, migrated or deleted.'.freeze
     # oned takes a while to list thousands of machines.
     TIMEOUT = 120
     LOCK = '/run/one/check.lock'.freeze
@@ -22,16 +22,16 @@ module Check
       @cloud, @pause, @patience = cloud, pause, patience
     end
 
-    command 'check [FINDING...]', 'what differs between OpenNebula and its hypervisors',
-            '--machines IDS' => 'only what concerns these machines, such as 7,8',
-            '--host NAME' => 'only what concerns this host',
-            '--lock' => 'locks machines that are in danger',
+    command 'check [FINDING...]', 'reports inconsistencies between OpenNebula and its hosts',
+            '--machines IDS' => 'checks only these VMs, such as 7,8',
+            '--host NAME' => 'checks only this host',
+            '--lock' => 'locks VMs with critical findings',
             '--repair' => 'repairs these findings'
     def check(*ids, lock: false, repair: false, **only)
-      raise Problem, "--repair needs the IDs of findings, and nothing else takes them:\n#{Task.usage}" unless repair == ids.any?
+      raise Problem, "--repair requires finding IDs, and finding IDs require --repair:\n#{Task.usage}" unless repair == ids.any?
 
       one_at_a_time(lock || repair) do |alone|
-        raise Problem, 'another repair goes on, which may take hours: try this again when it has ended' if repair && !alone
+        raise Problem, 'another repair is in progress and may take hours: try again when it has finished' if repair && !alone
 
         look = Look.new(@cloud, pause: @pause)
         Mounts.note(@cloud, look)

@@ -7,8 +7,8 @@ module Check
       lists = lists()
       @picture.each_settled.reject { |machine| machine.waiting? || machine.halfway? }.filter_map do |machine|
         disk = machine.disks.find { |one| missing?(lists, *name(machine, one)) } or next
-        find('missing-disk', machine, [machine.host_name].reject(&:empty?), "Disk #{disk.number} of #{machine.name} is gone: there is no #{name(machine, disk).join('/')}.",
-             "Don't start, move or delete it before you know where the disk is. If it is lost, restore it from a backup.")
+        find('missing-disk', machine, [machine.host_name].reject(&:empty?), "Disk #{disk.number} of #{machine.name} is missing: #{name(machine, disk).join('/')} doesn't exist.",
+             "Don't start, migrate or delete the VM until you have located the disk. If the disk is lost, restore it from a backup.")
       end
     end
 

@@ -33,12 +33,12 @@ module Check
       ids = writers.map(&:first).uniq.sort
       return if ids.one?
 
-      conflict(ids, writers.map(&:last), "#{list(ids.map { |id| name(id) })} write to one disk. Each destroys what the other writes.")
+      conflict(ids, writers.map(&:last), "#{list(ids.map { |id| name(id) })} write to the same disk and corrupt each other's data.")
     end
 
     def conflict(ids, hosts, sentence)
       machines = @picture.machines.values_at(*ids).compact
-      find('one-disk-twice', machines.first, hosts, sentence, 'Shut one of them down now, and check the file system of the other.',
+      find('one-disk-twice', machines.first, hosts, sentence, 'Shut down one of the VMs now, and check the file system of the other.',
            object: ids.sort.join('-'), involved: machines)
     end
 
@@ -55,7 +55,7 @@ module Check
         next if id.nil?
 
         conflict([id, machine.id], [host, machine.host_name],
-                 "#{name(id)} writes to a file that the disk of #{machine.name} is based on, and so destroys it.")
+                 "#{name(id)} writes to a backing file of the disk of #{machine.name}, which corrupts that disk.")
       end
     end
   end

@@ -19,11 +19,11 @@ module Copies
 
     # Why nobody knows how old a copy is, in words that follow "since"; nil if the clock agrees with the time of the newest backup.
     def self.doubt(newest)
-      return 'there is no backup any more' if newest.nil?
+      return 'no backups are left' if newest.nil?
       return if (Time.now - newest).between?(-SKEW, LATE)
 
-      "the newest backup is of #{newest.utc.strftime('%F %H:%M UTC')}, and now it is #{Time.now.utc.strftime('%F %H:%M UTC')}: correct the clock, " \
-        'or see why there are no new backups'
+      "the newest backup is from #{newest.utc.strftime('%F %H:%M UTC')}, but the current time is #{Time.now.utc.strftime('%F %H:%M UTC')}: correct the clock, " \
+        'or find out why there are no new backups'
     end
 
     # The ID that a snapshot keeps wherever it is copied to.
@@ -47,7 +47,7 @@ module Copies
       return @repository.must_open(found) unless found.missing?
 
       refuse_loss(last) if last || @written.any?
-      @repository.must('the repository of copies can\'t be made', 'init')
+      @repository.must('the secondary repository can\'t be created', 'init')
     end
 
     # Snapshots with a tag, or all except the catalogs, by the ID that they keep. One from the future isn't the newest. Who deletes some has to see
@@ -63,7 +63,7 @@ module Copies
     def take(first, ids)
       ids.each_slice(PORTION) do |some|
         access = { **first.store.variables, 'RESTIC_FROM_PASSWORD' => first.password }
-        @repository.must('backups can\'t be copied', 'copy', '--from-repo', first.address, *some, lock: false, env: access)
+        @repository.must('backups can\'t be replicated', 'copy', '--from-repo', first.address, *some, lock: false, env: access)
         @found = nil
         next if Time.now - @kept < SOON
 
@@ -76,25 +76,25 @@ module Copies
     def forget(snapshots)
       promised = Time.now - (@days + 1) * DAY
       old = snapshots.select { |snapshot| (@written[snapshot['id']] || Time.parse(snapshot['time'])) < promised }
-      old.each_slice(Restic::Repository::NAMES) { |some| @repository.must('old copies can\'t be deleted', 'forget', *some.map { |snapshot| snapshot['id'] }) }
+      old.each_slice(Restic::Repository::NAMES) { |some| @repository.must('old backups can\'t be deleted from the secondary repository', 'forget', *some.map { |snapshot| snapshot['id'] }) }
     end
 
     # Frees the space of deleted copies.
     def prune
-      @repository.must('the space of old copies can\'t be freed', 'prune', '--max-unused', UNUSED)
+      @repository.must('the secondary repository can\'t be pruned', 'prune', '--max-unused', UNUSED)
     end
 
     # The last catalog of each cloud, by its ID.
     def catalogs
       newest = snapshots(CATALOG).values.to_h { |snapshot| [owner(snapshot), snapshot['id']] }
-      newest.transform_values { |id| @repository.must('the list of copies can\'t be read', 'dump', id, "/#{CATALOG}", lock: false).json }
+      newest.transform_values { |id| @repository.must('the catalog of the secondary repository can\'t be read', 'dump', id, "/#{CATALOG}", lock: false).json }
     end
 
     # Writes a new catalog, and deletes old ones of this cloud, and of earlier releases.
     def catalog=(content)
       former = snapshots(CATALOG).values.select { |snapshot| [nil, @cloud].include?(owner(snapshot)) }
       tags = [CATALOG, *("#{CLOUD}#{@cloud}" if @cloud)].join(',')
-      @repository.must('the list of copies can\'t be written', 'backup', '--stdin', '--stdin-filename', CATALOG, '--tag', tags, '--host', CATALOG,
+      @repository.must('the catalog of the secondary repository can\'t be written', 'backup', '--stdin', '--stdin-filename', CATALOG, '--tag', tags, '--host', CATALOG,
                        input: JSON.generate(content))
       forget(former)
     end
@@ -108,8 +108,8 @@ module Copies
 
     # Nobody would notice that all copies are gone.
     def refuse_loss(last)
-      raise Problem, "the repository #{@repository} has disappeared#{", though a copy went there at #{last}" if last}: put it back, such as by mounting " \
-                     'its folder again. To begin anew, give the copy another path or prefix'
+      raise Problem, "the repository #{@repository} has disappeared#{", although backups were replicated to it at #{last}" if last}: restore it, for example by mounting " \
+                     'its directory again. To start over, give the secondary repository another path or prefix'
     end
 
     def owner(snapshot)

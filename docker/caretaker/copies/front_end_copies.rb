@@ -20,14 +20,14 @@ module Copies
     def run(read)
       first = read.call
       newest = KINDS.flat_map { |kind| needed(own(first.snapshots, kind)) }
-      raise Problem, "the first repository has no backup of #{@host}: make one, and find out whether somebody has deleted them" if newest.empty?
+      raise Problem, "the primary repository has no backup of #{@host}: create one, and check whether the backups were deleted" if newest.empty?
 
       refuse_other(newest.flat_map { |snapshot| clouds(snapshot) })
       @time = Time.parse(newest.first['time'])
       missing = newest.reject { |snapshot| @copy.snapshots.key?(Copy.key(snapshot)) }
       @copy.take(first, missing.map { |snapshot| snapshot['id'] })
       doubt = Copy.doubt(newest.map { |one| Time.parse(one['time']) }.max)
-      doubt ? warn("old copies stay, since #{doubt}") : forget
+      doubt ? warn("old backups are kept in the secondary repository because #{doubt}") : forget
       []
     end
 
@@ -38,7 +38,7 @@ module Copies
       recent = KINDS.flat_map { |kind| own(@copy.snapshots.values, kind) }.select { |one| Time.parse(one['time']) > Time.now - Copy::LATE }
       return if ours.empty? || recent.flat_map { |one| clouds(one) }.difference(ours).empty?
 
-      raise Problem, "another front-end has copies in the same place under the name #{@host}: give this one a `backup.host` of its own, or another place"
+      raise Problem, "another front-end replicates to the same repository under the name #{@host}: set a unique `backup.host` for this front-end, or use another repository"
     end
 
     def clouds(snapshot)

@@ -46,8 +46,8 @@ module Copies
       lost = newest.select { |backup| backup['snapshots'].include?(nil) }.map { |backup| backup['name'] || backup['machine'] }
       return if lost.empty?
 
-      "the first repository lacks the newest backups of #{lost.size} virtual machines, #{lost.first(5).join(', ')}: " \
-        'find out whether somebody has deleted them'
+      "the primary repository is missing the newest backups of #{lost.size} VMs, #{lost.first(5).join(', ')}: " \
+        'check whether they were deleted'
     end
 
     # A sentence if OpenNebula has forgotten all backups. Then nothing is deleted here.
@@ -66,10 +66,10 @@ module Copies
       # Other clouds may have copies in the same place.
       needed = [catalog, *lists.except(@cloud).values].flatten(1).flat_map { |backup| backup['snapshots'] }.to_set
       @copy.forget(copied.reject { |key, _| needed.include?(key) }.values) unless doubt
-      warn "old copies stay, since #{doubt}" if doubt && @backups.any?
+      warn "old backups are kept in the secondary repository because #{doubt}" if doubt && @backups.any?
       return if @backups.any? || catalog.empty?
 
-      "OpenNebula knows no backup any more, and the copy has #{catalog.size}: find out whether somebody has deleted them"
+      "OpenNebula no longer lists any backup, but the secondary repository has #{catalog.size}: check whether they were deleted"
     end
 
     def identity(backup)

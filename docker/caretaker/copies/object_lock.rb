@@ -8,8 +8,8 @@ module Copies
     MODE = 'COMPLIANCE'.freeze
     # A weaker mode, which a rule of the bucket may give to each new file.
     GOVERNANCE = 'GOVERNANCE'.freeze
-    UNCHANGED = "the bucket %s locks each file in the mode GOVERNANCE, and this key can't change that: allow it s3:BypassGovernanceRetention, " \
-                'or make a bucket without a rule of its own'.freeze
+    UNCHANGED = "the bucket %s locks every object in GOVERNANCE mode, and this access key can't override that: grant it s3:BypassGovernanceRetention, " \
+                'or create a bucket without a default retention rule'.freeze
     # Answers of stores that don't shorten a lock: AWS and SeaweedFS, and MinIO.
     REFUSED = [Aws::S3::Errors::AccessDenied, Aws::S3::Errors::InvalidRequest].freeze
     # What restic writes. Others may have files of their own in the bucket.
@@ -71,8 +71,8 @@ module Copies
       return if damage.empty?
 
       time = damage.values.map { |versions| versions.first.time }.min.utc.iso8601
-      raise Problem, "somebody has deleted or changed #{damage.size} files of the copy in #{name}, the first at #{time}. They are locked, and can be " \
-                     "read as they were before that time. Find out who has the key. Then give the copy a prefix of its own, to begin anew"
+      raise Problem, "#{damage.size} files of the secondary repository in #{name} were deleted or modified, the first at #{time}. They are locked and can be " \
+                     "read as of an earlier time. Find out who has the access key. Then give the secondary repository a new prefix to start over"
     end
 
     def extend_locks(files, before, now)
@@ -117,18 +117,18 @@ module Copies
 
     def create
       client.create_bucket(bucket: name, object_lock_enabled_for_bucket: true)
-      warn "the bucket #{name} is made, with Object Lock"
+      warn "created the bucket #{name} with Object Lock"
       true
     rescue Aws::S3::Errors::BucketAlreadyOwnedByYou, Aws::S3::Errors::BucketAlreadyExists, Aws::S3::Errors::OperationAborted
       # Another Job makes it at the same time.
       false
     rescue Aws::S3::Errors::ServiceError => e
-      raise Problem, "there is no bucket #{name}, and this key can't make it (#{Restic::Bucket.reason(e)}): make one with Object Lock"
+      raise Problem, "the bucket #{name} doesn't exist, and this access key can't create it (#{Restic::Bucket.reason(e)}): create the bucket with Object Lock"
     end
 
     def refuse
-      raise Problem, "the bucket #{name} has no Object Lock, so somebody with its key could delete the copies: name a bucket that was made with " \
-                     'Object Lock, or set `locked: false` if that is what you want'
+      raise Problem, "the bucket #{name} has no Object Lock, so anyone with its access key could delete the backups: specify a bucket that was created with " \
+                     'Object Lock, or set `locked: false` to accept this'
     end
 
     # restic deletes no snapshot that is younger than the promised days, and never its configuration.
@@ -164,7 +164,7 @@ module Copies
       # Nobody can shorten a lock, which may be from a time with more `days`, or from a rule of the bucket.
       found = retention_of(version)
       return if found&.mode == MODE && found.retain_until_date > Time.now + (@days * DAY)
-      raise Problem, "this key can't lock the files in #{name}: allow it s3:PutObjectRetention" if found&.mode != GOVERNANCE
+      raise Problem, "this access key can't lock the objects in #{name}: grant it s3:PutObjectRetention" if found&.mode != GOVERNANCE
       raise Problem, UNCHANGED % name if options.any?
 
       lock(version, [ending, found.retain_until_date].max, bypass_governance_retention: true)

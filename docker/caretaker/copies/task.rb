@@ -13,7 +13,7 @@ module Copies
       Role.run { finish(new.call(*words)) }
     end
 
-    command 'copy SETTINGS LAST [BACKUPS]', 'brings a copy up to date, or only makes sure that copies can be made, with OPENNEBULA_TASK "check"'
+    command 'copy SETTINGS LAST [BACKUPS]', 'updates a secondary repository, or only verifies that replication works if OPENNEBULA_TASK is "check"'
     # These are files with the settings, the last result, and for virtual machines the backups that OpenNebula knows.
     def copy(settings, last, backups = nil)
       @settings, @last, saved = [settings, last, backups].map { |file| file && JSON.parse(File.read(file)) }

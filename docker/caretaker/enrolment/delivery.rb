@@ -56,7 +56,7 @@ module Enrolment
         yield host, restarted.include?(host)
       end
       failed.zip(Command.parallel(failed) { |host| Delivery.obstacle(host.name) }).to_h do |host, obstacle|
-        [host, "onehost sync failed: #{obstacle || 'the second try went well, so run `up` again'}"]
+        [host, "onehost sync failed: #{obstacle || 'the retry succeeded, so run `up` again'}"]
       end
     end
 

@@ -111,7 +111,7 @@ module Enrolment
       # The number of its cluster, which the plan names.
       def cluster(hypervisor)
         found = cloud.list('cluster').find { |each| %w[NAME ID].any? { |key| each.at_xpath(key).text == hypervisor.cluster.to_s } }
-        raise Problem, "#{hypervisor.name}: OpenNebula has no cluster #{hypervisor.cluster}; `onecluster list` has their names" if found.nil?
+        raise Problem, "#{hypervisor.name}: OpenNebula has no cluster #{hypervisor.cluster}. Run `onecluster list` for the cluster names" if found.nil?
 
         Integer(found.at_xpath('ID').text)
       end

@@ -44,7 +44,7 @@ module Enrolment
         done = some - failures.keys
         Hosts.restart_monitoring(Hosts.new.select { |host| done.include?(host.name) })
         failures.merge!(Monitoring.new(done, @seconds).await)
-        (some - failures.keys).each { |name| Report.done('HypervisorUpdated', name, "has OpenNebula #{@presence.version(name)} now") }
+        (some - failures.keys).each { |name| Report.done('HypervisorUpdated', name, "updated to OpenNebula #{@presence.version(name)}") }
         return failures unless failures.empty?
       end
       {}
@@ -62,9 +62,9 @@ module Enrolment
 
       @presence.admit(name)
       return "can't be prepared: #{answer.reason}" unless answer.success?
-      return "was prepared, and oneadmin can't log in: #{@presence.reason(name)}" if @presence.away?(name)
+      return "was prepared, but oneadmin can't log in: #{@presence.reason(name)}" if @presence.away?(name)
 
-      Report.done('HypervisorPrepared', name, "prepared, with OpenNebula #{@presence.version(name)}")
+      Report.done('HypervisorPrepared', name, "prepared with OpenNebula #{@presence.version(name)}")
       nil
     end
 
@@ -84,7 +84,7 @@ module Enrolment
       @presence.try(names - failed.keys)
       still = (names - failed.keys).select { |name| outdated?(name) }
       failed.transform_values { |answer| "OpenNebula #{FRONT_END} can't be installed: #{answer.reason}" }
-            .merge(still.to_h { |name| [name, "its package sources have no OpenNebula #{FRONT_END}"] })
+            .merge(still.to_h { |name| [name, "its package repositories don't provide OpenNebula #{FRONT_END}"] })
     end
   end
 end

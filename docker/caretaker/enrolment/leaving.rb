@@ -51,7 +51,7 @@ module Enrolment
         # The brackets keep it from finding the shell that runs it.
         script = "pkill -KILL -f '[m]onitord-client.rb #{words}( |$)' || true\n#{more}"
         done = Command.ssh(name, 'bash', '-s', input: script, tries: 1)
-        puts "#{name}: OpenNebula's monitoring may still run there: #{done.reason}" unless done.success?
+        puts "#{name}: OpenNebula's monitoring agent may still be running on the host: #{done.reason}" unless done.success?
       end
     end
   end

@@ -15,7 +15,7 @@ start_agent() {
     [[ ! -e $key ]] || { secret "$key" && echo; } | ssh-add -q - 2>/dev/null || say "$key can't be used"
   done
   [[ ! -e $LOGIN_KEY ]] || { secret "$LOGIN_KEY" && echo; } | ssh-add -q - 2>"$TMPDIR/ssh.log" ||
-    stop "enrolment.login.privateKey isn't a key that works unattended: $(cause "$TMPDIR/ssh.log")"
+    stop "enrolment.login.privateKey can't be used non-interactively: $(cause "$TMPDIR/ssh.log")"
 }
 
 end_agent() {

@@ -40,7 +40,7 @@ module Enrolment
       open = new.zip(Command.parallel(new) { |host| Command.ssh(host.name, 'true', tries: 1) }).filter_map { |host, login| host if login.success? }
       return if open.empty?
 
-      puts "monitoring starts again on #{open.map(&:name).join(', ')}"
+      puts "restarting monitoring on #{open.map(&:name).join(', ')}"
       restart(open)
     end
 
@@ -62,7 +62,7 @@ module Enrolment
       login = Command.ssh(host.name, 'true')
       told = host.error || MonitorLog.text.to_s.scan(/Start monitor failed for host #{host.id}: (.*)/).flatten.last&.strip
       reasons = [told, login.success? ? untold(host, told) : "ssh #{host.name}: #{login.reason}"].compact
-      reasons << 'OpenNebula gives no reason' if reasons.empty?
+      reasons << 'OpenNebula reports no reason' if reasons.empty?
       "#{host.state} after #{@seconds} s: #{reasons.join('; ')}"
     end
   end

@@ -13,8 +13,8 @@ module Enrolment
 
     def initialize(given)
       @name, @address = given.values_at('name', 'address')
-      raise Problem, "'#{@name}' isn't a host name" unless NAME.match?(@name.to_s)
-      raise Problem, "#{@name}: '#{@address}' isn't an address" unless @address.nil? || ADDRESS.match?(@address)
+      raise Problem, "'#{@name}' isn't a valid host name" unless NAME.match?(@name.to_s)
+      raise Problem, "#{@name}: '#{@address}' isn't a valid address" unless @address.nil? || ADDRESS.match?(@address)
 
       @im_driver, @vm_driver, @cluster = %w[imDriver vmDriver cluster].map { |key| given.fetch(key) }
       # Components of earlier releases know no other port.

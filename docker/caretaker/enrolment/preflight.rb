@@ -62,7 +62,7 @@ module Enrolment
       # A busy machine may miss one connection.
       login.result = log_in(hypervisor) if login.broken?
       if login.broken?
-        back.each { |path| path.result = 'not tried' }
+        back.each { |path| path.result = 'not tested' }
       else
         read_results(back, Command.ssh(hypervisor.name, 'bash', '-s', '--', *back.flat_map(&:words), input: SCRIPT))
       end

@@ -6,9 +6,9 @@ module Enrolment
   # Finds out which hosts let oneadmin in, and reads the version of OpenNebula's package there, and whether leases were prepared. A host
   # that is down doesn't delay the others.
   class Presence
-    WAITING = "doesn't let oneadmin in yet; run the output prepareCommand there, as root".freeze
+    WAITING = "doesn't let oneadmin log in yet; run the prepareCommand output on the host as root".freeze
     # Such as a host that was off while the front-end got another key.
-    SHUT = "doesn't let oneadmin in any more; run the output prepareCommand there, as root".freeze
+    SHUT = "no longer lets oneadmin log in; run the prepareCommand output on the host as root".freeze
     # Ends well wherever oneadmin can log in.
     VERSION = "dpkg-query -W -f '${Version}' opennebula-node-kvm 2>/dev/null || rpm -q --qf '%{VERSION}' opennebula-node-kvm 2>/dev/null || true".freeze
     LEASE = 'ls /etc/sanlock/opennebula-kubernetes 2>/dev/null || true'.freeze

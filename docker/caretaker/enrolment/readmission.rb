@@ -15,7 +15,7 @@ module Enrolment
       @presence.try(done)
       done.reject { |name| @presence.away?(name) }.each do |name|
         @presence.admit(name)
-        puts "#{name}: knew only a later key, and has the restored one now"
+        puts "#{name}: authorized the restored SSH key, because the host had only a newer one"
       end
     end
 

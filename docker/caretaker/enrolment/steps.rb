@@ -22,7 +22,7 @@ module Enrolment
   class Steps
     extend Forwardable
 
-    OFFLINE = 'is offline, and lacks the latest changes'.freeze
+    OFFLINE = 'is offline and doesn\'t have the latest changes'.freeze
 
     # Problem of each host that failed, by name.
     attr_reader :failures
@@ -105,11 +105,11 @@ module Enrolment
       busy = there.reject { |host, unknown| (host.machines + unknown).empty? }
       return if busy.empty?
 
-      list = busy.map { |host, unknown| "#{host.name} (virtual machines #{(host.machines + unknown).join(', ')})" }
+      list = busy.map { |host, unknown| "#{host.name} (VMs #{(host.machines + unknown).join(', ')})" }
       lost = busy.flat_map(&:last)
-      advice = " OpenNebula doesn't know that #{lost.join(', ')} runs there: `npx opennebula-kubernetes check` says what to do." if lost.any?
-      raise Problem, "#{list.join(', ')} can't be removed while virtual machines are there: migrate or end them, or put " \
-                     "the host back into the list. Nothing was changed.#{advice}"
+      advice = " #{lost.join(', ')} is running there but unknown to OpenNebula: run `npx opennebula-kubernetes check` for the next steps." if lost.any?
+      raise Problem, "#{list.join(', ')} can't be removed while hosting VMs: migrate or terminate the VMs, or add " \
+                     "the host back to the list. Nothing was changed.#{advice}"
     end
 
     # Numbers of those that run there by the host's own word only, such as after a migration that OpenNebula takes for failed. One that is off runs none.
@@ -132,26 +132,26 @@ module Enrolment
     def remove(leaving)
       # The comparison after a restore has to ask them what runs there.
       reason = leaving.empty? ? nil : Reality.unknown(Hosts.cloud)
-      return leaving.each { |host| Report.warn(host.name, "is removed by a later `up`, since #{reason}") } if reason
+      return leaving.each { |host| Report.warn(host.name, "will be removed by a later `up`, because #{reason}") } if reason
 
       Command.parallel(leaving) do |host|
         Hosts.remove(host) do
           # The installation of others has taken a while, and only now nothing new starts there.
           unknown = unknown_machines(host)
-          raise Problem, "#{host.name} stays, since virtual machines #{unknown.join(', ')} run there now" if unknown.any?
+          raise Problem, "#{host.name} was not removed because VMs #{unknown.join(', ')} are now running on it" if unknown.any?
 
           # Else its watchdog would reset it as soon as it no longer sees our storage.
           Recovery::Leases.ask(host, 'free') if host.leased?
         end
         SshFiles.forget(host.name)
-        Report.done('HypervisorRemoved', host.name, "removed, it was host #{host.id}")
+        Report.done('HypervisorRemoved', host.name, "removed (host ID #{host.id})")
       end
     end
 
     # Before a machine can start on a new host.
     def spare_disks
       last = Numbers.begin_above(Hosts.cloud, @presence.answers) or return
-      puts "hypervisors have disks of machines up to number #{last}, which OpenNebula doesn't know: new machines get higher numbers"
+      puts "the hosts have disks of VMs up to ID #{last} that are unknown to OpenNebula: new VMs get higher IDs"
     end
 
     def declare(hosts)
@@ -168,12 +168,12 @@ module Enrolment
       changed = Hosts.adapt(host, hypervisor)
       text = "#{changed.join(', ')} of host #{host.id} changed"
       Report.done('HypervisorChanged', host.name, text) unless changed.empty?
-      puts "#{host.name}: is out of service (#{host.state}), and stays so" if host.out_of_service?
+      puts "#{host.name}: remains in maintenance mode (#{host.state})" if host.out_of_service?
     end
 
     def create(hypervisor)
       id = Hosts.create(hypervisor)
-      Report.done('HypervisorCreated', hypervisor.name, "created, it is host #{id}")
+      Report.done('HypervisorCreated', hypervisor.name, "created (host ID #{id})")
       id
     end
 
@@ -190,7 +190,7 @@ module Enrolment
       due = @presence.declared.map(&:name).select { |name| @installation.due?(name) }
       @failures.merge!(@installation.update(due)) if @failures.empty?
       (due - @failures.keys).select { |name| @installation.outdated?(name) }.each do |name|
-        missed[name] = "keeps OpenNebula #{@presence.version(name)}, since #{@failures.keys.join(', ')} failed"
+        missed[name] = "stays on OpenNebula #{@presence.version(name)} because #{@failures.keys.join(', ')} failed"
       end
     end
 
@@ -210,7 +210,7 @@ module Enrolment
 
     def warn_of_absence(away, others)
       away.select { |host| outdated?(host) && !declared?(host.name) && !missed.key?(host.name) }.each do |host|
-        Report.warn(host.name, "can't be reached, and lacks the latest changes: #{@presence.reason(host.name)}")
+        Report.warn(host.name, "is unreachable and doesn't have the latest changes: #{@presence.reason(host.name)}")
       end
       others.select { |host| host.offline? && outdated?(host) }.each do |host|
         Report.warn(host.name, OFFLINE)
@@ -220,7 +220,7 @@ module Enrolment
     # Of a host in error, monitoring has the better reason.
     def report_unsynchronized(host, reason)
       if host.failed? || !@presence.ours?(host.name)
-        Report.warn(host.name, "#{reason}; it is #{host.state} and lacks the latest changes")
+        Report.warn(host.name, "#{reason}; the host is #{host.state} and doesn't have the latest changes")
       else
         @failures[host.name] = reason
       end

@@ -21,24 +21,24 @@ module Enrolment
       exit(1)
     rescue StandardError => e
       warn e.full_message(highlight: false)
-      puts "failed: #{e.message} (#{e.class}), which is a fault of the enrolment itself; its trace is above"
+      puts "failed: #{e.message} (#{e.class}). This is a bug in host enrollment; see the stack trace above"
       exit(1)
     end
 
-    command 'enrol', 'hypervisors, with the plan on stdin'
+    command 'enrol', 'enrolls hosts according to the plan on stdin'
     # Returns whether the enrolment may end well. A host's missed changes can wait. A new plan can't: the running enrolment is of an
     # interrupted `up`, or waits for this one.
     def enrol
       @text = $stdin.read
       @plan = Plan.read(@text)
-      return Lock.take_over('enrolment', 'ending the enrolment of an interrupted `up`') { begin_anew } unless @plan.catch_up?
+      return Lock.take_over('enrolment', 'stopping the enrollment of an interrupted `up`') { begin_anew } unless @plan.catch_up?
 
-      Lock.hold('enrolment', 'waiting for another enrolment to end') { outdated? || follow }
+      Lock.hold('enrolment', 'waiting for another enrollment to finish') { outdated? || follow }
     end
 
-    command 'leave', 'ends the monitoring on the hypervisors, since the front-end goes for good',
-            '--later' => 'as soon as its pod ends; answers with those that are silent',
-            '--keys' => 'also takes its SSH key away from them'
+    command 'leave', 'stops monitoring on the hosts before the front-end is uninstalled',
+            '--later' => 'defers this until the pod stops; prints the unresponsive hosts',
+            '--keys' => 'also removes the front-end\'s SSH key from the hosts'
     def leave(later: false, keys: false)
       later ? Leaving.note : Leaving.now(keys: keys) && nil
     end

@@ -41,7 +41,7 @@ module Enrolment
     def bring(hosts, away = [])
       outdated = @kept.outdated(hosts, away, current)
       outdated.zip(Command.parallel(outdated) { |host| update(host) }).filter_map do |host, answer|
-        next [host, "its SSH keys can't be brought up to date: #{answer.reason}"] unless answer.success?
+        next [host, "its SSH keys can't be updated: #{answer.reason}"] unless answer.success?
 
         @kept.keep(host.id, current)
         yield host
@@ -64,7 +64,7 @@ module Enrolment
     # Without comments, since the keys go into a script.
     def checked(keys)
       keys.map { |key| key.split.first(2).join(' ') }.uniq.each do |key|
-        raise Problem, "'#{key}' isn't a public key" unless PUBLIC_KEY.match?(key)
+        raise Problem, "'#{key}' isn't a valid public key" unless PUBLIC_KEY.match?(key)
       end
     end
 

@@ -39,19 +39,19 @@ module Maintenance
 
     def reason(machine, from, to, own, others)
       silent = [own, others].grep(String).first
-      return "may lose its disks, since #{from} and #{to} don't both say which folders they have: #{silent}" if silent
+      return "may lose its disks, because #{from} or #{to} didn't list its directories: #{silent}" if silent
 
       there, here = others[machine.place], own[machine.place]
       return if there.nil?
-      return "would lose its disks: only #{to} has them, and OpenNebula looks for them on #{from}" if here.nil?
+      return "would lose its disks: they exist only on #{to}, but OpenNebula expects them on #{from}" if here.nil?
       return shared(machine, from, to) if here.same?(there)
 
       doubt = doubt(there, to)
-      "would delete what is in #{machine.place} on #{to} already: #{doubt}" if doubt
+      "would delete the existing contents of #{machine.place} on #{to}: #{doubt}" if doubt
     end
 
     def shared(machine, from, to)
-      "would lose its disks: #{from} and #{to} share the folder of datastore #{machine.datastore}, whose driver #{machine.driver} is for folders that aren't shared"
+      "would lose its disks: #{from} and #{to} share the directory of datastore #{machine.datastore}, whose driver #{machine.driver} is for unshared storage"
     end
 
     # Nil for an old copy of the machine's own.

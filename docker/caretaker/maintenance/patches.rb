@@ -26,7 +26,7 @@ module Maintenance
 
     # Returns false if the host has yet to restart.
     def bring(host)
-      puts "#{host.name}: its system is updated"
+      puts "#{host.name}: system packages updated"
       reason = Restart.new(@administrator, @cloud).take(host) if run(host, 'patch').last
       return put_off(host, reason) if reason
 
@@ -51,7 +51,7 @@ module Maintenance
 
     # Its machines go on, so it does too.
     def put_off(host, reason)
-      puts "#{host.name}: is updated, and isn't restarted: #{reason}"
+      puts "#{host.name}: updated, but not rebooted: #{reason}"
       false
     end
 
@@ -61,7 +61,7 @@ module Maintenance
       raise (done.code == 75 ? Busy : Problem), "#{host.name}: #{done.reason}" unless done.success?
 
       packages = done.out[/^WAITING_PATCHES="(\d+)"/, 1]
-      raise Problem, "#{host.name}: its package manager doesn't say which patches are waiting" if packages.nil?
+      raise Problem, "#{host.name}: its package manager doesn't report the pending patches" if packages.nil?
 
       [Integer(packages), done.out.include?('WAITING_RESTART="YES"')]
     end
@@ -71,9 +71,9 @@ module Maintenance
       Proof::TinyMachine.clean(@cloud, MACHINE)
       machine = Proof::TinyMachine.make(@cloud, MACHINE)
       machine.deploy(host.id)
-      puts "#{host.name}: a small virtual machine runs"
+      puts "#{host.name}: the test VM is running"
     rescue Problem => e
-      raise Problem, "#{host.name}: a small virtual machine doesn't start there: #{e.message}"
+      raise Problem, "#{host.name}: the test VM failed to start: #{e.message}"
     ensure
       machine&.delete
     end

@@ -30,7 +30,7 @@ module Maintenance
       times = ((now - @began[machine.id]) / SLOW).floor
       if times > @said[machine.id]
         @said[machine.id] = times
-        puts "#{@host.name}: waiting for #{machine} for #{times * SLOW / 60} minutes already#{advice(machine)}"
+        puts "#{@host.name}: still waiting for #{machine} after #{times * SLOW / 60} minutes#{advice(machine)}"
       end
       times.positive?
     end
@@ -38,8 +38,8 @@ module Maintenance
     def advice(machine)
       return unless machine.migrating?
 
-      ". It may write its memory faster than that can be copied: `virsh domjobabort one-#{machine.id}` there ends this try. Then power " \
-        'it off, or set FEATURES/MIGRATE_AUTO_CONVERGE by `onevm updateconf`'
+      ". The VM may be writing to memory faster than it can be copied. Run `virsh domjobabort one-#{machine.id}` on the host to abort this attempt. Then power " \
+        'the VM off, or set FEATURES/MIGRATE_AUTO_CONVERGE with `onevm updateconf`'
     end
   end
 end

@@ -26,16 +26,16 @@ module Maintenance
     # Returns nil, or the reason why the host isn't restarted now.
     def take(host)
       # Without that, nobody could tell the new system from the old one.
-      before = boot(host) or return 'it doesn\'t say which system runs there'
+      before = boot(host) or return 'it doesn\'t report its boot ID'
       reason = nil
       TRIES.times do
         reason = order(host) or return await(host, before)
-        puts "#{host.name}: isn't restarted yet, since #{reason}"
+        puts "#{host.name}: not rebooted yet, because #{reason}"
         sleep PAUSE
       end
       reason
     rescue Service::Stuck => e
-      "it has #{e.machines}"
+      "it still has #{e.machines}"
     end
 
     private
@@ -45,16 +45,16 @@ module Maintenance
       @service.empty(host, only_running: true)
       # From here on, oned carries out no plan there that it made before.
       @cloud.call('host.status', host.id, HostStatus::OFFLINE)
-      running = FinalStep.take("restart #{host.name}", ours: FinalStep::FINE, still_so: -> { in_service(host) },
+      running = FinalStep.take("reboot of #{host.name}", ours: FinalStep::FINE, still_so: -> { in_service(host) },
                                                        memory: -> { Reality.unknown(@cloud) }, way_back: FinalStep::FINE) { ask(host) }
       return if running.empty?
 
       @cloud.call('host.status', host.id, HostStatus::DISABLED)
-      "#{running.join(', ')} runs there"
+      "#{running.join(', ')} is running on it"
     end
 
     def in_service(host)
-      'somebody has put it back into service' unless Enrolment::Hosts.show(host.id).out_of_service?
+      'it was taken out of maintenance mode' unless Enrolment::Hosts.show(host.id).out_of_service?
     end
 
     # The host itself looks, and restarts in the same moment.
@@ -62,7 +62,7 @@ module Maintenance
       puts "#{host.name}: restarts"
       done = @administrator.run(host.name, SCRIPT)
       return done.out.split if done.code == RUNS
-      raise Problem, "#{host.name} can't be restarted: #{done.reason}" unless done.success? || done.code == CUT
+      raise Problem, "#{host.name} can't be rebooted: #{done.reason}" unless done.success? || done.code == CUT
 
       []
     end
@@ -70,9 +70,9 @@ module Maintenance
     def await(host, before)
       deadline = now + LONGEST
       until [nil, before].none?(boot(host))
-        raise Problem, "#{host.name} hasn't come back within #{LONGEST} s of its restart" if now > deadline
+        raise Problem, "#{host.name} didn't come back online within #{LONGEST} s of its reboot" if now > deadline
 
-        puts "#{host.name}: waiting for its restart"
+        puts "#{host.name}: waiting for the reboot"
         sleep PAUSE
       end
       nil

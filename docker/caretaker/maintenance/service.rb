@@ -17,7 +17,7 @@ module Maintenance
 
       def initialize(host, machines)
         @machines = machines
-        super("#{host.name} is out of service, and still has #{machines}. Run the same command again when that is corrected, or `resume`.")
+        super("#{host.name} is in maintenance mode, but still has #{machines}. Fix the cause and run the same command again, or run `resume`.")
       end
     end
 
@@ -35,13 +35,13 @@ module Maintenance
     # After a restore, a host that looks empty may run machines.
     def refuse_old_memory
       reason = Reality.unknown(@cloud)
-      raise Problem, "nothing was changed, since #{reason}: `npx opennebula-kubernetes status` says what is missing" if reason
+      raise Problem, "nothing was changed because #{reason}: run `npx opennebula-kubernetes status` to see what is missing" if reason
     end
 
     # The hosts of these names.
     def hosts(names)
       known = Enrolment::Hosts.new
-      names.uniq.map { |name| known.named(name) || raise(Problem, "#{name} isn't a host of OpenNebula; `onehost list` has their names") }
+      names.uniq.map { |name| known.named(name) || raise(Problem, "#{name} isn't an OpenNebula host. Run `onehost list` for the host names") }
     end
 
     # Names the machines that can't leave their host, and returns the hosts that can be emptied: all at the same time, or one after the
@@ -50,7 +50,7 @@ module Maintenance
       hosts.reject do |host|
         left = evacuation(host, together ? hosts : [host], only_running)
         stuck = left.stuck.merge(@losses.of(host.name, left.moves))
-        stuck.each { |machine, reason| puts "#{host.name}: #{machine} can't move: it #{reason}" }
+        stuck.each { |machine, reason| puts "#{host.name}: #{machine} can't be migrated: it #{reason}" }
         stuck.any?
       end
     end
@@ -104,7 +104,7 @@ module Maintenance
     end
 
     def migrate(machine, host, target)
-      puts "#{host.name}: #{machine} moves to #{target.name}"
+      puts "#{host.name}: migrating #{machine} to #{target.name}"
       @cloud.call('vm.migrate', machine.id, target.id, machine.running?, true, Migration::SAME_DATASTORE, Migration::POLITE)
     rescue Problem => e
       puts "#{host.name}: #{machine}: #{e.message}"
@@ -113,7 +113,7 @@ module Maintenance
     # The machines that OpenNebula couldn't migrate to any host.
     def failed(left, unfit)
       left.stuck.keys.select { |machine| unfit.key?(machine.id) }.to_h do |machine|
-        [machine, "couldn't be migrated: #{machine.error || 'OpenNebula gives no reason'}"]
+        [machine, "couldn't be migrated: #{machine.error || 'OpenNebula reports no reason'}"]
       end
     end
 

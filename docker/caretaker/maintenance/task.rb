@@ -15,7 +15,7 @@ module Maintenance
       @service = Service.new
     end
 
-    command 'drain HOST...', 'moves the virtual machines away, and lets none start there'
+    command 'drain HOST...', 'migrates all VMs off the hosts and puts the hosts in maintenance mode'
     def drain(*names)
       @service.refuse_old_memory
       hosts = @service.hosts(names)
@@ -28,7 +28,7 @@ module Maintenance
       end.all?
     end
 
-    command 'resume HOST...', 'back in service'
+    command 'resume HOST...', 'takes the hosts out of maintenance mode'
     def resume(*names)
       @service.hosts(names).each do |host|
         @service.enable(host)
@@ -37,9 +37,9 @@ module Maintenance
       true
     end
 
-    command 'patch [HOST...]', 'installs system patches; without names, on all hosts that are in service, and where it was interrupted'
+    command 'patch [HOST...]', 'installs system patches; by default on all hosts that are in service or whose patching was interrupted'
     def patch(*names)
-      raise Problem, 'patches need `enrolment.login`, a user who may log in to the hosts as root' if Enrolment::Administrator::AGENT.empty?
+      raise Problem, 'patching requires `enrolment.login`, a user who can log in to the hosts as root' if Enrolment::Administrator::AGENT.empty?
 
       @service.refuse_old_memory
       hosts = names.empty? ? Enrolment::Hosts.new.reject { |host| host.out_of_service? && host.maintenance != 'patch' } : @service.hosts(names)
@@ -56,16 +56,16 @@ module Maintenance
     # Somebody may switch it off now, though it runs a machine that OpenNebula has elsewhere.
     def empty?(host)
       found = @service.running(host).join(', ')
-      puts "#{host.name}: out of service, and #{found.empty? ? 'empty' : "not empty: OpenNebula doesn't know that #{found} runs there. `npx opennebula-kubernetes check` says what to do"}"
+      puts "#{host.name}: in maintenance mode and #{found.empty? ? 'empty' : "not empty: #{found} is running there but unknown to OpenNebula. Run `npx opennebula-kubernetes check` for the next steps"}"
       found.empty?
     rescue Problem => e
-      puts "#{host.name}: out of service. OpenNebula has no virtual machine there, and the host itself can't be asked: #{e.message}"
+      puts "#{host.name}: in maintenance mode. OpenNebula lists no VMs on the host, but the host itself can't be queried: #{e.message}"
       true
     end
 
     # Two at the same time would plan with the same free memory.
     def carry_out(*)
-      Lock.hold('maintenance', 'waiting for another maintenance to end') do
+      Lock.hold('maintenance', 'waiting for another maintenance operation to finish') do
         Agreement.tell_dangers
         super
       end
@@ -75,10 +75,10 @@ module Maintenance
     # doesn't stop the others.
     def waits?(patches, host)
       packages, restart = patches.waiting(host)
-      puts "#{host.name}: #{packages} packages are waiting#{', and a restart' if restart}"
+      puts "#{host.name}: #{packages} package updates pending#{', reboot required' if restart}"
       packages.positive? || restart || host.maintenance == 'patch'
     rescue Problem => e
-      puts "#{e.message}. #{host.maintenance == 'patch' ? 'Its maintenance was interrupted: type the same again when it answers' : "It keeps its virtual machines, and isn't patched"}"
+      puts "#{e.message}. #{host.maintenance == 'patch' ? 'Its maintenance was interrupted: run the same command again when the host responds' : "The host keeps its VMs and isn't patched"}"
     end
 
     def patch_one(patches, host)
@@ -87,11 +87,11 @@ module Maintenance
       @service.empty(host, only_running: true)
       done = patches.bring(host)
       leave(host, stays_out)
-      puts "#{host.name}: is #{done ? 'patched, and' : 'yet to restart, and'} #{stays_out ? 'stays out of' : 'in'} service"
+      puts "#{host.name}: is #{done ? 'patched, and' : 'awaiting a reboot, and'} #{stays_out ? 'remains out of' : 'in'} service"
       done
     rescue Patches::Busy => e
       leave(host, stays_out)
-      puts "#{e.message}. It isn't patched"
+      puts "#{e.message}. The host isn't patched"
     end
 
     # In service, or as somebody had put it.

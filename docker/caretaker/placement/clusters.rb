@@ -16,9 +16,9 @@ module Placement
     # Reason why no cluster takes the machine, or nil.
     def obstacle(machine)
       kind, id = machine.parts.find { |part| @places[part].empty? }
-      return "needs #{KINDS[kind]} #{id}, which is in no cluster: add it by `#{COMMANDS[kind]} CLUSTER #{id}`" if kind
+      return "needs #{KINDS[kind]} #{id}, which is in no cluster: add it with `#{COMMANDS[kind]} CLUSTER #{id}`" if kind
 
-      'has networks and disks that no cluster has together' if common(machine)&.empty?
+      'has networks and disks that are not all in one cluster' if common(machine)&.empty?
     end
 
     def allow?(machine, cluster)

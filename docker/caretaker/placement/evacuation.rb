@@ -72,7 +72,7 @@ module Placement
       @places[machine.id] = room.id
       moves[machine] = room
     rescue Requirement::Unreadable => e
-      stuck[machine] = "has requirements that can't be read here: #{e.message}"
+      stuck[machine] = "has scheduling requirements that can't be parsed: #{e.message}"
     end
 
     def lack(machine, room)
@@ -95,22 +95,22 @@ module Placement
     def lost_datastore(machine)
       return if @datastores.include?(machine.datastore)
 
-      "has its disks in datastore #{machine.datastore}, which was deleted: `onevm migrate #{machine.id} HOST DATASTORE` gives it another one"
+      "has its disks in the deleted datastore #{machine.datastore}: assign another one with `onevm migrate #{machine.id} HOST DATASTORE`"
     end
 
     # Names what the most suitable other host lacks.
     def missing(machine, lacks)
       case lacks.max_by { |lack| LACKS.index(lack) }
-      when nil then 'has no other host that works'
+      when nil then 'has no other available host'
       when :cluster then 'has networks or disks that aren\'t in the cluster of any other host'
-      when :group then 'is in a VM group whose rules no other host meets'
-      when :requirements then 'has requirements that no other host meets'
-      when :processor then 'uses its host\'s own processor (CPU_MODEL), and no other host has the same; power it off, then it can move'
+      when :group then 'is in a VM group whose affinity rules no other host satisfies'
+      when :requirements then 'has scheduling requirements that no other host meets'
+      when :processor then 'uses its host\'s CPU model (CPU_MODEL), which no other host has; power it off to migrate it'
       when :device then 'needs a PCI device that no other host has free'
       when :memory then "needs #{machine.memory / 1024} MB of memory, which no other host has free"
       when :cpu then "needs #{machine.cpu / 100.0} CPUs, which no other host has free"
-      when :disk then "has local disks of #{machine.disks} MB, for which no other host has room"
-      when :storage then "has its disks in datastore #{machine.datastore}, which no other host sees: `npx opennebula-kubernetes check` says why"
+      when :disk then "has #{machine.disks} MB of local disks, for which no other host has enough free space"
+      when :storage then "has its disks in datastore #{machine.datastore}, which no other host can access: run `npx opennebula-kubernetes check` for the reason"
       end
     end
   end

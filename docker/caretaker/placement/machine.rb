@@ -16,7 +16,7 @@ module Placement
     BROKEN = [ActiveState::UNKNOWN, *ActiveState::FAILURES].freeze
 
     # OpenNebula refuses that to everybody.
-    LOCKED = 'is locked, and moves only after `onevm unlock`'.freeze
+    LOCKED = 'is locked and can\'t be moved until you run `onevm unlock`'.freeze
 
     # Names of disks in RAW that each host gives to another one.
     OWN_DISK = %r{/dev/(?:[hsv]d[a-z]|xvd[a-z]|nvme\d|md\d|dm-\d)\w*}.freeze
@@ -153,7 +153,7 @@ module Placement
     # Why it would write to a strange disk elsewhere; nil if it wouldn't.
     def bound_to_disk
       disk = @element.xpath('TEMPLATE/RAW/DATA').text[OWN_DISK]
-      "has #{disk} of its host by RAW, which is another disk elsewhere: name it as in /dev/disk/by-id, if all hosts see it" if disk
+      "uses the host device #{disk} through RAW, which is a different disk on other hosts: use its /dev/disk/by-id path if all hosts can access it" if disk
     end
 
     # Reason why it can't leave any host, or nil.
@@ -161,10 +161,10 @@ module Placement
       device = devices.first
       if locked? then LOCKED
       elsif bound_to_disk then bound_to_disk
-      elsif !running? && !resting? then 'is in a state that only `onevm recover` ends'
+      elsif !running? && !resting? then 'is in a state that requires `onevm recover`'
       elsif device && running? then "has the PCI device #{device.at_xpath('SHORT_ADDRESS')&.text || device.at_xpath('ADDRESS')&.text}"
       elsif running? && !['', 'NONE'].include?(text('TEMPLATE/TOPOLOGY/PIN_POLICY')) then 'has its CPUs pinned'
-      elsif running? && @element.at_xpath('TEMPLATE/DISK[TYPE="FILESYSTEM"]') then 'has a folder of the host as disk'
+      elsif running? && @element.at_xpath('TEMPLATE/DISK[TYPE="FILESYSTEM"]') then 'uses a host directory as a disk'
       end
     end
 

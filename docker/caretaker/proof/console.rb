@@ -12,11 +12,11 @@ module Proof
         port = host.machine.info.at_xpath('TEMPLATE/GRAPHICS/PORT')&.text.to_i
         place = "#{host}, port #{port}"
         text = read(address(host), port)
-        raise Problem, "something else than VNC answers at #{place}" unless GREETING.match?(text)
+        raise Problem, "the service at #{place} is not VNC" unless GREETING.match?(text)
 
-        "answers at port #{port}"
+        "responds on port #{port}"
       rescue SystemCallError, SocketError, IOError => e
-        raise Problem, "#{place} can't be reached, which Sunstone's console needs: #{e.message}"
+        raise Problem, "#{place} is unreachable, but Sunstone's console needs it: #{e.message}"
       end
 
       private

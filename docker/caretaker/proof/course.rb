@@ -14,7 +14,7 @@ module Proof
   class Course
     # What all that it makes is for.
     PURPOSE = /\Acloud-proof\b/.freeze
-    SIMULATED = 'the hypervisors are simulated'.freeze
+    SIMULATED = 'the hosts are simulated'.freeze
     # For live migrations, a machine needs a disk.
     MACHINE = { 'DISK' => { 'TYPE' => 'fs', 'FORMAT' => 'raw', 'SIZE' => 1 }, 'OS' => { 'ARCH' => 'x86_64' },
                 'GRAPHICS' => { 'TYPE' => 'VNC', 'LISTEN' => '0.0.0.0' }
@@ -35,7 +35,7 @@ module Proof
 
     # All results, as the command shows them.
     def run
-      Lock.hold('cloud-proof', 'waiting for another proof to end') do
+      Lock.hold('cloud-proof', 'waiting for another smoke test to finish') do
         clean
         @hosts = @cloud.list('host').map { |host| Hypervisor.new(host) }
         prove
@@ -51,8 +51,8 @@ module Proof
       @running = start
       reach
       connect
-      real('The front-end shows the screen of a machine on each hypervisor') { |host| Console.greeting(host) }
-      real('Machines on each hypervisor can ask OneGate', @gate.obstacle) { |host| @gate.ask(host) }
+      real('The front-end reaches the console of a VM on each host') { |host| Console.greeting(host) }
+      real('VMs on each host can reach OneGate', @gate.obstacle) { |host| @gate.ask(host) }
       migrate
       save
     end
@@ -70,7 +70,7 @@ module Proof
 
     def start
       more = { **MACHINE, **@gate.context }
-      step('A virtual machine starts on each hypervisor').try(@hosts) do |host|
+      step('A VM starts on each host').try(@hosts) do |host|
         raise Step::Impossible, host.excuse if host.excuse
         raise Problem, host.fault if host.fault
 
@@ -86,9 +86,9 @@ module Proof
     end
 
     def reach
-      real('Each hypervisor reaches the others of its cluster by SSH, for migrations and disks') do |host|
+      real('Each host reaches the other hosts in its cluster over SSH, for migrations and disk transfers') do |host|
         others = neighbours(host).map(&:name)
-        raise Step::Impossible, 'is alone in its cluster' if others.empty?
+        raise Step::Impossible, 'is the only host in its cluster' if others.empty?
 
         answer = Command.run(*SSH, host.name, 'bash', '-s', '--', *others, input: REACH, silence: Command::SILENCE)
         raise Problem, answer.reason unless answer.success?
@@ -100,23 +100,23 @@ module Proof
 
     def connect
       @network.join(@running) unless @simulated || @running.empty? || @network.obstacle
-      real('Machines on each hypervisor reach those on the others by a virtual network', @network.obstacle) { |host| @network.look(host, neighbours(host)) }
+      real('VMs on each host reach VMs on the other hosts over a virtual network', @network.obstacle) { |host| @network.look(host, neighbours(host)) }
     end
 
     # All at the same time, each to the next hypervisor of its cluster.
     def migrate
-      step('A running machine moves from each hypervisor to another one').try(@running) do |host|
+      step('A running VM live-migrates from each host to another host').try(@running) do |host|
         others = neighbours(host)
-        raise Step::Impossible, 'is alone in its cluster' if others.empty?
+        raise Step::Impossible, 'is the only host in its cluster' if others.empty?
 
         target = others.select { |other| other.id > host.id }.min_by(&:id) || others.min_by(&:id)
         host.machine.migrate(target.id)
-        "moves to #{target}"
+        "migrates to #{target}"
       end
     end
 
     def save
-      real('A machine comes back from its backup', @saved.obstacle, @running.first(1)) { |host| @saved.prove(host) }
+      real('A VM is restored from its backup', @saved.obstacle, @running.first(1)) { |host| @saved.prove(host) }
     end
 
     def clean

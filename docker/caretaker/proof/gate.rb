@@ -25,12 +25,12 @@ module Proof
 
     # Why nobody can ask it; nil if somebody can.
     def obstacle
-      return "machines don't know OneGate's address: ONEGATE_ENDPOINT or tproxy isn't set" if @address.nil?
+      return "VMs don't have OneGate's address: ONEGATE_ENDPOINT or tproxy isn't set" if @address.nil?
 
       Socket.tcp('127.0.0.1', PORT, connect_timeout: 5).close
       nil
     rescue SystemCallError
-      'OneGate is off'
+      'OneGate is disabled'
     end
 
     def ask(host)
@@ -39,13 +39,13 @@ module Proof
       lines = words.flat_map { |name, values| Array(values).map { |value| %(#{name} = "#{value}"\n) } }
       answer = Command.ssh(host.name, ASK, input: lines.join)
       code = answer.out.strip
-      raise Step::Impossible, 'lacks the command curl' if code == 'no curl'
-      raise Problem, "gets no answer from #{@address}: #{answer.reason}" unless answer.success?
-      raise Problem, "#{@address} refuses the machine's token with #{code}" unless code == '200'
+      raise Step::Impossible, 'doesn\'t have curl installed' if code == 'no curl'
+      raise Problem, "gets no response from #{@address}: #{answer.reason}" unless answer.success?
+      raise Problem, "#{@address} rejects the VM's token with status #{code}" unless code == '200'
 
-      "gets an answer from #{@address}"
+      "gets a response from #{@address}"
     rescue SystemCallError => e
-      raise Problem, "OpenNebula has made no token for a machine there: #{e.message}"
+      raise Problem, "OpenNebula created no token for the VM on this host: #{e.message}"
     end
 
     private

@@ -15,14 +15,14 @@ module Proof
 
     # Why nobody expects a virtual machine to start there; nil if one has to.
     def excuse
-      return 'runs containers, and no virtual machines' if vm_driver == 'lxc'
+      return 'runs containers, not VMs' if vm_driver == 'lxc'
 
-      'is out of service' if out_of_service?
+      'is in maintenance mode' if out_of_service?
     end
 
     # Why none can start, though one has to; nil if one can.
     def fault
-      'is in error: `onehost show` has the reason' unless monitored?
+      'is in an error state: run `onehost show` for the reason' unless monitored?
     end
 
     def to_s

@@ -36,21 +36,21 @@ module Proof
       addresses = bridges.to_h { |other, own| [other.name, @addresses[[other.name, own]]] }
       states = probe(host.name, bridge, addresses.values.compact)
       lost, silent = %w[lost silent].map { |state| addresses.select { |_, address| states[address] == state }.keys }
-      raise Problem, "packets of #{@bytes} bytes to #{lost.join(', ')} get lost: #{advice}" unless lost.empty?
+      raise Problem, "packets of #{@bytes} bytes to #{lost.join(', ')} are dropped: #{advice}" unless lost.empty?
 
       without_ipv6 = addresses.select { |_, address| address.nil? }.keys
       raise Untested, "the bridge has no IPv6 link-local address on #{without_ipv6.join(', ')}" unless without_ipv6.empty?
       raise Untested, "#{host.name} gets no reply to an IPv6 ping from #{silent.join(', ')}" unless silent.empty?
 
-      ", also packets of #{@bytes} bytes"
+      ", including packets of #{@bytes} bytes"
     rescue Untested => error
-      ", and large packets can't be tried: #{error.message}"
+      ", but large packets can't be tested: #{error.message}"
     end
 
     private
 
     def advice
-      "VXLAN adds 50 bytes, so set `GUEST_MTU = \"#{@bytes - 50}\"` in virtual networks, or an MTU of #{@bytes + 50} between the hypervisors"
+      "VXLAN adds 50 bytes, so set `GUEST_MTU = \"#{@bytes - 50}\"` in virtual networks, or an MTU of #{@bytes + 50} between the hosts"
     end
 
     # Maps each address to "arrived", "lost" or "silent".

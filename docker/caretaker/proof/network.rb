@@ -32,14 +32,14 @@ module Proof
 
     # Why there can't be one; nil if there can.
     def obstacle
-      'the cloud has no network of the type vxlan, and tenants would see a strange machine in one of the others' if model.nil?
+      'the cloud has no vxlan network, and tenants would see the test VMs in any other network' if model.nil?
     end
 
     # Starts a machine in it on each of these hosts. Where none starts, `look` says why.
     def join(hosts)
       devices = hosts.zip(Command.parallel(hosts) { |host| devices(host) }).to_h
       silent, hosts = hosts.partition { |host| devices[host].nil? }
-      silent.each { |host| @cards[host] = Problem.new("doesn't say which network devices it has") }
+      silent.each { |host| @cards[host] = Problem.new("doesn't list its network devices") }
       return if hosts.empty?
 
       network = make(hosts, devices.values.compact.flatten)
@@ -58,11 +58,11 @@ module Proof
       raise own if own.is_a?(Problem)
 
       cards = @cards.slice(*others).reject { |_, card| card.is_a?(Problem) }
-      raise Step::Impossible, others.empty? ? 'is alone in its cluster' : 'has no neighbour with such a machine' if cards.empty?
+      raise Step::Impossible, others.empty? ? 'is the only host in its cluster' : 'has no peer host with a test VM' if cards.empty?
 
       listen(host, own, cards)
       @packets ||= LargePackets.new(model.at_xpath('TEMPLATE/GUEST_MTU')&.text)
-      "hears those on #{Hypervisor.list(cards.keys)}#{@packets.try(host, own.bridge, cards.transform_values(&:bridge))}"
+      "receives traffic from the VMs on #{Hypervisor.list(cards.keys)}#{@packets.try(host, own.bridge, cards.transform_values(&:bridge))}"
     end
 
     def clean
@@ -132,9 +132,9 @@ module Proof
     end
 
     def refuse(missing, speaks)
-      raise Step::Impossible, "its machine sends nothing, since QEMU there can't start from a network" unless speaks
+      raise Step::Impossible, "its VM sends no traffic because QEMU on the host doesn't support network boot" unless speaks
 
-      raise Problem, "hears nothing of the machines on #{missing.join(', ')}: see whether the network between them lets VXLAN through (UDP port 8472)"
+      raise Problem, "receives no traffic from the VMs on #{missing.join(', ')}: check that the network between the hosts allows VXLAN (UDP port 8472)"
     end
   end
 end

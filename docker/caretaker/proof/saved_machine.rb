@@ -22,7 +22,7 @@ module Proof
 
     # Why there are no backups; nil if there are.
     def obstacle
-      'the front-end makes no backups of virtual machines: set `vmBackup`, or run `up` again if it is set' if datastore.nil?
+      'VM backups are not configured: set `vmBackup`, or run `up` again if it is set' if datastore.nil?
     end
 
     def prove(host)
@@ -35,7 +35,7 @@ module Proof
         restored = restorer.restore(backup, "#{PURPOSE}-restored") { |_, notes| notes.add_child('<BACKUP>NO</BACKUP>') }
         TinyMachine.new(@cloud, restored).await
       end
-      'runs it again, and its disk has the same bytes'
+      'runs the restored VM, whose disk matches the original'
     end
 
     # Deletes the backups of such machines, with their repositories. The machines may be gone already.
@@ -81,11 +81,11 @@ module Proof
         next if ActiveState::BACKUPS.include?(found.at_xpath('LCM_STATE').text.to_i)
 
         image = found.at_xpath('BACKUPS/BACKUP_IDS/ID[last()]')
-        raise Problem, "fails to back it up: #{Cloud.reason(found.at_xpath('USER_TEMPLATE/ERROR')&.text) || TinyMachine::LOG % machine.id}" if image.nil?
+        raise Problem, "fails to back up the VM: #{Cloud.reason(found.at_xpath('USER_TEMPLATE/ERROR')&.text) || TinyMachine::LOG % machine.id}" if image.nil?
 
         return VmBackup::BackupImage.new(@cloud.show('image', image.text.to_i)).backups.last
       end
-      raise Problem, "hasn't backed it up after #{PATIENCE} s; #{TinyMachine::LOG % machine.id}"
+      raise Problem, "didn't back up the VM within #{PATIENCE} s; #{TinyMachine::LOG % machine.id}"
     end
 
     def compare(backup, disk, folder)
@@ -93,7 +93,7 @@ module Proof
       found = VmBackup::SavedMachine.of(@cloud, backup).disks.first
       found.write(saved, VmBackup::Progress.new(QUIET, found.size))
       Command.must('qemu-img', 'convert', '-O', 'raw', saved, raw)
-      raise Problem, 'makes a backup with other bytes than the disk has' if File.binread(raw, BYTES) != File.binread(disk)
+      raise Problem, 'creates a backup that differs from the disk' if File.binread(raw, BYTES) != File.binread(disk)
     end
 
     def await_end(image)
@@ -112,7 +112,7 @@ module Proof
       place.bucket ? empty(place.bucket) : FileUtils.rm_rf(place.address)
     rescue Problem, *Restic::Bucket::ERRORS => e
       reason = e.is_a?(Problem) ? e.message : Restic::Bucket.reason(e)
-      warn "the repository #{repository} of datastore #{datastore} is left over: #{reason}"
+      warn "the repository #{repository} of datastore #{datastore} couldn't be cleaned up: #{reason}"
     end
 
     # The store itself knows best what it has. A lock is that of a first backup, which another cloud makes there.

@@ -4,7 +4,7 @@ require_relative 'course'
 module Proof
   # Proves that the cloud works.
   class Task < Commands
-    command 'prove', 'that the cloud works, with tiny virtual machines of its own'
+    command 'prove', 'runs a smoke test of the cloud with small temporary VMs'
     def prove
       began = Process.clock_gettime(Process::CLOCK_MONOTONIC)
       cloud = Cloud.new(Oned.new(port: 2633, timeout: 60), patience: 60)

@@ -10,7 +10,7 @@ module Proof
 
     # Seconds in which it has to run, or to arrive elsewhere; and in which OpenNebula begins that.
     START, BEGUN = 300, 10
-    LOG = 'look for [VM %d] in the log of oned'.freeze
+    LOG = 'search the oned log for [VM %d]'.freeze
     SIZE = { 'CPU' => 0.1, 'MEMORY' => 64, 'MANAGED_BY' => Cloud::MARK, 'BACKUP' => 'NO' }.freeze
 
     attr_reader :id
@@ -59,7 +59,7 @@ module Proof
         # After a failed migration, it runs where it was.
         stays = place != host && state == ActiveState::RUNNING && now > began + BEGUN
         raise Problem, error(found) if stays || ActiveState::FAILURES.include?(state)
-        raise Problem, "isn't done after #{START} s; #{LOG % id}" if now > began + START
+        raise Problem, "timed out after #{START} s; #{LOG % id}" if now > began + START
 
         sleep 2
       end
@@ -80,7 +80,7 @@ module Proof
     def force
       @cloud.call('vm.recover', id, RecoverOperation::DELETE)
     rescue Problem => e
-      puts "virtual machine #{id} is left over: #{e.message}"
+      puts "VM #{id} couldn't be cleaned up: #{e.message}"
     end
 
     private

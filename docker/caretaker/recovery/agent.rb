@@ -23,7 +23,7 @@ module Recovery
 
     def switch_off
       done = run('off')
-      raise Problem, "#{@agent} can't switch it off: #{reason(done)}" unless done.success?
+      raise Problem, "#{@agent} can't power off the host: #{reason(done)}" unless done.success?
     end
 
     def off?
@@ -32,7 +32,7 @@ module Recovery
       return false if done.success?
       return true if done.code == OFF && SAYS_OFF.match?(done.out)
 
-      raise Problem, "#{@agent} doesn't say whether it is on: #{reason(done)}"
+      raise Problem, "#{@agent} doesn't report the power state: #{reason(done)}"
     end
 
     # A power switch doesn't know which server it feeds.
@@ -48,12 +48,12 @@ module Recovery
     # A server that lost its network or its disks goes on.
     def refuse_other_kinds
       @powers = !UNPOWERED.match?(run('metadata').out) if @powers.nil?
-      raise Problem, "#{@agent} cuts a server off from its network or its disks, and not from its power: use another way in `powerControl`" unless @powers
+      raise Problem, "#{@agent} isolates a server from its network or storage instead of powering it off: use another method in `powerControl`" unless @powers
     end
 
     def reason(done)
       lacks = done.output[LACKS] && Regexp.last_match.captures.compact.first
-      return "the image lacks #{lacks}, which it needs" if lacks
+      return "the image doesn't include #{lacks}, which the fence agent needs" if lacks
 
       done.output.scan(ERROR).flatten.grep_v(USAGE).last || done.reason
     end

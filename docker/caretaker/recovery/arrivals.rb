@@ -42,7 +42,7 @@ module Recovery
         ids = left.map(&:id)
         sleep PAUSE
       end
-      left.to_h { |machine| [machine.id, @refused[machine.id] || machine.error || "doesn't run after #{seconds} s"] }
+      left.to_h { |machine| [machine.id, @refused[machine.id] || machine.error || "isn't running after #{seconds} s"] }
     end
 
     private
@@ -95,7 +95,7 @@ module Recovery
       return if e.message.include?(MEANWHILE)
 
       @refused[id] = e.message
-      puts "virtual machine #{id}: #{e.message}"
+      puts "VM #{id}: #{e.message}"
     end
 
     # The first choice may lack something that OpenNebula doesn't know, such as a bridge. Returns nil if the machine has to stay.

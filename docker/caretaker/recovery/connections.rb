@@ -41,7 +41,7 @@ module Recovery
     private
 
     def complain
-      puts "#{@host}: OpenNebula's connections to it can't be ended, so virtual machines that were just starting there wait" unless @complained
+      puts "#{@host}: OpenNebula's connections to the host can't be closed, so VMs that were starting on it are delayed" unless @complained
       @complained = true
       false
     end

@@ -65,7 +65,7 @@ module Recovery
 
       @apart.note(name, off) unless fault
       host.note(@cloud, Host::UUID => uuid, Host::FAULT => fault, Host::TRIED => (@powers[name].place&.digest unless fault))
-      puts "#{name} can't be switched off: #{fault}" if fault
+      puts "#{name} can't be fenced: #{fault}" if fault
     end
   end
 end

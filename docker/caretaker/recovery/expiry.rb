@@ -19,9 +19,9 @@ module Recovery
 
     # Returns if the lease has run out. The problem says why that isn't known, or not yet.
     def check(host, others)
-      lease = Host.show(@cloud, host.id).lease or raise Problem, 'it holds no lease'
+      lease = Host.show(@cloud, host.id).lease or raise Problem, 'it holds no sanlock lease'
       age, renewed = read(host, others, lease)
-      raise Later.new("its lease hasn't run out, so it may still run", lease.seconds - age) if age < lease.seconds
+      raise Later.new("its sanlock lease hasn't expired, so it may still be running", lease.seconds - age) if age < lease.seconds
 
       refuse_late_starts(host, lease.booted + renewed + RENEWAL)
     end
@@ -33,7 +33,7 @@ module Recovery
     rescue Problem
       # Nobody can read the lease.
     else
-      raise Problem, "#{host.name} was still renewing its lease #{age} s ago, so it may run. If it is off, try again in a minute" if age && age < 2 * RENEWAL
+      raise Problem, "#{host.name} was still renewing its sanlock lease #{age} s ago, so it may be running. If it is powered off, try again in a minute" if age && age < 2 * RENEWAL
     end
 
     private
@@ -43,8 +43,8 @@ module Recovery
       number = host.lease_number
       views = Command.parallel(others.sample(WITNESSES)) { |other| Sanlock.new(Leases.ask(other, 'read', number).out) }.select(&:stored)
       generation, renewed = views.first&.stored
-      raise Problem, 'no other host can read its lease' if views.empty?
-      raise Problem, 'its lease was given back, as in a shutdown, or taken anew' if generation != lease.generation || renewed.zero?
+      raise Problem, 'no other host can read its sanlock lease' if views.empty?
+      raise Problem, 'its sanlock lease was released, as in a shutdown, or reacquired' if generation != lease.generation || renewed.zero?
 
       # If it was renewed just now, not all have read the same.
       [views.map(&:stored).uniq.one? ? views.filter_map { |view| view.age(number) }.max.to_i : 0, renewed]
@@ -58,7 +58,7 @@ module Recovery
       end
       return if late.empty?
 
-      raise Problem, "#{late.map { |machine| machine.at_xpath('NAME').text }.join(', ')} started there after it had lost its lease"
+      raise Problem, "#{late.map { |machine| machine.at_xpath('NAME').text }.join(', ')} started on the host after it had lost its sanlock lease"
     end
 
     # When the machine last started there. OpenNebula begins a new record after each backup, new disk and the like.

@@ -17,7 +17,7 @@ module Recovery
         socket.write("STATE_VM SUCCESS #{host} #{Time.now.to_i + (attempt**2)} #{payload}")
       end
     rescue SystemCallError => e
-      puts "OpenNebula's monitor daemon doesn't answer: #{e.message}"
+      puts "OpenNebula's monitor daemon doesn't respond: #{e.message}"
     end
 
     def self.port

@@ -52,7 +52,7 @@ module Recovery
       return text if lack(host).empty?
 
       text.sub(/(\d+ of )(\d+) virtual machines start elsewhere/) do
-        "0 of #{Regexp.last_match(2)} virtual machines start elsewhere by themselves, since #{lack(host)}. " \
+        "0 of #{Regexp.last_match(2)} virtual machines start elsewhere automatically, because #{lack(host)}. " \
           "After `npx opennebula-kubernetes hypervisors dead #{host.name}`, #{Regexp.last_match(1)}them do"
       end
     end

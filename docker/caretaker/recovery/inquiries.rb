@@ -63,19 +63,19 @@ module Recovery
       seen = @pulse.heard(hosts, others)
       [own, replicas].each { |work| work&.join }
       seen = seen.merge(nodes.to_h { |host| [host, :replica] })
-      hosts.to_h { |host| [host, silent.include?(host) ? obstacle(host, seen[host]) : 'its SSH server answers'] }
+      hosts.to_h { |host| [host, silent.include?(host) ? obstacle(host, seen[host]) : 'its SSH server responds'] }
     end
 
     def unknown(name)
-      "#{Proofs::NEITHER}, so nobody knows whether it is off. If you have seen that, type `npx opennebula-kubernetes hypervisors dead #{name}`"
+      "#{Proofs::NEITHER}, so its power state is unknown. If you have confirmed that it is powered off, run `npx opennebula-kubernetes hypervisors dead #{name}`"
     end
 
     def obstacle(host, seen)
       case seen
-      when nil then 'its address is not known'
-      when :alive then 'other hosts reach it, and only the front-end does not: look at the network between them'
+      when nil then 'its address is unknown'
+      when :alive then 'other hosts can reach it, but the front-end can\'t: check the network between them'
       when :replica then 'a front-end replica on it still responds, so the host is running: check its network interfaces and firewall'
-      when :alone then 'no other host answers, so the front-end itself may be cut off'
+      when :alone then 'no other host responds, so the front-end itself may be isolated'
       when :silent then unknown(host.name) unless @proofs.possible?(host)
       end
     end

@@ -33,7 +33,7 @@ module Recovery
       case ipmitool('chassis', 'power', 'status')
       when /is off/i then true
       when /is on/i then false
-      else raise Problem, "its power control at #{@address} doesn't say whether it is on"
+      else raise Problem, "its fencing device at #{@address} doesn't report the power state"
       end
     end
 
@@ -55,7 +55,7 @@ module Recovery
       end
       return done.out if done.success?
 
-      raise Problem, "its power control at #{@address} doesn't answer: #{done.output.lines.map(&:strip).grep_v(ASIDE).reject(&:empty?).last || done.reason}"
+      raise Problem, "its fencing device at #{@address} doesn't respond: #{done.output.lines.map(&:strip).grep_v(ASIDE).reject(&:empty?).last || done.reason}"
     end
 
     def run(command)

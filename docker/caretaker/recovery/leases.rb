@@ -20,7 +20,7 @@ module Recovery
     PAUSE, RATE = 20, 5
     # Exit code of a shell that lacks a command.
     MISSING = 127
-    PREPARE = 'run the output `prepareCommand` there as root'.freeze
+    PREPARE = 'run the `prepareCommand` output on the host as root'.freeze
 
     # Runs the script on a hypervisor.
     def self.ask(host, *words)
@@ -42,7 +42,7 @@ module Recovery
 
     # Has the hosts give their leases back. Returns false if one doesn't answer.
     def give_back
-      Command.parallel(in_service.select(&:leased?)) { |host| free(host, 'it is to be given back') && host.note(@cloud, Host::LEASE => '') }.all?
+      Command.parallel(in_service.select(&:leased?)) { |host| free(host, 'it is being released') && host.note(@cloud, Host::LEASE => '') }.all?
     end
 
     # One look at these hosts.
@@ -78,7 +78,7 @@ module Recovery
     # Nil if the host doesn't answer.
     def view(host, file)
       answer = Leases.ask(host, 'look', file || FILE)
-      failure = answer.code == MISSING ? "sanlock isn't installed there" : "sanlock doesn't run there" unless answer.success?
+      failure = answer.code == MISSING ? "sanlock isn't installed on the host" : "sanlock isn't running on the host" unless answer.success?
       Sanlock.new(answer.out, failure) unless answer.absent?
     end
 
@@ -94,16 +94,16 @@ module Recovery
 
     # Reason why a host can't hold a lease; nil if it can.
     def obstacle(host, file, view)
-      if file.nil? then 'its cluster has no system datastore with files that all hosts share, such as one on NFS'
+      if file.nil? then 'its cluster has no file-based system datastore that all hosts share, such as one on NFS'
       elsif view.obstacle then view.obstacle
       elsif view.failure then "#{view.failure}; #{PREPARE}"
-      elsif !view.watchdog? then "sanlock uses no watchdog there; #{PREPARE}"
-      elsif host.lease_number > ROOM then "its number in OpenNebula is above #{ROOM - 1}"
+      elsif !view.watchdog? then "sanlock uses no watchdog on the host; #{PREPARE}"
+      elsif host.lease_number > ROOM then "its OpenNebula host ID is above #{ROOM - 1}"
       end
     end
 
     def tend(host, file, view, holders)
-      if view.number && (view.lost? || view.file_missing? || [view.number, view.file] != [host.lease_number, file]) then free(host, 'it is taken anew')
+      if view.number && (view.lost? || view.file_missing? || [view.number, view.file] != [host.lease_number, file]) then free(host, 'it is being reacquired')
       elsif view.held? then keep_record(host, view.lease)
       elsif view.number.nil? then take(host, file, view, holders)
       end
@@ -119,10 +119,10 @@ module Recovery
       @tries.delete(host.name)
       return if lease.same?(host.lease)
       # A file that only this host sees would prove nothing.
-      return report(host, 'no other host sees it yet') unless seen?(host, lease)
+      return report(host, 'no other host can see it yet') unless seen?(host, lease)
 
       host.note(@cloud, Host::LEASE => lease)
-      puts "#{host.name}: holds a lease now, which proves after #{lease.seconds} s that it is dead" if host.lease.nil?
+      puts "#{host.name}: acquired a sanlock lease, which confirms fencing #{lease.seconds} s after a failure" if host.lease.nil?
     end
 
     def seen?(host, lease)
@@ -131,16 +131,16 @@ module Recovery
 
     def take(host, file, view, holders)
       if !view.file_missing?
-        report(host, "it can't be taken: #{view.log}") if (@tries[host.name] += 1) > 2
+        report(host, "it can't be acquired: #{view.log}") if (@tries[host.name] += 1) > 2
         Leases.ask(host, 'hold', file, host.lease_number)
-      elsif holders[file] then report(host, "#{file} isn't there, but on #{holders[file]}; mount the datastore on both")
+      elsif holders[file] then report(host, "#{file} is missing on this host but exists on #{holders[file]}; mount the datastore on both")
       elsif !holders.key?(file) then make(host, file, holders)
       end
     end
 
     def make(host, file, holders)
       made = Leases.ask(host, 'make', file)
-      return report(host, "#{file} can't be made: #{made.reason}") unless made.success?
+      return report(host, "#{file} can't be created: #{made.reason}") unless made.success?
 
       # The other hosts are asked again at the next look.
       holders[file] = nil
@@ -148,7 +148,7 @@ module Recovery
     end
 
     def report(host, problem)
-      puts "#{host.name}: holds no lease: #{problem}" if host.note(@cloud, Host::LEASE => problem)
+      puts "#{host.name}: holds no sanlock lease: #{problem}" if host.note(@cloud, Host::LEASE => problem)
     end
   end
 end

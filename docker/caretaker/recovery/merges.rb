@@ -12,7 +12,7 @@ module Recovery
     # Seconds for a merge, and until the next one where something else still had its files, or where it has ended otherwise.
     LONGEST, SOON, LATER = 600, 5, 60
     # Nobody knows whether there is something to merge.
-    UNSEEN = 'may have written beside its disks during its backup, and no host says so: look whether their storage answers'.freeze
+    UNSEEN = 'may have written to overlays during its backup, and no host can verify this: check that the storage of its disks responds'.freeze
     # Such as a merge that an interrupted recovery has begun.
     BUSY = /\block\b|another repair|has its files open|\A#{UNSEEN}/.freeze
     # What a host answers where the machine has gone on without an overlay.
@@ -33,10 +33,10 @@ module Recovery
       merge = @all[machine.id]
       merge = nil if merge&.ended && now > merge.ended + (merge.busy? ? SOON : LATER)
       merge ||= begin_on(host, machine, sightings) or return
-      return "waits until what it wrote during its backup is in its disks, on #{host}" unless merge.ended
+      return "is waiting for its backup overlays to be merged into its disks on #{host}" unless merge.ended
       return UNSEEN if merge.reason == UNSEEN
 
-      merge.reason && "wrote into overlays during its backup, and these can't be merged into its disks: #{merge.reason}"
+      merge.reason && "wrote to overlays during its backup, which can't be merged into its disks: #{merge.reason}"
     end
 
     # True while it is worth to wait for one.
@@ -65,7 +65,7 @@ module Recovery
     end
 
     def merge_on(host, machine, sightings)
-      puts "#{host}: merges what #{machine} wrote during its backup into its disks"
+      puts "#{host}: merging the backup overlays of #{machine} into its disks"
       @all[machine.id] = Merge.new(@all[machine.id]&.first || now).tap do |merge|
         beside do
           merge.reason = reason(host, machine, sightings)

@@ -23,8 +23,8 @@ module Recovery
       return if target.nil? || target.dead?
 
       case runs = Check::Hypervisors.runs?(target.name, machine.id)
-      when true then "was migrating to #{target.name}, and runs there, which OpenNebula doesn't know: end it there by `virsh --connect qemu:///system destroy one-#{machine.id}`"
-      when String then "was migrating to #{target.name}, and may run there: #{runs}"
+      when true then "was migrating to #{target.name} and is running there, unknown to OpenNebula: stop it on that host with `virsh --connect qemu:///system destroy one-#{machine.id}`"
+      when String then "was migrating to #{target.name} and may be running there: #{runs}"
       end
     end
 

@@ -24,7 +24,7 @@ module Recovery
     # it is known who fell silent by which. These are all other hosts, also those out of service.
     def prepare(host, others)
       turn = within(TURN, every: PAUSE) { @lock.synchronize { [nil, host.name].include?(@turn) && @turn = host.name } }
-      raise Problem, "#{@turn} is just being switched off" if turn.nil?
+      raise Problem, "#{@turn} is currently being fenced" if turn.nil?
 
       silent, gone = @pulse.silent(suspects(host, others), ssh: true).partition(&:watched?)
       @gone[host.name] = gone.map(&:name)
@@ -41,7 +41,7 @@ module Recovery
       deadline = now + PATIENCE
       until (lost = lost(host, others)).empty?
         release(host)
-        return "it seems that its power control #{Power::FOREIGN}, as #{lost.join(', ')} fell silent when it was used" if now > deadline
+        return "it seems that its fencing device #{Power::FOREIGN}, because #{lost.join(', ')} became unresponsive when the device was used" if now > deadline
 
         sleep PAUSE
       end

@@ -47,7 +47,7 @@ module Recovery
       @cloud.call('host.status', id, HostStatus::ENABLED) if host.offline? && host.maintenance == ANEW
       forget(host)
     rescue Problem => e
-      puts "the monitoring of host #{id} can't begin anew: #{e.message}"
+      puts "monitoring of host #{id} can't be restarted: #{e.message}"
     ensure
       @begun.delete(id)
     end

@@ -24,7 +24,7 @@ module Recovery
       host = hosts.find { |each| each.name == name } or return forget(name)
       old = Reality.unknown(@cloud)
       idle = old.nil? && host.offline? && Relocation.new(@cloud, host.id).empty?
-      return puts "#{name} is out of service, and no virtual machine of it has to start elsewhere" if idle
+      return puts "#{name} is in maintenance mode and has no VMs to fail over" if idle
 
       others = (hosts - [host]).reject(&:out_of_service?)
       Command.parallel([host, *others]) { |each| each.address, each.port = place(each.name) }
@@ -38,12 +38,12 @@ module Recovery
     # for machines that may have been off before.
     def recover(host, found, others, asked:)
       refuse_living(host, others)
-      Rescue.new(@cloud, found, silent: -> { @pulse.silent(others).map(&:id) }, asked: asked).run('somebody has seen that it is off')
+      Rescue.new(@cloud, found, silent: -> { @pulse.silent(others).map(&:id) }, asked: asked).run('a user confirmed that it is powered off')
     end
 
     def refuse_living(host, others)
       if @pulse.silent([host]).empty? || @pulse.heard([host], others)[host] == :alive
-        raise Problem, "#{host.name} answers, so it isn't off. If it has to leave, type `npx opennebula-kubernetes hypervisors drain #{host.name}`"
+        raise Problem, "#{host.name} responds, so it isn't powered off. To evacuate it, run `npx opennebula-kubernetes hypervisors drain #{host.name}`"
       end
 
       @expiry.refuse_renewed(host, others)
@@ -53,18 +53,18 @@ module Recovery
     def await_comparison(host, others, reason)
       refuse_living(host, others)
       @restored.note_off(host.name)
-      puts "#{host.name} is off. Its virtual machines wait, since #{reason}"
+      puts "#{host.name} is powered off. Failover of its VMs is postponed because #{reason}"
       return if within(COMPARISON, every: PAUSE) { Reality.unknown(@cloud).nil? }
 
-      raise Problem, "nothing starts elsewhere yet: `npx opennebula-kubernetes status` says which hypervisors are still missing. Then type the same again"
+      raise Problem, "no VMs fail over yet: run `npx opennebula-kubernetes status` to see which hosts are still missing, then run this command again"
     end
 
     # A host that came after the restored backup. What ran there is in no database.
     def forget(name)
-      raise Problem, "#{name} isn't a host of OpenNebula; `onehost list` has their names" unless @restored.lacks?(name)
+      raise Problem, "#{name} isn't an OpenNebula host. Run `onehost list` for the host names" unless @restored.lacks?(name)
 
       @restored.note_off(name)
-      puts "#{name} is off, and the comparison after the restore doesn't wait for it. The backup has none of its virtual machines"
+      puts "#{name} is powered off, so the post-restore consistency check doesn't wait for it. The backup contains none of its VMs"
     end
 
     # Address and port of the host, as ssh finds them.

@@ -25,7 +25,7 @@ module Recovery
     DAY = 86_400
     # Part of a fault for which the host is never switched off, and never taken for dead.
     FOREIGN = 'is that of another server'.freeze
-    UNTRIED = 'its power control says "off", but it was never tried while the host was on, so it may be that of another server'.freeze
+    UNTRIED = 'its fencing device reports "off", but was never tested while the host was on, so it may belong to another server'.freeze
 
     def self.of(settings)
       kind = { 'redfish' => Redfish, 'ipmi' => Ipmi, 'agent' => Agent }.find { |key, _| settings&.dig(key) }&.last
@@ -99,10 +99,10 @@ module Recovery
 
     # Reason why the power control can't be used for the host with this UUID; nil if it can.
     def fault(uuid = nil)
-      return "its power control #{FOREIGN}, since it says \"off\" though the host is on: correct the address in `powerControl`" if @control.off?
+      return "its fencing device #{FOREIGN}, because it reports \"off\" while the host is on: correct the address in `powerControl`" if @control.off?
 
       compare(uuid)
-      denial&.then { |reason| "its user may read its power control, but not switch the host: give it the role Operator (#{reason})" }
+      denial&.then { |reason| "the user of its fencing device can read the power state but not change it: grant the user the Operator role (#{reason})" }
     rescue Problem => e
       e.message
     end
@@ -142,7 +142,7 @@ module Recovery
         last = problem { off = @control.off? }
         times = off ? times + 1 : 0
         return if times == TIMES
-        raise Problem, refusal || last || "its power is still on after #{PATIENCE} s" if now > deadline
+        raise Problem, refusal || last || "it is still powered on after #{PATIENCE} s" if now > deadline
 
         sleep PAUSE
       end
@@ -162,14 +162,14 @@ module Recovery
       return refuse_shared unless @certain
       return if Identity.same?(uuid, found)
 
-      raise Problem, "its power control #{FOREIGN}, with the UUID #{found} instead of #{uuid}: correct the address in `powerControl`, or set " \
-                     '`powerControl.checkServer: false` if the controller shows a wrong one'
+      raise Problem, "its fencing device #{FOREIGN}, with UUID #{found} instead of #{uuid}: correct the address in `powerControl`, or set " \
+                     '`powerControl.checkServer: false` if the BMC reports a wrong UUID'
     end
 
     # The order for one host would switch off the other one.
     def refuse_shared
       name, = @others.find { |_, other| @place&.same?(other.place) }
-      raise Problem, "its power control #{FOREIGN} too, #{name}: give each host its own in `powerControl`" if name
+      raise Problem, "its fencing device #{FOREIGN} too, #{name}: give each host its own device in `powerControl`" if name
     end
   end
 end

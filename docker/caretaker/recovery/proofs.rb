@@ -17,9 +17,9 @@ module Recovery
 
   # Proof that a silent host runs no virtual machine any more: its power control says "off", or its lease has run out.
   class Proofs
-    OFF = 'its power control says that it is off'.freeze
-    OVER = 'its lease has run out, so its watchdog has reset it'.freeze
-    NEITHER = 'it has neither `powerControl` nor a lease'.freeze
+    OFF = 'its fencing device reports that it is powered off'.freeze
+    OVER = 'its sanlock lease has expired, so its watchdog has reset it'.freeze
+    NEITHER = 'it has neither `powerControl` nor a sanlock lease'.freeze
 
     # `expiry` is nil without `recovery.lease`.
     def initialize(powers, expiry = nil)
@@ -28,7 +28,7 @@ module Recovery
 
     # What happens to a silent host now, for its status.
     def step(host)
-      @powers[host.name] ? 'it is being switched off' : 'its lease must run out first'
+      @powers[host.name] ? 'it is being fenced' : 'waiting for its sanlock lease to expire'
     end
 
     # False if there can't be any.
@@ -43,7 +43,7 @@ module Recovery
       return host.fault if power
       return NEITHER if @expiry.nil?
 
-      "it has no `powerControl`, and no lease: #{host.leased? ? host.attribute(Host::LEASE) : 'nobody has looked yet'}"
+      "it has no `powerControl` and no sanlock lease: #{host.leased? ? host.attribute(Host::LEASE) : 'not checked yet'}"
     end
 
     # Switches the host off, or finds out that its lease has run out, and returns that in a sentence. The problem says why there is no

@@ -57,7 +57,7 @@ module Recovery
       when 'Off' then true
       # A host that is just being switched on or off isn't off yet.
       when 'On', /\APowering/, 'Paused' then false
-      else raise Problem, "its power control at #{@url.host} says \"#{state}\" instead of on or off"
+      else raise Problem, "its fencing device at #{@url.host} reports \"#{state}\" instead of on or off"
       end
     rescue Problem
       # The controller may have another name for the system after an update.
@@ -88,8 +88,8 @@ module Recovery
     end
 
     def several(known)
-      "its power control at #{@url.host} has #{known.empty? ? 'no system' : "the systems #{known.map { |each| File.basename(each) }.join(', ')}"}; " \
-        'name its own in `powerControl.system`'
+      "its fencing device at #{@url.host} has #{known.empty? ? 'no system' : "the systems #{known.map { |each| File.basename(each) }.join(', ')}"}; " \
+        'specify the host\'s system in `powerControl.system`'
     end
 
     def ask(method, path, body = nil)
@@ -99,11 +99,11 @@ module Recovery
         return read(answer.body.to_s) if answer.is_a?(Net::HTTPSuccess)
 
         url = redirected(url, answer, method) or
-          raise Refusal.new("its power control at #{@url.host} refuses: #{answer.code} #{answer.message}", answer.code)
+          raise Refusal.new("its fencing device at #{@url.host} rejected the request: #{answer.code} #{answer.message}", answer.code)
       end
-      raise Problem, "its power control at #{@url.host} redirects without an end: give the address to which it leads"
+      raise Problem, "its fencing device at #{@url.host} redirects too many times: specify the final address"
     rescue URI::Error
-      raise Problem, "its power control at #{@url.host} names a place that is no address"
+      raise Problem, "its fencing device at #{@url.host} returned an invalid URL"
     end
 
     def request(method, url, body)
@@ -124,7 +124,7 @@ module Recovery
     def refuse_other_host(url)
       return if url.is_a?(URI::HTTP) && host(url) == host(@url) && (url.scheme == 'https' || @url.scheme == 'http')
 
-      raise Problem, "its power control at #{@url.host} leads to #{url.scheme}://#{url.host}: give that address in `powerControl.redfish` if it is right"
+      raise Problem, "its fencing device at #{@url.host} redirects to #{url.scheme}://#{url.host}: if that address is correct, set it in `powerControl.redfish`"
     end
 
     def host(url)
@@ -136,7 +136,7 @@ module Recovery
         text = +''
         answer.read_body do |part|
           text << part
-          raise Problem, "what answers at #{@url.host} isn't Redfish: it sends more than #{BYTES / 1_000_000} MB" if text.bytesize > BYTES
+          raise Problem, "the service at #{@url.host} isn't Redfish: its response exceeds #{BYTES / 1_000_000} MB" if text.bytesize > BYTES
         end
         answer.body = text
       end
@@ -147,7 +147,7 @@ module Recovery
       found = text.strip.empty? ? {} : JSON.parse(text)
       found.is_a?(Hash) ? found : raise(JSON::ParserError)
     rescue JSON::ParserError
-      raise Problem, "what answers at #{@url.host} isn't Redfish"
+      raise Problem, "the service at #{@url.host} isn't Redfish"
     end
 
     def connect(url, &block)
@@ -156,12 +156,12 @@ module Recovery
       options[:verify_mode] = OpenSSL::SSL::VERIFY_NONE unless @checked
       Timeout.timeout(WHOLE) { Net::HTTP.start(url.hostname, url.port, options, &block) }
     rescue OpenSSL::SSL::SSLError => e
-      raise Problem, "its power control at #{@url.host} and this front-end agree on no encryption: #{e.message}" unless e.message.match?(/certificate|hostname/i)
+      raise Problem, "the TLS handshake with its fencing device at #{@url.host} failed: #{e.message}" unless e.message.match?(/certificate|hostname/i)
 
-      raise Problem, "the certificate of its power control at #{@url.host} isn't trusted (#{e.message}); set `powerControl.checkCertificate: false`, " \
-                     'as most controllers have one of their own'
+      raise Problem, "the certificate of its fencing device at #{@url.host} isn't trusted (#{e.message}); set `powerControl.checkCertificate: false`, " \
+                     'because most BMCs have a self-signed certificate'
     rescue SystemCallError, SocketError, Timeout::Error, IOError, Net::ProtocolError, Net::HTTPBadResponse => e
-      raise Unanswered, "its power control at #{@url.host} doesn't answer: #{e.message}"
+      raise Unanswered, "its fencing device at #{@url.host} doesn't respond: #{e.message}"
     end
   end
 end

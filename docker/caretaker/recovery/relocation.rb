@@ -8,10 +8,10 @@ module Recovery
     PRIORITY, WANTED = 'RECOVERY_PRIORITY', 'RECOVERY'
 
     # Attribute of a host that mounts datastores by NFS 3, and why its machines don't start elsewhere.
-    NFS3, HELD = 'RECOVERY_NFS3', 'has its disks on NFS 3, which keeps the locks of a dead host: mount the datastore by NFS 4'
+    NFS3, HELD = 'RECOVERY_NFS3', 'has its disks on NFS 3, which keeps the locks of a failed host: mount the datastore with NFS 4'
 
     # Why machines wait for a person after a restore.
-    UNCLEAR = 'may have been switched off since the restored backup'.freeze
+    UNCLEAR = 'may have been powered off since the restored backup was taken'.freeze
 
     # Seconds within which machines may still have been sent to a dead host. No server is back so soon.
     LATE = 20
@@ -38,13 +38,13 @@ module Recovery
     def forecast(host)
       # A machine that just starts or migrates counts at the next look.
       total = moves.size + stuck.size
-      return "#{host} has no virtual machine that runs" if total.zero?
+      return "#{host} has no running VMs" if total.zero?
 
       lost = stuck.group_by { |_, reason| reason }.map do |reason, pairs|
         names = pairs.map { |machine, _| machine.name }
         names.one? ? "#{names.first} #{reason}" : "#{names.join(', ')}: each #{reason}"
       end
-      ["if #{host} dies, #{moves.size} of #{total} virtual machines start elsewhere", *lost].join('; ')
+      ["if #{host} fails, #{moves.size} of #{total} virtual machines start elsewhere", *lost].join('; ')
     end
 
     # Machines that would start elsewhere if another host had room for them.
@@ -66,7 +66,7 @@ module Recovery
     # A machine starts anew, so neither its devices nor its processors keep it on the host.
     def obstacle(machine)
       if machine.locked? then Placement::Machine::LOCKED
-      elsif !machine.running? && !machine.unknown? && !machine.fell?(@silent - SHUTDOWN) && @only.nil? then 'is in a state that only `onevm recover` ends'
+      elsif !machine.running? && !machine.unknown? && !machine.fell?(@silent - SHUTDOWN) && @only.nil? then 'is in a state that requires `onevm recover`'
       elsif machine.bound_to_disk then machine.bound_to_disk
       elsif Relocation.unwanted?(machine) then "has #{WANTED} = \"NO\""
       elsif !machine.shared? then 'has its disks on this host only'

@@ -36,7 +36,7 @@ module Recovery
     # block's result; it gets the host as it is then. If another recovery has taken the host out of service meanwhile, the block doesn't run,
     # and this is what became of the machines. `offline` is true if the host was out of service before.
     def self.in_turn(cloud, host, offline: false)
-      Lock.hold("recovery-#{host.id}", "#{host.name}: waiting for its recovery, which has begun already") do
+      Lock.hold("recovery-#{host.id}", "#{host.name}: waiting for the failover that is already in progress") do
         found = Host.show(cloud, host.id)
         !offline && found.dead? ? found.attribute(Host::RESULT) : yield(found)
       end
@@ -48,7 +48,7 @@ module Recovery
       kept, lost = machines.partition { |machine| newest.key?(machine.id) }
       commands = kept.map { |machine| "`npx opennebula-kubernetes vm-backup restore #{machine.id}` for #{machine.name} as of #{newest[machine.id].text}" }
       commands << "#{lost.map(&:name).join(', ')}: no backup" unless lost.empty?
-      "their disks are on #{host} only; if it doesn't come back: #{commands.join(', ')}"
+      "their disks exist only on #{host}; if the host doesn't come back: #{commands.join(', ')}"
     end
 
     # The host is as it was read just now. `silent` gives the IDs of hosts that don't answer now. They get no machines. `seconds` says for how long the dead host has been silent.
@@ -97,7 +97,7 @@ module Recovery
     # After a restore, the machines of this host may run elsewhere, and others here.
     def refuse_old_memory
       reason = Reality.unknown(@cloud)
-      raise FinalStep::Refused, "no machine of #{@host.name} starts elsewhere yet, since #{reason}" if reason
+      raise FinalStep::Refused, "no VMs of #{@host.name} fail over yet, because #{reason}" if reason
     end
 
     # OpenNebula takes notice of the farewell meanwhile.
@@ -112,7 +112,7 @@ module Recovery
     def disable(proof)
       @cloud.update('host', @host.id, Host::REASON => Host::RECOVERY)
       @cloud.call('host.status', @host.id, HostStatus::DISABLED)
-      puts "#{@host.name}: #{proof}; its virtual machines start elsewhere"
+      puts "#{@host.name}: #{proof}; failing over its VMs"
     end
 
     # Moves machines until none is left that can move now.
@@ -200,7 +200,7 @@ module Recovery
       way = machine.devices.empty? ? Migration::POLITE : Migration::HARD
       @cloud.call('vm.migrate', machine.id, target.id, false, true, Migration::SAME_DATASTORE, way)
       @moved[machine] = target
-      puts "#{@host.name}: #{machine} starts on #{target.name}"
+      puts "#{@host.name}: starting #{machine} on #{target.name}"
     rescue Problem => e
       @unfit.refuse(machine, target.name)
       @refused[machine.id] = "can't start on #{target.name}: #{e.message}"
@@ -212,17 +212,17 @@ module Recovery
       machine = @moved.keys.find { |each| each.id == id } or return
       left = Relocation.new(@cloud, unfit.last, removed: [@host.id, *unfit, *@silent.call], only: id)
       target = left.moves.values.first or return
-      puts "#{@host.name}: #{machine} doesn't start on #{@moved[machine].name}, and is tried on #{target.name}"
+      puts "#{@host.name}: #{machine} failed to start on #{@moved[machine].name}, retrying on #{target.name}"
       @moved[machine] = target
     end
 
     # `missing` are reasons why machines that were sent to another host don't run there.
     def report(proof, left, missing)
-      stuck = left.stuck.merge(left.moves.to_h { |machine, _| [machine, @held[machine.id] || @refused[machine.id] || "couldn't be started elsewhere"] })
+      stuck = left.stuck.merge(left.moves.to_h { |machine, _| [machine, @held[machine.id] || @refused[machine.id] || "couldn't be started on another host"] })
       stuck.merge!(@moved.keys.select { |machine| missing.key?(machine.id) }.to_h { |machine| [machine, missing[machine.id]] })
       @moved.reject! { |machine, _| missing.key?(machine.id) }
-      @sightings.errors.each { |name, reason| puts "#{@host.name}: #{name} couldn't be asked about its VMs: #{reason}" }
-      stuck.each { |machine, reason| puts "#{@host.name}: #{machine} doesn't start elsewhere: it #{reason}" }
+      @sightings.errors.each { |name, reason| puts "#{@host.name}: #{name} couldn't be queried for its VMs: #{reason}" }
+      stuck.each { |machine, reason| puts "#{@host.name}: #{machine} doesn't fail over: it #{reason}" }
       where = @moved.group_by { |_, target| target.name }.map { |target, pairs| "#{pairs.map { |machine, _| machine.name }.join(', ')} on #{target}" }
       here = stuck.keys.map(&:name).join(', ')
       text = ["#{Time.now.utc.strftime('%F %R')} UTC: #{proof}", *where, *(here.empty? ? [] : ["not started: #{here}"]), *unclear(stuck), *lost(left.stuck.keys)].join('; ')
@@ -233,7 +233,7 @@ module Recovery
     # What to do about machines that stay off after a restore.
     def unclear(stuck)
       names = stuck.select { |_, reason| reason == Relocation::UNCLEAR }.keys.map(&:name)
-      names.empty? ? [] : ["#{names.join(', ')}: each #{Relocation::UNCLEAR}. If they should run, type `npx opennebula-kubernetes hypervisors dead #{@host.name}`"]
+      names.empty? ? [] : ["#{names.join(', ')}: each #{Relocation::UNCLEAR}. If they should be running, run `npx opennebula-kubernetes hypervisors dead #{@host.name}`"]
     end
 
     # What to do about machines whose disks may be gone.

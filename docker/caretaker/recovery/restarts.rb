@@ -73,7 +73,7 @@ module Recovery
     def leave_off(machines, host)
       (machines.map(&:id) - @left).each do |id|
         @left << id
-        puts "#{host}: virtual machine #{id} stays off, since the restored database may be wrong about it: `onevm resume #{id}` starts it"
+        puts "#{host}: VM #{id} stays powered off because its state in the restored database may be outdated: start it with `onevm resume #{id}`"
       end
     end
 
@@ -96,15 +96,15 @@ module Recovery
     def start(machine, host)
       return false unless merged?(machine, host)
 
-      FinalStep.take('a new start', ours: FinalStep::FINE, still_so: -> { elsewhere(machine) }, memory: -> { Reality.unknown(@cloud) },
+      FinalStep.take('the VM restart', ours: FinalStep::FINE, still_so: -> { elsewhere(machine) }, memory: -> { Reality.unknown(@cloud) },
                                     way_back: FinalStep::FINE) { @cloud.call('vm.action', 'resume', machine.id) }
       @next[machine.id] = now + FAILED
-      puts "#{host}: #{machine} starts again, since its host was down"
+      puts "#{host}: restarting #{machine} because its host was down"
       true
     rescue Problem => e
       @next[machine.id] = now + REFUSED
-      reason = e.message.include?(ORPHAN) ? "its owner was deleted: `onevm chown #{machine.id} USER GROUP` gives it to others" : e.message
-      puts "#{host}: #{machine} can't start again: #{reason}"
+      reason = e.message.include?(ORPHAN) ? "its owner was deleted: assign a new owner with `onevm chown #{machine.id} USER GROUP`" : e.message
+      puts "#{host}: #{machine} can't be restarted: #{reason}"
       false
     end
 

@@ -56,7 +56,7 @@ module Recovery
     # Reason why the machine must not start; nil if nobody has seen it.
     def obstacle(machine)
       host, = answers.find { |_, answer| answer.runs?(machine.id) }
-      "runs on #{host} already, which OpenNebula doesn't know: `npx opennebula-kubernetes check` says what to do" if host
+      "is already running on #{host}, unknown to OpenNebula: run `npx opennebula-kubernetes check` for the next steps" if host
     end
 
     # True if the machine has overlays beside its disks, as a backup that was cut off leaves them; nil if nobody can say so. All hosts see the same

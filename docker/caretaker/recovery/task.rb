@@ -23,30 +23,30 @@ module Recovery
       @oned = oned
     end
 
-    command 'forecast [HOST...]', 'what would become of the virtual machines of each host, if it died',
-            '--without' => 'once these hosts are removed'
+    command 'forecast [HOST...]', 'shows what would happen to the VMs of each host if the host failed',
+            '--without' => 'assumes that these hosts are removed'
     def forecast(*hosts, without: false)
-      raise Problem, "--without needs hosts, and nothing else takes them:\n#{Task.usage}" unless without == hosts.any?
+      raise Problem, "--without requires host names, and host names require --without:\n#{Task.usage}" unless without == hosts.any?
 
       puts(Forecasts.new(@oned).all(without: hosts).values)
     end
 
-    command 'dead HOST', 'you have seen that the host is off: its virtual machines start elsewhere'
+    command 'dead HOST', 'confirms that the host is powered off, and fails over its VMs'
     def dead(host)
       Person.new(@oned).confirm(host)
       nil
     end
 
-    command 'watch', 'is for the pod beside the front-end, with the settings on stdin'
+    command 'watch', 'monitors the hosts for the recovery pod, with the settings on stdin'
     def watch
-      Lock.hold('recovery', 'waiting for another watch to end') { follow(Plan.read($stdin.gets.to_s)) }
+      Lock.hold('recovery', 'waiting for another host monitor to exit') { follow(Plan.read($stdin.gets.to_s)) }
     end
 
     private
 
     def follow(plan)
       News.one_line_each($stdout)
-      puts "watching the hosts: if one is silent for #{plan.after.to_i} s and proven to be off, its virtual machines start elsewhere"
+      puts "monitoring the hosts: the VMs of a host fail over when it has been unresponsive for #{plan.after.to_i} s and is confirmed fenced"
       declare(plan.names)
       apart, leases = Apart.new(plan.powers), Leases.new(@oned)
       beside(CALM) { plan.lease? ? leases.keep : (sleep(Leases::PAUSE) until leases.give_back) }
@@ -95,7 +95,7 @@ module Recovery
       return unless File.exist?(MEMBERS)
 
       sleep LEADS while File.exist?(LEADER)
-      puts "this pod doesn't lead any more"
+      puts "this pod is no longer the leader"
       exit!(ELSEWHERE)
     end
   end

@@ -54,7 +54,7 @@ module Recovery
         step
         @news.forget('oned')
       rescue Problem => e
-        @news.say('oned', "OpenNebula doesn't answer, so nothing can be recovered: #{e.message}")
+        @news.say('oned', "OpenNebula doesn't respond, so VM failover is unavailable: #{e.message}")
       ensure
         sleep [(@hosts.to_a.size / RATE).clamp(TICK, 1) - (now - began), 0].max
       end
@@ -170,13 +170,13 @@ module Recovery
     # Then it helps nobody, except where it was done already.
     def allowed(free, silent, watched)
       silent, watched = [silent, watched].map { |hosts| hosts.reject(&:recovering?) }
-      @room = Silences.many?(silent, watched) ? "#{silent.size} of #{watched.size} hosts are silent at the same time" : nil
+      @room = Silences.many?(silent, watched) ? "#{silent.size} of #{watched.size} hosts are unresponsive at the same time" : nil
       if @room.nil?
         @news.forget('')
         return free
       end
 
-      text = "#{@room}. That looks like the network or the power of the room, so none is switched off"
+      text = "#{@room}. This suggests a network or power outage, so no host is fenced"
       @news.say('', text) if silent.any? { |host| now >= @turns.due(host) }
       free.select(&:recovering?)
     end
@@ -196,8 +196,8 @@ module Recovery
       put_off(host, "#{e.message}. If you know that #{host.name} is off, run `npx opennebula-kubernetes hypervisors dead #{host.name}`", e)
     rescue StandardError => e
       missed = e.is_a?(Unanswered)
-      put_off(host, "#{e.message}. Its virtual machines start elsewhere only when that is known: if you have seen that #{host.name} is off, " \
-                    "type `npx opennebula-kubernetes hypervisors dead #{host.name}`", e)
+      put_off(host, "#{e.message}. Its VMs fail over only after fencing is confirmed. If you know that #{host.name} is powered off, " \
+                    "run `npx opennebula-kubernetes hypervisors dead #{host.name}`", e)
     ensure
       @mistakes.release(host)
       @readings.forget(host, missed: missed)
@@ -218,7 +218,7 @@ module Recovery
       prepare.call if @readings.off?(host)
       proof = @readings.proof(host) || @proofs.find(host, others) do |order|
         # The others weren't asked about it.
-        raise Problem, 'it was off, and is on again' if @readings.off?(host)
+        raise Problem, 'it was powered off, but is on again' if @readings.off?(host)
 
         switch_off(host, all, question) do
           # The other hypervisors answer while its power goes.
@@ -245,9 +245,9 @@ module Recovery
 
     # What became of its machines is written soon.
     def tell_silence(host, postponed = (@policy.postponement(host) if @powers.key?(host.name)))
-      step = @old ? "nothing starts elsewhere, since #{@old}" : postponed&.message || @proofs.step(host)
+      step = @old ? "no VMs fail over, because #{@old}" : postponed&.message || @proofs.step(host)
       @announced[host.name] = true
-      @cloud.update('host', host.id, Host::RESULT => "#{Time.now.utc.strftime('%F %R')} UTC: silent; #{step}")
+      @cloud.update('host', host.id, Host::RESULT => "#{Time.now.utc.strftime('%F %R')} UTC: unresponsive; #{step}")
     end
 
     # The comparison after a restore no longer waits for it. Its machines start elsewhere when that has ended.
@@ -263,7 +263,7 @@ module Recovery
         @mistakes.prepare(host, all) unless @proofs.certain?(host)
         old = Reality.unknown(@cloud)
         still_so = -> { refuse_answer(host, question) || @room || @policy.postponement(host)&.message }
-        FinalStep.take("switching #{host.name} off", ours: FinalStep::FINE, still_so: still_so, memory: -> { old }, way_back: FinalStep::FINE) { yield }
+        FinalStep.take("powering #{host.name} off", ours: FinalStep::FINE, still_so: still_so, memory: -> { old }, way_back: FinalStep::FINE) { yield }
       end
     end
 
@@ -284,7 +284,7 @@ module Recovery
 
     def put_off(host, reason, cause = nil)
       @turns.put_off(host, cause)
-      @news.say(host.name, "#{host.name} is silent, and is not recovered: #{reason}")
+      @news.say(host.name, "#{host.name} is unresponsive and is not being recovered: #{reason}")
     end
   end
 end

@@ -30,7 +30,7 @@ module Restic
     def json
       JSON.parse(out)
     rescue JSON::ParserError
-      raise Problem, "restic's answer can't be read: #{out.empty? ? 'it is empty' : out[0, 100].inspect}"
+      raise Problem, "restic's output can't be parsed: #{out.empty? ? 'it is empty' : out[0, 100].inspect}"
     end
 
     def other_password?
@@ -49,8 +49,8 @@ module Restic
     # The process that locks the repository, and the way to remove its lock.
     def lock
       process, since = [PROCESS, SINCE].map { |pattern| err.scan(pattern).flatten.last }
-      "it is locked by #{process || 'another restic'} since #{since || 'a while'}; if that process was killed, its lock ends after 30 minutes, " \
-        "or at once by 'restic unlock --remove-all'"
+      "it is locked by #{process || 'another restic process'} since #{since || 'an unknown time'}; if that process was killed, the lock expires after 30 minutes, " \
+        "or you can remove it now with 'restic unlock --remove-all'"
     end
   end
 end

@@ -37,7 +37,7 @@ module Restic
       old = @bucket.versions.select { |version| version.time <= time }.group_by(&:key)
       old.transform_values { |versions| versions.max_by { |version| [version.time, version.latest ? 1 : 0] } }.reject { |_, version| version.marker }
     rescue *Bucket::ERRORS => e
-      raise Problem, "the bucket can't be read as it was at #{time.iso8601}: #{Bucket.reason(e)}"
+      raise Problem, "the bucket can't be read as of #{time.iso8601}: #{Bucket.reason(e)}"
     end
 
     def answer(request, response)

@@ -23,8 +23,8 @@ module Restic
         keys = found.json
         former ? take_back(keys, @repository.with(former)) : remove_former(keys)
       elsif !found.locked? && (other = opened_by(former, found))
-        Role.say("the repository's password is new: adding it")
-        add(other, "the new password can't be added to the repository #{@repository}, which the former one still opens")
+        Role.say("adding the new password to the repository")
+        add(other, "the new password can't be added to the repository #{@repository}, which still accepts the previous password")
         return list
       end
       found
@@ -46,7 +46,7 @@ module Restic
     def keep_only_this
       list.json.reject { |key| key['current'] }.each do |key|
         removed = remove(key)
-        Role.say("a password that nobody needs can't be removed from the repository: #{removed.reason}") unless removed.success?
+        Role.say("an unused password can't be removed from the repository: #{removed.reason}") unless removed.success?
       end
     end
 
@@ -83,8 +83,8 @@ module Restic
       return if former.empty?
 
       # The current key names the others, or they bear our mark.
-      opens = -> { "the declared password doesn't open it any more" unless list.success? }
-      FinalStep.take("the former password of the repository #{@repository} ends", ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: FinalStep::FINE, way_back: opens) do
+      opens = -> { "the configured password no longer opens it" unless list.success? }
+      FinalStep.take("removal of the previous password of the repository #{@repository}", ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: FinalStep::FINE, way_back: opens) do
         former.each { |key| Role.say(ending(remove(key))) }
       end
     rescue FinalStep::Refused => e
@@ -98,8 +98,8 @@ module Restic
     end
 
     def ending(removed)
-      removed.success? ? "the repository's former password is no longer valid" :
-        "the repository's former password is still valid, because its key can't be removed: #{removed.reason}"
+      removed.success? ? "the repository's previous password is no longer valid" :
+        "the repository's previous password is still valid because its key can't be removed: #{removed.reason}"
     end
 
     # The password was changed, and is changed back. What opens the repository since before the change would never replace the other one's key,
@@ -109,10 +109,10 @@ module Restic
       own, newer = current(keys), (current(found.json) if found.success?)
       return unless newer && replaced(keys, newer).include?(own)
 
-      add(other, "the key of the repository #{@repository} can't be renewed")
+      add(other, "the key of the repository #{@repository} can't be rotated")
       [own, *replaced(keys, own)].reverse_each do |key|
         removed = remove(key, other)
-        Role.say("a key that isn't needed any more stays in the repository: #{removed.reason}") unless removed.success?
+        Role.say("an unused key remains in the repository: #{removed.reason}") unless removed.success?
       end
     end
 

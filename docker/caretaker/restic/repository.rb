@@ -79,15 +79,15 @@ module Restic
     # Raises what is wrong if the repository doesn't open.
     def must_open(found = open)
       return if found.opened?
-      raise Problem, "the repository #{self} has another password: declare the password that it was made with, or another repository." if found.other_password?
+      raise Problem, "the repository #{self} has a different password: configure the password that it was created with, or another repository." if found.other_password?
 
-      raise Problem, found.missing? ? "there is no repository #{self}: #{found.reason}" : "the repository #{self} can't be opened: #{found.reason}"
+      raise Problem, found.missing? ? "the repository #{self} doesn't exist: #{found.reason}" : "the repository #{self} can't be opened: #{found.reason}"
     end
 
     # The snapshots, or the named ones, as restic describes them. It fails if ALL are needed and some can't be read. Otherwise the block gets restic's message about those.
     def snapshots(*names, all: false)
       found = must("the repository #{self} can't be read", 'snapshots', '--json', *names, lock: false)
-      raise Problem, "the repository #{self} can't be read as a whole: #{found.err[LEFT_OUT]}" if all && LEFT_OUT.match?(found.err)
+      raise Problem, "the repository #{self} can't be read completely: #{found.err[LEFT_OUT]}" if all && LEFT_OUT.match?(found.err)
 
       yield found.err[LEFT_OUT] if block_given? && LEFT_OUT.match?(found.err)
       found.json || []

@@ -30,7 +30,7 @@ module Restic
 
     # Runs the block with a store that can only be read, also beside another one.
     def read(time = nil)
-      raise Problem, 'only a bucket can be read as it was at a time: leave out the time, such as restore.asOf' if time
+      raise Problem, 'only a bucket can be read as of an earlier time: omit the time, such as restore.asOf' if time
 
       yield self
     end
@@ -83,8 +83,8 @@ module Restic
       return if given['accessKeyId'] || ENV.values_at(*ROLES).any? { |role| !role.to_s.empty? }
 
       # restic would take the rights of the node.
-      raise Problem, "the pod has no key to #{location}, and its ServiceAccount gave it no role: annotate the account with " \
-                     'eks.amazonaws.com/role-arn, or associate a role with it by EKS Pod Identity.'
+      raise Problem, "the pod has no access key for #{location}, and its ServiceAccount has no IAM role: annotate the ServiceAccount with " \
+                     'eks.amazonaws.com/role-arn, or associate a role with it through EKS Pod Identity.'
     end
 
     def bucket

@@ -129,6 +129,6 @@ if $PROGRAM_NAME == __FILE__
   rescue Problem => e
     # On a busy machine, OpenNebula can miss an object that is there ("Host no longer exists").
     retry if tries < 3
-    abort "The simulated cloud can't be filled: #{e.message}"
+    abort "The simulated cloud can't be populated: #{e.message}"
   end
 end

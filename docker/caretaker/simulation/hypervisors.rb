@@ -67,7 +67,7 @@ module Simulation
     end
 
     def tell(id, xml, machines, places, begins)
-      return say('START_MONITOR', 'FAILURE', id, 'The host is gone.') if xml.nil?
+      return say('START_MONITOR', 'FAILURE', id, 'The host no longer exists.') if xml.nil?
 
       # Nobody hears a host without power, and oned can't log in to it.
       unless @machines.on?(xml.at_xpath('NAME').text)

@@ -34,7 +34,7 @@ module Simulation
     def attend(action, machine, xml)
       order = @machines.order(action)
       return if order == 'silence'
-      return say(action, 'FAILURE', machine, 'This failure was ordered.') if order == 'failure'
+      return say(action, 'FAILURE', machine, 'This failure was injected.') if order == 'failure'
 
       sleep order.to_f
       say(action, 'SUCCESS', machine, perform(action, machine, xml))

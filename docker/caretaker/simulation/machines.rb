@@ -30,7 +30,7 @@ module Simulation
     def start(machine, host)
       change(machine) do |now|
         check(host)
-        raise Refusal, "machine #{machine} runs on #{host} already" if now.include?(host)
+        raise Refusal, "VM #{machine} is already running on #{host}" if now.include?(host)
 
         note("#{machine} starts on #{host} and runs on #{now.join(', ')}") if now.any?
         now | [host]
@@ -47,7 +47,7 @@ module Simulation
     def move(machine, from, to)
       change(machine) do |now|
         [from, to].each { |host| check(host) }
-        raise Refusal, "machine #{machine} doesn't run on #{from}" unless now.include?(from) || places(machine).nil?
+        raise Refusal, "VM #{machine} isn't running on #{from}" unless now.include?(from) || places(machine).nil?
 
         now - [from] | [to]
       end

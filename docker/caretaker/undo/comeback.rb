@@ -36,16 +36,16 @@ module Undo
 
     # BEFORE has all tables when the object was there for the last time.
     def run(kind, id)
-      elsewhere(kind)&.then { |reason| raise Problem, "#{kind.name} #{id} stays as it is: #{reason}" }
+      elsewhere(kind)&.then { |reason| raise Problem, "#{kind.name} #{id} is left unchanged: #{reason}" }
       @before = @history.before(kind.table, id)
       @tables.renew
-      row, number = @before[kind.table][id] || raise(Problem, "#{kind.name} #{id} wasn't there then"), Integer(id)
+      row, number = @before[kind.table][id] || raise(Problem, "#{kind.name} #{id} didn't exist at that time"), Integer(id)
       if @begun.include?(kind, id) || !@tables.rows(kind.table).key?(id)
         bring(kind, number, row)
       else
         # The copy that was just made has what is replaced.
         questions = { ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: -> { Reality.unknown(@cloud) }, way_back: FinalStep::FINE }
-        FinalStep.take("#{kind.name} #{row['name']} becomes what it was", **questions) { restore(kind, number, row) }
+        FinalStep.take("reverting #{kind.name} #{row['name']}", **questions) { restore(kind, number, row) }
       end
     end
 
@@ -61,7 +61,7 @@ module Undo
 
     # Why this zone can't write a kind; nil if it can.
     def elsewhere(kind)
-      'all zones of the federation share it: bring it back in the master zone' if kind.shared? && slave?
+      'it is shared by all zones of the federation: restore it in the master zone' if kind.shared? && slave?
     end
 
     private
@@ -69,7 +69,7 @@ module Undo
     def bring(kind, number, row)
       work, there = SPECIAL[kind.name], @tables.rows(kind.table).key?(row['oid'])
       questions = { ours: -> { number(kind, row) }, still_so: -> { refusal(kind, row) unless there }, memory: -> { Reality.unknown(@cloud) }, way_back: FinalStep::FINE }
-      FinalStep.take("#{kind.name} #{row['name']} comes back", **questions) do
+      FinalStep.take("restoring #{kind.name} #{row['name']}", **questions) do
         # Missing rules of other kinds are in the list by themselves.
         next make(kind, number, row) && rules(kind, row['oid']) if work.nil?
 
@@ -95,7 +95,7 @@ module Undo
       body = Nokogiri::XML(row['body'], &:huge).root
       { 'UNAME' => %w[uid user_pool], 'GNAME' => %w[gid group_pool] }.each do |element, (column, table)|
         owner = body.at_xpath(element) or next
-        now = @tables.rows(table)[row[column]] || raise(Problem, "the #{table.delete_suffix('_pool')} #{row[column]}, to which it belongs, is gone")
+        now = @tables.rows(table)[row[column]] || raise(Problem, "the #{table.delete_suffix('_pool')} #{row[column]} that it belongs to no longer exists")
         owner.content = now['name']
       end
       body
@@ -106,7 +106,7 @@ module Undo
       # If another replica has become the leader meanwhile, this one gets the row a moment later.
       PATIENCE.times { @tables.row(table, row['oid']) ? break : sleep(PAUSE) }
       @tables.renew
-      @tables.rows(table).key?(row['oid']) || raise(Problem, 'another pod leads now: run the same again')
+      @tables.rows(table).key?(row['oid']) || raise(Problem, 'the leader has changed: run the same command again')
     end
 
     def empty(body, *names)
@@ -119,7 +119,7 @@ module Undo
 
     def taken(kind, row)
       now = @tables.rows(kind.table)
-      return "#{kind.name} #{row['oid']} is there" if @tables.row(kind.table, row['oid'])
+      return "#{kind.name} #{row['oid']} already exists" if @tables.row(kind.table, row['oid'])
 
       # Older versions allowed some kinds two objects with one name.
       former = @history.before(kind.table, row['oid'])[kind.table]
@@ -127,14 +127,14 @@ module Undo
       other = same.find { |each| former.dig(each['oid'], 'name') != each['name'] } if kind.unique?
       return if other.nil?
 
-      way = kind.renamed? ? 'rename that one first' : "give what it has to somebody else, and delete it, since OpenNebula can't rename a #{kind.name}"
-      "#{kind.name} #{other['oid']} has its name now: #{way}"
+      way = kind.renamed? ? 'rename that object first' : "transfer that object's resources to another owner and delete it, because OpenNebula can't rename a #{kind.name}"
+      "#{kind.name} #{other['oid']} now has the same name: #{way}"
     end
 
     # After a restore, OpenNebula would give a higher number away again.
     def number(kind, row)
       last = @tables.last_number(kind.table)
-      "OpenNebula doesn't know that it has ever given away the number #{row['oid']}" if last.nil? || row['oid'].to_i > last
+      "OpenNebula has no record of having assigned ID #{row['oid']}" if last.nil? || row['oid'].to_i > last
     end
 
     def slave?

@@ -54,7 +54,7 @@ module Undo
         next "#{key} has changed" if key.match?(SECRET)
 
         was, is = [old[key], new[key]].map { |values| values ? values.join(', ')[0, WIDTH] : 'missing' }
-        "#{key} was #{was}, is #{is}"
+        "#{key} was #{was}, is now #{is}"
       end
       attributes + lost(*roots)
     end
@@ -66,7 +66,7 @@ module Undo
         was, is = [before, now].map { |root| root.xpath("#{name}/ID").map(&:text) }
         # A user's first group has an attribute of its own.
         missing = (was - is - [before.at_xpath('GID')&.text]) & @now.rows(table).keys
-        "#{name} lacks #{missing.join(', ')[0, WIDTH]}" unless missing.empty?
+        "#{name} no longer includes #{missing.join(', ')[0, WIDTH]}" unless missing.empty?
       end
     end
 

@@ -128,7 +128,7 @@ module Undo
     def insert(table, row)
       write(table, "INSERT INTO #{table} (#{row.keys.join(', ')}) VALUES (#{row.values.map { |value| literal(value) }.join(', ')})")
     rescue Cloud::Refusal
-      raise Problem, 'somebody has made or brought back the same thing at this moment: look at the list again'
+      raise Problem, 'the same object was created or restored concurrently: check the list again'
     end
 
     # Replaces a text only while it is the one that was read. A server doesn't compare texts that it sorts in different ways, so their digits are

@@ -31,7 +31,7 @@ module Undo
         changes.each { |table, rows| @known[table]&.merge!(rows.compact) }
         @at = at
       end
-      raise Problem, 'there is no copy of the database yet: the first one comes some minutes after the start' if @since.nil?
+      raise Problem, 'there is no database snapshot yet: the first one is taken a few minutes after startup' if @since.nil?
     end
 
     # The rows of a table as they were at first, by their number.

@@ -10,13 +10,13 @@ module Undo
 
     def lost_file(row)
       source, store = %w[SOURCE DATASTORE_ID].map { |name| Nokogiri::XML(row['body'], &:huge).at_xpath("/IMAGE/#{name}").text }
-      return "its datastore #{store} is gone" if @tables.row('datastore_pool', store).nil?
+      return "its datastore #{store} no longer exists" if @tables.row('datastore_pool', store).nil?
 
       # Who deletes one of two images with the same file would delete that.
       other = @tables.rows('image_pool').values.find { |one| one['oid'] != row['oid'] && one['body'][SOURCE, 1] == source }
-      return "image #{other['oid']} #{other['name']} has its file now" if other
+      return "image #{other['oid']} #{other['name']} now uses its file" if other
 
-      "its file #{source} is gone: first copy that out of a backup of images, by the lines in docs/backup/undo.md" unless File.exist?(source)
+      "its file #{source} is missing: first restore the file from an image backup, as described in docs/backup/undo.md" unless File.exist?(source)
     end
 
     # No machine uses it.

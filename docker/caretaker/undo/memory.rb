@@ -32,7 +32,7 @@ module Undo
     # Adds what has changed. A day begins with all rows, and so does a database that was restored: its numbers may mean other objects.
     # Yields each user and group that has come back in the master of the federation.
     def add(database, time = Time.now, &block)
-      raise Problem, "the clock says #{time.utc.strftime('%F')}: correct it" if time < BEGINNING
+      raise Problem, "the system date is #{time.utc.strftime('%F')}: correct the clock" if time < BEGINNING
 
       FileUtils.mkdir_p(@folder, mode: 0o700)
       # Who brings something back makes a copy too.

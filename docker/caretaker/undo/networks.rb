@@ -94,7 +94,7 @@ module Undo
       former = @history.before('network_pool', row['oid'])['network_pool']
       @tables.rows('network_pool').each_value do |one|
         shared = shared(row, one)
-        return "network #{one['oid']} #{one['name']} has its #{shared} now" if shared && former[one['oid']]&.then { |was| wire(was) } != wire(one)
+        return "network #{one['oid']} #{one['name']} now uses its #{shared}" if shared && former[one['oid']]&.then { |was| wire(was) } != wire(one)
       end
       nil
     end
@@ -131,7 +131,7 @@ module Undo
       digits, map = given
       new = [Zlib.deflate((digits | (1 << number)).to_s(2))].pack('m0')
       @writer.exchange('network_vlan_bitmap', VLANS, 'map', map, new)
-      raise Problem, 'somebody makes networks at this moment: try again' if given.first[number].zero?
+      raise Problem, 'another network is being created concurrently: try again' if given.first[number].zero?
     end
 
     # Its machines were shut down with it. Its networks give it the same addresses, if these are still free.
@@ -140,7 +140,7 @@ module Undo
       empty(body, 'VMS')
       insert('vrouter_pool', row, body)
       complete_virtual_router(id, row)
-      @advice << "start the machines of #{row['name']} again: onevrouter instantiate #{id} TEMPLATE"
+      @advice << "recreate the VMs of #{row['name']}: onevrouter instantiate #{id} TEMPLATE"
     end
 
     def parts_of_virtual_router(id, row)

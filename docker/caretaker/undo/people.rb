@@ -88,7 +88,7 @@ module Undo
       return if e.message.include?('already')
       raise unless e.message.match?(/be manually managed|is not part of Group/)
 
-      @advice |= ['have the users log in again who come from a directory such as LDAP: it knows their groups']
+      @advice |= ['ask users from a directory such as LDAP to log in again, which restores their groups']
     end
 
     # Pairs of a zone and an object.
@@ -138,7 +138,7 @@ module Undo
     def count(name, id)
       return if id.zero? || @counts.renew(name, id)
 
-      @advice << "so much happens to the #{name} #{id} that the quotas can't be counted: repeat this later"
+      @advice << "repeat this command later: #{name} #{id} is changing too often for its quotas to be recalculated"
     end
   end
 end

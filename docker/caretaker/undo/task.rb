@@ -22,20 +22,20 @@ module Undo
       @cloud, @database, @memory, @tables = cloud, database, memory, Tables.new(database)
     end
 
-    command 'copy', 'adds to the memory'
+    command 'copy', 'adds a database snapshot to the history'
     def copy
       @memory.remember(@database) { |name, id| Counts.of(@database, @cloud).renew(name, id) }
       {}
     end
 
-    command 'list [SINCE]', 'what differs from a time, in seconds since 1970'
+    command 'list [SINCE]', 'lists the changes since a Unix timestamp'
     def list(since = nil)
       compare(since)
       changes = KINDS.flat_map { |kind| of_kind(kind) }
       { since: @history.since, upgraded: @history.upgraded, changes: changes + rules(changes).map { |rule| { **rule_step(rule), **deletion(RULE, rule) } } }
     end
 
-    command 'plan KIND NAME [SINCE]', 'what would come back with an object; with the kind "all", everything that is gone'
+    command 'plan KIND NAME [SINCE]', 'lists what would be restored with an object; the kind "all" selects every deleted object'
     # In this order; the object is the last one. Each has a reason if it can't.
     def plan(name, wanted, since = nil)
       compare(since)
@@ -46,7 +46,7 @@ module Undo
       { since: @history.since, steps: steps }
     end
 
-    command 'back SINCE STEP...', 'brings these back, each a kind and a number, such as user/2'
+    command 'back SINCE STEP...', 'restores these objects, each given as a kind and an ID, such as user/2'
     def back(since, *steps)
       copy
       compare(since)
@@ -72,11 +72,11 @@ module Undo
       return if Rules.missing([rule], @tables.rows('acl').values).empty?
 
       questions = { ours: -> { @comeback.elsewhere(RULE) }, still_so: -> { outdated(rule) }, memory: -> { Reality.unknown(@cloud) }, way_back: FinalStep::FINE }
-      FinalStep.take("the rule \"#{Rules.text(rule)}\" comes back", **questions) { Rules.add(@cloud, rule) }
+      FinalStep.take("restoring the rule \"#{Rules.text(rule)}\"", **questions) { Rules.add(@cloud, rule) }
     end
 
     def outdated(rule)
-      'OpenNebula has deleted it with a part of a VDC, or with the post of an admin' if Rules.outdated?(rule, @history.before('acl', rule['oid']), @tables)
+      'OpenNebula deleted it when a VDC resource or a group admin was removed' if Rules.outdated?(rule, @history.before('acl', rule['oid']), @tables)
     end
 
     # The command `undo` shows a problem as it is.
@@ -90,14 +90,14 @@ module Undo
       @tables.renew
       @memory.callers.collect
       @history = History.new(@memory, since ? Float(since) : Time.now.to_f - DAY, Reality.gaps(@cloud))
-      raise Problem, 'OpenNebula was just upgraded: the next copy of the database comes within minutes' if History.differ?(@history.last, @tables)
+      raise Problem, 'OpenNebula was just upgraded: the next database snapshot is taken within minutes' if History.differ?(@history.last, @tables)
 
       @comparison, @comeback = Comparison.new(@history, @tables), Comeback.new(@cloud, @history, @tables)
     end
 
     def kind(name)
       name = OTHER_NAMES.fetch(name.delete_suffix('s'), name.delete_suffix('s'))
-      KINDS.find { |each| each.name == name } || raise(Problem, "there is no kind #{name}: write one of #{KINDS.map(&:name).join(', ')}, rule")
+      KINDS.find { |each| each.name == name } || raise(Problem, "unknown kind #{name}: use one of #{KINDS.map(&:name).join(', ')}, rule")
     end
 
     def of_kind(kind)
@@ -138,15 +138,15 @@ module Undo
       reason = @comeback.elsewhere(kind)
       reason ||= ownerless(kind, row, first) || @comeback.refusal(kind, row) unless there
       { **named(kind, row), state: there ? 'changed' : 'gone', reason: reason,
-        differences: there && @comparison.differences(row['body'], there['body']).map { |text| text.match?(STAYS) ? "#{text}, and stays" : text } }.compact
+        differences: there && @comparison.differences(row['body'], there['body']).map { |text| text.match?(STAYS) ? "#{text} (not reverted)" : text } }.compact
     end
 
     def ownerless(kind, row, first)
       gone = Needs.owners(kind, row).reject { |owner, number| @tables.rows(kind(owner).table).key?(number) }
       gone.each do |owner, number|
         found = first.find { |step| step.values_at(:kind, :id) == [owner, number.to_i] }
-        return "#{owner} #{number}, to which it belongs, was deleted earlier: add an earlier --since" if found.nil?
-        return "#{owner} #{found[:name]}, to which it belongs, can't come back" if found[:reason]
+        return "#{owner} #{number}, which it belongs to, was deleted earlier: pass an earlier --since" if found.nil?
+        return "#{owner} #{found[:name]}, which it belongs to, can't be restored" if found[:reason]
       end
       nil
     end
@@ -165,7 +165,7 @@ module Undo
       return if rows.map { |row| row['uid'] }.uniq.size < 2
 
       all = rows.map { |row| named(kind, row) }.uniq.map { |one| "#{one[:id]} of #{one[:owner]}" }
-      raise Problem, "several users have a #{kind.name} #{rows.first['name']}: write the number instead, of #{all.join(', ')}"
+      raise Problem, "several users have a #{kind.name} named #{rows.first['name']}: specify one of these IDs instead: #{all.join(', ')}"
     end
 
     def renamed(kind, name)
@@ -192,7 +192,7 @@ module Undo
     end
 
     def rule(text)
-      rule_step(@comparison.rules.find { |each| Rules.text(each) == text } || raise(Problem, "no rule \"#{text}\" is gone"))
+      rule_step(@comparison.rules.find { |each| Rules.text(each) == text } || raise(Problem, "no rule \"#{text}\" was deleted"))
     end
   end
 end

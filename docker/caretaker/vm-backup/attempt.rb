@@ -56,7 +56,7 @@ module VmBackup
         # It goes last, so that the next try goes on if this one is killed.
         FileUtils.rm_rf(folder)
       rescue Problem => e
-        warn "a restore that was killed has left something: #{e.message}"
+        warn "cleanup after a killed restore failed: #{e.message}"
       end
     end
 
@@ -127,7 +127,7 @@ module VmBackup
 
     # Notes that a machine is off, and would run.
     def switched_off(machine)
-      File.write("#{folder}/#{OFF}", "#{machine} was switched off for a restore in place that was killed: if it is still off, start it by `onevm resume #{machine.id}`")
+      File.write("#{folder}/#{OFF}", "#{machine} was powered off for an in-place restore that was killed: if it is still powered off, start it with `onevm resume #{machine.id}`")
     end
 
     # Notes an image that was made. A copy that somebody makes of it has another number.
@@ -159,13 +159,13 @@ module VmBackup
       @images.each { |image| delete_image(image) }
       FileUtils.rm_rf(folder)
     rescue Problem => e
-      warn "something is left over, and the next restore deletes it: #{e.message}"
+      warn "cleanup failed, and the next restore will retry it: #{e.message}"
     end
 
     # Deletes what has this mark. Machines go first, since they hold their images.
     def delete_marked(mark)
       marked = ->(one) { one.xpath("TEMPLATE/#{MARK} | USER_TEMPLATE/#{MARK}").any? { |found| [mark, "#{mark} #{Attempt.id(one)}"].include?(found.text) } }
-      FinalStep.take('what it has made is deleted', ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: -> { Reality.unknown(@cloud) }, way_back: FinalStep::FINE) do
+      FinalStep.take('deletion of temporary objects', ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: -> { Reality.unknown(@cloud) }, way_back: FinalStep::FINE) do
         machines = @cloud.list('vm', MachineState::HOLD).map { |one| @cloud.show('vm', Attempt.id(one)) }.select(&marked)
         machines.each { |machine| delete_machine(Attempt.id(machine)) }
         images = @cloud.list('image').select { |one| one.xpath('VMS/ID').empty? && marked.call(one) }

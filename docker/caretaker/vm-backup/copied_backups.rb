@@ -8,7 +8,7 @@ module VmBackup
     # A backup without an image in OpenNebula.
     class Copied < Backup
       def driver_place(_disk)
-        raise Problem, "this backup has disks in Ceph's own format, which OpenNebula can only read from its first repository: copy it back with restic"
+        raise Problem, "this backup has disks in Ceph's native format, which OpenNebula can only read from the primary repository: copy the backup back with restic"
       end
     end
 
@@ -27,11 +27,11 @@ module VmBackup
         end
       end
     rescue JSON::ParserError, KeyError
-      raise Problem, 'stdin has no settings of the copies: give the Secret of the CronJob that makes them'
+      raise Problem, 'stdin has no settings for the secondary repository: pass the Secret of the replication CronJob'
     end
 
     def initialize(repository, cloud)
-      raise Problem, "the copy can't be opened. If somebody has deleted or changed it, read it as it was before: add --as-of and a time" if repository.nil?
+      raise Problem, "the secondary repository can't be opened. If it was deleted or modified, read an earlier state with --as-of TIME" if repository.nil?
 
       @repository, copy = repository, Copies::Copy.new(repository, nil, nil)
       copied = copy.snapshots.transform_values { |snapshot| snapshot.fetch('id') }
@@ -48,7 +48,7 @@ module VmBackup
       own = lists[cloud] || lists[nil]
       return own || lists.values.first.to_a if own || lists.size < 2
 
-      raise Problem, "the copy has machines of #{lists.size} other clouds, and none of this one: restore the front-end from its own backup first"
+      raise Problem, "the secondary repository has VMs of #{lists.size} other clouds, but none of this cloud: restore the front-end from its own backup first"
     end
   end
 end

@@ -44,10 +44,10 @@ module VmBackup
       measured = -> { cloud.show('datastore', id).at_xpath('TOTAL_MB')&.text.to_i.positive? }
       return if measured.call
 
-      puts "waiting until OpenNebula has measured datastore #{id}"
+      puts "waiting for OpenNebula to monitor datastore #{id}"
       return if within(900, every: 10, &measured)
 
-      raise Problem, "OpenNebula can't measure datastore #{id}, where backups go: the log of oned has the reason"
+      raise Problem, "OpenNebula can't monitor backup datastore #{id}: see the oned log for the reason"
     end
 
     private
@@ -61,7 +61,7 @@ module VmBackup
       attributes = { 'NAME' => name, 'TYPE' => 'BACKUP_DS', 'DS_MAD' => 'restic', 'TM_MAD' => '-', 'MANAGED_BY' => Cloud::MARK,
                      'BACKUP_PLACE' => @plan.place, 'RESTIC_PASSWORD' => @plan.password, **@plan.attributes }
       id = Integer(@cloud.call('datastore.allocate', Cloud.template(attributes), Cloud::ALL))
-      puts "datastore #{id} (#{name}) is made"
+      puts "created datastore #{id} (#{name})"
       id
     end
 
@@ -94,9 +94,9 @@ module VmBackup
 
         link(folder, target)
       end
-      raise Problem, "#{folder} can't be a link to the volume of backups: something else makes that folder again and again"
+      raise Problem, "#{folder} can't be linked to the backup volume: another process keeps recreating that directory"
     rescue SystemCallError => e
-      raise Problem, "the volume of backups can't be used: #{e.message}"
+      raise Problem, "the backup volume can't be used: #{e.message}"
     end
 
     # OpenNebula makes an empty folder when it measures the datastore.

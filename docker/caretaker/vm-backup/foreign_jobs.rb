@@ -22,9 +22,9 @@ module VmBackup
       return false if taken.empty?
 
       @cloud.update('backupjob', id.to_i, 'BACKUP_VMS' => (list.split(',').map(&:to_i) - taken.map(&:id)).join(','))
-      taken.each { |one| puts "#{one} was in the backup job #{id} of user #{user}, who may not manage it: it is taken out" }
+      taken.each { |one| puts "#{one} was removed from backup job #{id} of user #{user}, who isn't authorized to manage the VM" }
     rescue Cloud::Refusal => e
-      puts "#{taken.map(&:name).join(', ')} can't be taken out of the backup job #{id} of user #{user}: #{e.message}"
+      puts "#{taken.map(&:name).join(', ')} can't be removed from backup job #{id} of user #{user}: #{e.message}"
       true
     end
   end

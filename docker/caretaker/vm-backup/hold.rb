@@ -23,7 +23,7 @@ module VmBackup
       return if machine.again.lock
 
       locked = NOTES.synchronize { Check::Guard.new(@cloud).close(Reason.new(sentence, [machine.host]), machine.id) }
-      raise Problem, 'OpenNebula refuses to lock it' unless locked
+      raise Problem, 'OpenNebula failed to lock the VM' unless locked
 
       @lock = machine.again.lock
     end

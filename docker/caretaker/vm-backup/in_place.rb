@@ -27,7 +27,7 @@ module VmBackup
 
     # Restores all disks, or the disk with this number.
     def run(id, backup, disk = nil)
-      Lock.hold("vm-restore-#{id}", 'waiting for another restore of this machine to end') { restore(id, backup, disk) }
+      Lock.hold("vm-restore-#{id}", 'waiting for another restore of this VM to finish') { restore(id, backup, disk) }
     end
 
     private
@@ -41,7 +41,7 @@ module VmBackup
       images = saved.images.slice(*disks.map(&:number))
       # It keeps its former disks until all of the new ones have come. On LVM, and of a raw disk, each is there in two formats for a while.
       bytes = disks.sum { |one| one.size * (machine.lvm? || machine.raw?(one.number) ? 2 : 1) }
-      full = Room.lack(machine, bytes) and raise Problem, "#{machine.name} stays as it is, since #{full}: make room there"
+      full = Room.lack(machine, bytes) and raise Problem, "#{machine.name} is left unchanged because #{full}: free up space on the host"
       # Nobody needs to switch it off for nothing.
       Attempt.run(@cloud) do |attempt|
         attempt.read(backup)
@@ -63,25 +63,25 @@ module VmBackup
     # Runs the block if each disk is still that of the backup. OpenNebula goes by the disk's number, and another disk may have got that.
     def step(machine, images, backup, off: false, &block)
       changed = lambda do
-        next "somebody has started #{machine.name}" unless machine.off? || !off
+        next "#{machine.name} was started in the meantime" unless machine.off? || !off
 
         seen = running(machine) if off
         seen ? "it #{seen}" : strange(machine, images, backup)
       end
       # The backup is read before a disk is replaced, and what the disk has now is given up on purpose.
-      FinalStep.take("the restore of #{machine.name} in place", ours: FinalStep::FINE, still_so: changed, memory: -> { Reality.unknown(@cloud) },
+      FinalStep.take("the in-place restore of #{machine.name}", ours: FinalStep::FINE, still_so: changed, memory: -> { Reality.unknown(@cloud) },
                                                                  way_back: FinalStep::FINE, &block)
     end
 
     # Why disks aren't those of the backup, or may be others; nil if they are. Volatile ones have nothing by which they could be told apart.
     def strange(machine, images, backup)
       others = images.reject { |number, image| [nil, image].include?(machine.images[number]) }
-      reasons = others.map { |number, image| "disk #{number} isn't that of the backup: it has #{name(machine.images[number])}, and had #{name(image)}" }
+      reasons = others.map { |number, image| "disk #{number} doesn't match the backup: it now has #{name(machine.images[number])}, but had #{name(image)}" }
       volatile = images.keys.select { |number| machine.images[number] == Machine::VOLATILE } - others.keys
       if volatile.any? && machine.lost_disk_since?(backup.time.to_i)
-        reasons << "disk #{volatile.join(', ')} has no image, and may be another one: a disk was detached since the backup"
+        reasons << "disk #{volatile.join(', ')} has no image and may be a different disk: a disk was detached since the backup"
       end
-      "#{reasons.join('; ')}. To get the former one as an image, give its number with --disk, and leave out --in-place" if reasons.any?
+      "#{reasons.join('; ')}. To restore the original disk as an image, pass its ID with --disk and omit --in-place" if reasons.any?
     end
 
     # OpenNebula may take a machine for off that a hypervisor runs.
@@ -95,35 +95,35 @@ module VmBackup
 
     def refuse(machine)
       state = machine.active? ? 'busy' : machine.state_name
-      raise Problem, "#{machine.name} is #{state}, and only a machine that runs or is powered off can get other disks: " \
-                     'wait or power it off, or leave out --in-place to get a copy'
+      raise Problem, "#{machine.name} is #{state}, but only a running or powered-off VM can be restored in place: " \
+                     'wait, power it off, or omit --in-place to restore a copy'
     end
 
     # Its other disks, or all if this fails, are used again. So the guest shuts down by itself if it can.
     def stop(machine)
-      @listener.tell("switching #{machine.name} off, which takes up to #{Progress.duration(PATIENCE)}")
+      @listener.tell("powering #{machine.name} off, which takes up to #{Progress.duration(PATIENCE)}")
       %w[poweroff poweroff-hard].each do |action|
         @cloud.call('vm.action', action, machine.id)
         return if within(PATIENCE, every: POLL) { show(machine.id).off? }
       end
-      raise Problem, "#{machine.name} can't be switched off: #{Cloud.reason(show(machine.id).error) || 'look into the log of oned'}. " \
-                     "If it goes off later, start it by `onevm resume #{machine.id}`"
+      raise Problem, "#{machine.name} can't be powered off: #{Cloud.reason(show(machine.id).error) || 'see the oned log'}. " \
+                     "If it powers off later, start it with `onevm resume #{machine.id}`"
     end
 
     def replace(machine, backup, disks, number)
-      @listener.tell("reading the backup; #{machine.name} is off until its end")
+      @listener.tell("reading the backup; #{machine.name} stays powered off until the restore finishes")
       former = show(machine.id).error
       @cloud.call('vm.restore', machine.id, backup.image, backup.increment || ALL, number || ALL)
       size = disks.sum(&:size)
       reason = Progress.new(@listener, size).count(size, arrived) { interruption(machine.id) }
       error = show(machine.id).error
       # The commands of a driver explain nothing.
-      reason ||= Cloud.reason(error).sub(/Command failed.*/m, "look for [VM #{machine.id}] in the log of oned") if error != former
+      reason ||= Cloud.reason(error).sub(/Command failed.*/m, "search the oned log for [VM #{machine.id}]") if error != former
       return if reason.nil?
 
       drop_copies(machine, disks)
       Attempt.clean_drivers(@cloud)
-      raise Problem, "#{machine.name} has its former disks, since the backup can't be read: #{reason}"
+      raise Problem, "#{machine.name} keeps its previous disks because the backup can't be read: #{reason}"
     end
 
     # Waits for the end, and says if that never comes: OpenNebula forgets a restore when it restarts, and the machine would stay off.
@@ -133,7 +133,7 @@ module VmBackup
       return if show(id).off?
 
       @cloud.call('vm.recover', id, RecoverOperation::FAILURE)
-      'OpenNebula was restarted meanwhile. Run the same command again'
+      'OpenNebula was restarted during the restore. Run the same command again'
     end
 
     # OpenNebula leaves what has come by then, which may have filled the disk of the host. Where the former disk is gone, that is the only one.

@@ -34,7 +34,7 @@ module VmBackup
       # MAX_BACKUPS and MAX_BACKUPS_HOST of oned.conf limit the number of backups at the same time.
       attributes = { 'NAME' => NAME, 'MANAGED_BY' => Cloud::MARK, 'EXECUTION' => 'PARALLEL', 'BACKUP_VMS' => '', **wanted }
       id = Integer(cloud.call('backupjob.allocate', Cloud.template(attributes)))
-      puts "backup job #{id} (#{NAME}) is made"
+      puts "created backup job #{id} (#{NAME})"
       new(cloud, id)
     end
     private_class_method :create

@@ -113,7 +113,7 @@ module VmBackup
     # Why it can't be backed up now. OpenNebula refuses that for a locked machine, to oneadmin too.
     def obstacle
       return reason_against if reason_against
-      return "is locked by user #{text('LOCK/OWNER')}, until somebody runs `onevm unlock #{id}`" if lock
+      return "is locked by user #{text('LOCK/OWNER')}: unlock it with `onevm unlock #{id}`" if lock
 
       # All others would wait while OpenNebula works on it.
       "has more than #{Limits::ATTRIBUTES >> 20} MiB of attributes: shorten them with `onevm update #{id}`" if @element.text.bytesize > Limits::ATTRIBUTES
@@ -124,7 +124,7 @@ module VmBackup
       return 'its template has BACKUP = "NO"' if wish == 'NO'
       return 'its template has no BACKUP = "YES"' if marked_only && wish != 'YES'
 
-      "it is in the backup job #{self.job}" unless [nil, -1, job].include?(self.job)
+      "it is in backup job #{self.job}" unless [nil, -1, job].include?(self.job)
     end
 
     # OpenNebula backs up machines that run or are switched off, and none with a shared filesystem for a disk.
@@ -162,7 +162,7 @@ module VmBackup
     def advice
       return unless lvm?
 
-      'its disks are on LVM, so don\'t move it to another host before you have read docs/hosts/shared-storage.md on that'
+      'its disks are on LVM, so read docs/hosts/shared-storage.md before you migrate it to another host'
     end
 
     # True if it starts with UEFI.

@@ -25,7 +25,7 @@ module VmBackup
     CD = /CDROM\z/.freeze
     # OS/FIRMWARE of a machine that starts with UEFI. OpenNebula's driver saves no file with what that has noted.
     UEFI = /\A(?!bios\z)./i.freeze
-    NVRAM = 'the settings of its UEFI firmware (NVRAM)'.freeze
+    NVRAM = 'the UEFI firmware settings (NVRAM)'.freeze
 
     # Sentences on what the machine lacks.
     attr_reader :losses
@@ -45,7 +45,7 @@ module VmBackup
       @notes = collect(Belonging.free(description))
       # The note is for a new file on the machine's host.
       @nvram = @notes.at_xpath('UEFI_NVRAM')&.remove&.text
-      @losses << "this backup lacks #{NVRAM}. If it doesn't find its system, choose the boot file on its console, once" if @nvram.nil? && MachineTemplate.uefi?(description)
+      @losses << "this backup doesn't include #{NVRAM}. If the VM doesn't boot, select the boot file once in its console" if @nvram.nil? && MachineTemplate.uefi?(description)
       write
     end
 
@@ -134,7 +134,7 @@ module VmBackup
       again = owners_networks.find { |network| network.at_xpath('NAME').text == name&.text }
       return id.content = again.at_xpath('ID').text if again
 
-      @losses << "its network #{name&.text || id.text} doesn't exist any more, so this card is missing"
+      @losses << "its network #{name&.text || id.text} no longer exists, so the NIC is omitted"
       false
     end
 

@@ -31,7 +31,7 @@ module VmBackup
           found = done.out.lines.map(&:split).select { |line| line.size == 2 }.to_h
           own.each { |machine| write(cloud, machine, found[machine.place]) }
         rescue Problem => e
-          puts "the settings of UEFI firmware on #{host} can't be saved: #{e.message}"
+          puts "the UEFI firmware settings of VMs on #{host} can't be saved: #{e.message}"
         end
       end
 

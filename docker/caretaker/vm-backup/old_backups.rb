@@ -28,10 +28,10 @@ module VmBackup
     # any case: a backup that was cut off has left data there.
     def delete(used = [])
       doubt = Reality.unknown(@cloud)
-      return puts("old backups stay, since #{doubt}") || {} if doubt
+      return puts("old backups are kept because #{doubt}") || {} if doubt
 
       kept, old = surplus(images).partition { |image| needed?(image) }
-      puts "old backups stay, since somebody has locked them, or restores them now: images #{kept.map(&:id).join(', ')}" unless kept.empty?
+      puts "old backups are kept because they are locked or being restored: images #{kept.map(&:id).join(', ')}" unless kept.empty?
       (old.map(&:place) | used).filter_map do |place|
         clean(place)
         nil
@@ -77,7 +77,7 @@ module VmBackup
       losers = wanted.reject(&:half_deleted?).to_set(&:machine)
       lacking = (all - old).select { |image| losers.include?(image.machine) && !stored?(image) }
       # Without a `prune`, restic may still have what somebody has deleted.
-      FinalStep.take("the deletion of old backups in the repository #{repository}", ours: FinalStep::FINE, still_so: FinalStep::FINE,
+      FinalStep.take("the deletion of old backups in repository #{repository}", ours: FinalStep::FINE, still_so: FinalStep::FINE,
                                                                                      memory: -> { Reality.unknown(@cloud) }, way_back: -> { missing(lacking) }) do
         forget(repository, wanted, all - wanted)
         drop_all(wanted)
@@ -93,8 +93,8 @@ module VmBackup
     def missing(images)
       return if images.empty?
 
-      "the newer ones of virtual machine #{images.map(&:machine).uniq.sort.join(', ')} aren't in their repository: " \
-        'find out whether somebody has deleted them'
+      "the newer backups of VM #{images.map(&:machine).uniq.sort.join(', ')} are missing from their repository: " \
+        'check whether they were deleted'
     end
 
     def drop_all(images)
@@ -146,7 +146,7 @@ module VmBackup
     def drop(image)
       @cloud.call('image.delete', image.id, true)
       gone = within(PATIENCE, every: 2) { !@cloud.exists?('image', image.id) }
-      "OpenNebula doesn't delete image #{image.id}: the log of oned has the reason" unless gone
+      "OpenNebula didn't delete image #{image.id}: see the oned log for the reason" unless gone
     rescue Cloud::Refusal => e
       e.message
     end

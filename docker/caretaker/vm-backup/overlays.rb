@@ -10,7 +10,7 @@ module VmBackup
   class Overlays
     # What a host answers where it has put an overlay aside, and where it has to wait until the machine is off.
     KEPT, COVERED = %r{\A/[\w./-]+/unmerged-\d+\z}.freeze, /\Aa snapshot was taken/.freeze
-    REPAIR = 'set `security_driver = "none"` in /etc/libvirt/qemu.conf there and restart libvirt, as `prepareCommand` does'.freeze
+    REPAIR = 'set `security_driver = "none"` in /etc/libvirt/qemu.conf on the host and restart libvirt, as `prepareCommand` does'.freeze
 
     # Reasons why machines can't be backed up now, by their numbers. Those that are being backed up are left alone.
     def self.merge(machines)
@@ -29,7 +29,7 @@ module VmBackup
       on, off = @machines.select { |machine| places.include?(machine.place) }.partition(&:running?)
       { **(answer.confined ? several.to_h { |machine| [machine.id, forbidden] } : {}), **off.to_h { |machine| [machine.id, waiting] }, **left(on) }
     rescue Problem => e
-      @machines.to_h { |machine| [machine.id, "its host #{@host} can't be asked for its disks: #{e.message}"] }
+      @machines.to_h { |machine| [machine.id, "its host #{@host} can't be queried for its disks: #{e.message}"] }
     end
 
     private
@@ -43,7 +43,7 @@ module VmBackup
     def reason(machine)
       return if machine.again.backed_up?
 
-      Hold.on(machine, "Its disks are merged on #{@host} after an earlier backup.") do |now|
+      Hold.on(machine, "The overlays of an earlier backup are being merged on #{@host}.") do |now|
         now.backed_up? ? nil : merge_one(now)
       end
     rescue FinalStep::Refused => e
@@ -54,36 +54,36 @@ module VmBackup
 
     def merge_one(machine)
       place = machine.place
-      moved = -> { "it doesn't run on #{@host} any more" unless machine.running? && machine.host == @host }
+      moved = -> { "it is no longer running on #{@host}" unless machine.running? && machine.host == @host }
       # QEMU goes on with the disk only when it has all of the overlay.
-      reason = FinalStep.take('the merge of its disks after an earlier backup', ours: FinalStep::FINE, still_so: moved, memory: -> { Reality.unknown(machine.cloud) },
+      reason = FinalStep.take('the merge of its overlays from an earlier backup', ours: FinalStep::FINE, still_so: moved, memory: -> { Reality.unknown(machine.cloud) },
                                                                                  way_back: FinalStep::FINE) do
         Check::HostRepair.reasons(@host, merge: [[place]])[place]
       end
       case reason
       when nil then nil
       when KEPT then lost(reason)
-      when COVERED then "its disks on #{@host} can't be merged after an earlier backup, since #{reason}"
+      when COVERED then "its overlays from an earlier backup can't be merged on #{@host}, because #{reason}"
       else unmerged(reason)
       end
     end
 
     def forbidden
-      "AppArmor on #{@host} would forbid to merge its disks after the backup; #{REPAIR}"
+      "AppArmor on #{@host} would prevent merging its overlays after the backup; #{REPAIR}"
     end
 
     def unmerged(cause)
-      "#{@host} can't merge its disks after an earlier backup, and what it writes would be lost when it is switched off; " \
-        "let it run, and if it is AppArmor that forbids it, #{REPAIR}. Cause: #{cause}"
+      "#{@host} can't merge its overlays from an earlier backup, so its writes would be lost at power-off; " \
+        "keep the VM running, and if AppArmor is blocking the merge, #{REPAIR}. Cause: #{cause}"
     end
 
     # Only a check locks it meanwhile.
     def waiting
-      "its disks on #{@host} lack what it wrote after an earlier backup: `npx opennebula-kubernetes check --repair` brings it there"
+      "its disks on #{@host} are missing data written after an earlier backup: merge the data with `npx opennebula-kubernetes check --repair`"
     end
 
     def lost(folder)
-      "its disks lack what it wrote between an earlier backup and its last start; the files are in #{folder} on #{@host}"
+      "its disks are missing data written between an earlier backup and its last boot; the overlay files are in #{folder} on #{@host}"
     end
   end
 end

@@ -17,7 +17,7 @@ module VmBackup
     # Overview of the declared backups.
     def self.of(cloud, backups = Backups.of(cloud))
       found = new(cloud, backups)
-      raise Problem, 'no backups of virtual machines are declared: set vmBackup, and run `up`' unless found.declared?
+      raise Problem, 'VM backups are not configured: set vmBackup and run `up`' unless found.declared?
 
       found
     end

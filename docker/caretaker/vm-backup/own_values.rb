@@ -32,7 +32,7 @@ module VmBackup
       @template.xpath("OS/*[starts-with(name(), '#{kind}_DS_')]").each(&:remove)
       return file.content = format(VARIABLE, id) if id && @cloud.exists?('image', id.to_i)
 
-      @losses << "its file #{file.text} doesn't exist any more"
+      @losses << "its file #{file.text} no longer exists"
       file.remove
     end
 
@@ -42,7 +42,7 @@ module VmBackup
       known = @cloud.everybodys('image').select { |image| image.at_xpath('TYPE').text == CONTEXT_FILE }
       ids = files.text.scan(/(\S+):'([^']*)'/).filter_map do |path, name|
         found = known.find { |image| image.at_xpath('SOURCE').text == path }
-        @losses << "its file #{name} doesn't exist any more" if found.nil?
+        @losses << "its file #{name} no longer exists" if found.nil?
         found&.at_xpath('ID')&.text
       end
       ids.empty? ? files.remove : files.content = ids.map { |id| format(VARIABLE, id) }.join(' ')

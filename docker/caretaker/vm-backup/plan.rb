@@ -23,7 +23,7 @@ module VmBackup
       @password, @keep_last, @selection = given.fetch_values('password', 'keepLast', 'machines')
       @s3, @server = given.values_at('s3', 'server')
       @timeout = given['timeoutSeconds'] || TIMEOUT
-      raise Problem, "the repository's password has a ' in it, which OpenNebula's driver can't take: choose another backup.password" unless QUOTED.match?(@password)
+      raise Problem, "the repository password contains a ', which OpenNebula's driver doesn't support: choose another backup.password" unless QUOTED.match?(@password)
     end
 
     def marked_only?

@@ -15,7 +15,7 @@ module VmBackup
       # oneadmin and his group have no quotas.
       owners = %w[user group].zip(machine.owner).reject { |_, id| id.zero? }
       gone = owners.find { |owner| !@names.key?(owner) }
-      return "belongs to the deleted #{gone.join(' ')}: `onevm chown #{machine.id} USER GROUP` gives it to others" if gone
+      return "belongs to the deleted #{gone.join(' ')}: assign a new owner with `onevm chown #{machine.id} USER GROUP`" if gone
 
       owners.each { |owner| found = full(owner, machine) and return found }
       owners.each { |owner| @added[owner] += 1 } unless machine.chain?
@@ -41,7 +41,7 @@ module VmBackup
       return if name.nil?
 
       "would exceed the quota of #{owner.first} #{@names[owner]}, which allows #{limit(owner, name)} #{name} in datastore #{@datastore}: " \
-        "raise it by `one#{owner.first} quota #{@names[owner]}`"
+        "raise it with `one#{owner.first} quota #{@names[owner]}`"
     end
 
     def limit(owner, metric)

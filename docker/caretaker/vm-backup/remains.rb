@@ -35,7 +35,7 @@ module VmBackup
 
       # Runs the block, which deletes such objects only. Nobody needs them, so there is no way back.
       def take(cloud, &block)
-        FinalStep.take('what earlier runs have left is deleted', ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: -> { Reality.unknown(cloud) },
+        FinalStep.take('cleanup after earlier runs', ours: FinalStep::FINE, still_so: FinalStep::FINE, memory: -> { Reality.unknown(cloud) },
                                                                   way_back: FinalStep::FINE, &block)
       end
 

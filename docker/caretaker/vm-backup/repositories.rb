@@ -37,7 +37,7 @@ module VmBackup
     # Makes missing repositories. OpenNebula would do it when a backup begins: if several begin at once, each makes a key,
     # and then nobody can read what the others have written. Only the repository OWN must exist.
     def prepare(own)
-      Lock.hold('vm-backup-repositories', 'waiting until repositories are made') do
+      Lock.hold('vm-backup-repositories', 'waiting for the repositories to be created') do
         began = now
         [own, *@empty].uniq.each do |name|
           break if name != own && now - began > FOR_OTHERS
@@ -102,7 +102,7 @@ module VmBackup
       return if found.success?
 
       made = repository(name).run('init') if makeable?(name, found)
-      refuse(name, made || found, made ? 'made' : 'opened') unless made&.success?
+      refuse(name, made || found, made ? 'created' : 'opened') unless made&.success?
     end
 
     def refuse(name, found, wanted = 'opened')

@@ -35,10 +35,10 @@ module VmBackup
         left = remove_dead.select { |lock| lock['exclusive'] || !only_exclusive }
         return true if left.empty?
 
-        puts "waiting for restic on #{names(left)}, which uses the repository #{@repository}" if round.zero?
+        puts "waiting for restic on #{names(left)}, which is using the repository #{@repository}" if round.zero?
         sleep POLL
       end
-      raise Problem, "restic on #{names(remove_dead)} uses the repository #{@repository}, and doesn't end"
+      raise Problem, "restic on #{names(remove_dead)} is still using the repository #{@repository} and hasn't exited"
     end
 
     private

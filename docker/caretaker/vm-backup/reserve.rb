@@ -29,7 +29,7 @@ module VmBackup
         free = Command.must('df', '--output=avail', '-B1', Plan::VOLUME).out.split.last.to_i
         IO.copy_stream('/dev/urandom', FILE, BYTES) if free > 10 * BYTES
       rescue SystemCallError, Problem => e
-        puts "no room can be kept on the volume of backups: #{e.message}"
+        puts "space can't be reserved on the backup volume: #{e.message}"
       end
     end
   end

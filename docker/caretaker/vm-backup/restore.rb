@@ -28,7 +28,7 @@ module VmBackup
       began = Time.now
       # Anybody may give his machine the name of another one.
       whose = original ? "#{named}, which belongs to #{original.owner_name}," : named
-      @listener.tell("restoring #{"disk #{disk} of " if disk}#{whose} from its backup of #{backup.text}. This goes on if your connection breaks.")
+      @listener.tell("restoring #{"disk #{disk} of " if disk}#{whose} from its backup of #{backup.text}. The restore continues if your connection drops.")
       if in_place then replace(named, backup, original, disk)
       elsif disk then restore_disk(backup, original, disk)
       else await(create(backup, original), began)
@@ -48,7 +48,7 @@ module VmBackup
 
       refuse_doubt("VM #{id}") unless in_place
       times = all.map(&:text)
-      raise Problem, times.empty? ? "virtual machine #{id} has no backup" : "virtual machine #{id} has no backup from before that time, only those of #{times.join(', ')}"
+      raise Problem, times.empty? ? "VM #{id} has no backup" : "VM #{id} has no backup from before that time, only from #{times.join(', ')}"
     end
 
     # Names aren't unique, and a machine that is gone may have the name of another one.
@@ -60,10 +60,10 @@ module VmBackup
       return found.first.id if found.size == 1
 
       refuse_doubt("a VM named '#{named}'") if found.empty?
-      raise Problem, "there is no backup of a virtual machine '#{named}': `list` shows those that there are" if found.empty?
+      raise Problem, "there is no backup of a VM named '#{named}': run `list` to see the available backups" if found.empty?
 
       lines = found.map { |machine| "#{machine.id} (#{machine.owner_name}'s, #{machine.done? ? 'ended' : machine.state_name})" }
-      raise Problem, "several virtual machines are called #{named}: give the number, #{lines.join(' or ')}"
+      raise Problem, "several VMs are named #{named}: specify the ID, #{lines.join(' or ')}"
     end
 
     private
@@ -77,15 +77,15 @@ module VmBackup
     end
 
     def replace(named, backup, original, disk)
-      raise Problem, "#{named} doesn't exist any more, so it can't be restored in place: leave out --in-place" if original.nil? || original.done?
+      raise Problem, "#{named} no longer exists, so it can't be restored in place: omit --in-place" if original.nil? || original.done?
 
       InPlace.new(@cloud, @listener).run(original.id, backup, disk)
-      @listener.tell("#{named} has #{disk ? "disk #{disk}" : 'the disks'} of its backup")
+      @listener.tell("#{named} now has #{disk ? "disk #{disk}" : 'the disks'} from its backup")
     end
 
     def restore_disk(backup, original, disk)
       image = Restorer.new(@cloud, @listener).restore_disk(backup, disk, original&.name || "vm-#{backup.machine}", original)
-      @listener.tell("image #{image} has the disk. To look into it, attach it to a machine: onevm disk-attach MACHINE --image #{image}")
+      @listener.tell("restored the disk as image #{image}. To inspect it, attach it to a VM: onevm disk-attach VM --image #{image}")
     end
 
     def create(backup, original)
@@ -94,7 +94,7 @@ module VmBackup
       living = @machines.reject(&:done?).map(&:name)
       free = living.include?(name) ? Names.free("#{name}-restored", living) : name
       made = Restorer.new(@cloud, @listener).restore(backup, free, original) { |template| part(template, name) unless gone }
-      @listener.tell("#{@cloud.show('vm', made).at_xpath('NAME').text} is virtual machine #{made}#{", and #{name} stays as it is" unless gone}")
+      @listener.tell("#{@cloud.show('vm', made).at_xpath('NAME').text} was restored as VM #{made}#{", and #{name} is unchanged" unless gone}")
       made
     end
 
@@ -108,18 +108,18 @@ module VmBackup
     # The copy has nothing that the original uses.
     def part(template, name)
       Addresses.drop(template)
-      @listener.tell("note: it lacks what #{name} has of its hypervisor by RAW, since both would write there") if Raw.drop(template)
+      @listener.tell("note: the copy omits the host resources that #{name} uses through RAW, because both VMs would write to them") if Raw.drop(template)
     end
 
     def await(id, began)
       runs = within(PATIENCE, every: Restorer::POLL) { Machine.new(@cloud.show('vm', id)).running? }
       if runs
         forget_state(id)
-        return @listener.tell("it runs, after #{Progress.duration(Time.now - began)}")
+        return @listener.tell("the VM is running after #{Progress.duration(Time.now - began)}")
       end
 
       reason = @cloud.show('vm', id).at_xpath('USER_TEMPLATE/SCHED_MESSAGE | USER_TEMPLATE/ERROR')&.text
-      raise Problem, "its disks are restored, and it doesn't run yet#{": #{reason}" if reason}; `onevm show #{id}` has the rest"
+      raise Problem, "the disks are restored, but the VM isn't running yet#{": #{reason}" if reason}; run `onevm show #{id}` for details"
     end
 
     # OpenNebula's driver would write the firmware's settings anew at each start of a machine without a TPM.

@@ -61,7 +61,7 @@ module VmBackup
     # An image datastore: that of the machine's disks if it is still there.
     def datastore_for(machine = nil)
       stores = @cloud.list('datastore').select { |one| one.at_xpath('TYPE').text == IMAGE_DS }.map { |one| one.at_xpath('ID').text.to_i }
-      raise Problem, 'there is no datastore for images: make one first' if stores.empty?
+      raise Problem, 'there is no image datastore: create one first' if stores.empty?
 
       ((machine&.image_datastores || []) & stores).first || stores.min
     end
@@ -73,8 +73,8 @@ module VmBackup
         image = @cloud.show('image', id)
         state = image.at_xpath('STATE').text.to_i
         return if state == ImageState::READY
-        raise Problem, "OpenNebula can't store disks: #{Cloud.reason(image.at_xpath('TEMPLATE/ERROR')&.text) || "image #{id} is in error"}" if state == ImageState::ERROR
-        raise Problem, 'OpenNebula was restarted while it stored a disk: run the same command again' if @cloud.interruptions > began
+        raise Problem, "OpenNebula can't store disks: #{Cloud.reason(image.at_xpath('TEMPLATE/ERROR')&.text) || "image #{id} is in an error state"}" if state == ImageState::ERROR
+        raise Problem, 'OpenNebula was restarted while storing a disk: run the same command again' if @cloud.interruptions > began
 
         sleep POLL
       end
@@ -153,7 +153,7 @@ module VmBackup
     rescue Problem => e
       raise unless TAKEN.match?(e.message)
 
-      @listener.tell("its addresses aren't free any more, so it gets others")
+      @listener.tell("the VM's addresses are no longer free, so it gets new ones")
       Addresses.drop(template)
       Integer(@cloud.call('vm.allocate', template.to_xml, true))
     end
@@ -162,14 +162,14 @@ module VmBackup
     def give_image(id, owner)
       @cloud.call('image.chown', id, *owner) if owner
     rescue Problem => e
-      @listener.tell("note: image #{id} stays oneadmin's: #{e.message}")
+      @listener.tell("note: image #{id} remains owned by oneadmin: #{e.message}")
     end
 
     # With oneadmin as its owner, the guest could do by OneGate what oneadmin may do. So it doesn't start then.
     def give_machine(id, owner)
       @cloud.call('vm.chown', id, *owner) if owner
     rescue Problem => e
-      raise Problem, "virtual machine #{id} is restored, and waits on hold, because its owner can't have it: #{e.message}. Correct that, and run " \
+      raise Problem, "VM #{id} is restored but on hold, because it can't be assigned to its owner: #{e.message}. Fix the cause, then run " \
                      "`onevm chown #{id} #{owner.join(' ')}` and `onevm release #{id}`"
     end
   end

@@ -34,7 +34,7 @@ module VmBackup
       # Why so many bytes don't fit beside the disks of a machine; nil if they do, or if its host doesn't say.
       def lack(machine, bytes)
         free = ask(machine.host, [machine], nil).map(&:free).min unless Simulation::Probe.present
-        "the backup's #{Progress.size(bytes)} don't fit into the #{Progress.size(free)} that are free on #{machine.host}" if free && bytes * SHARE > free
+        "the backup needs #{Progress.size(bytes)}, but only #{Progress.size(free)} are free on #{machine.host}" if free && bytes * SHARE > free
       end
 
       private
@@ -61,8 +61,8 @@ module VmBackup
 
       def reason(copy, free)
         alone = copy.bytes * SHARE <= free
-        "a backup copies its disks on #{copy.machine.host}, and these #{Progress.size(copy.bytes)} don't fit into the #{Progress.size(free)} that are free there" \
-          "#{' beside another copy: make room, or set `MAX_BACKUPS_HOST = 1`' if alone}; all machines there would pause"
+        "a backup copies its disks on #{copy.machine.host} and needs #{Progress.size(copy.bytes)}, but only #{Progress.size(free)} are free" \
+          "#{', which is too little alongside another backup: free up space, or set `MAX_BACKUPS_HOST = 1`' if alone}; all VMs on the host would pause"
       end
 
       def at_once(name)

@@ -28,7 +28,7 @@ module VmBackup
 
     # Runs the block while nothing else makes, deletes or checks backups of virtual machines.
     def self.alone(&block)
-      Lock.hold('vm-backup', 'waiting for other work on backups of virtual machines to end', &block)
+      Lock.hold('vm-backup', 'waiting for another VM backup operation to finish', &block)
     end
 
     def initialize(cloud, plan, job, datastore)
@@ -41,7 +41,7 @@ module VmBackup
     # work goes on.
     def run(since)
       Round.alone do
-        puts 'the backup job is still running: waiting for its end' unless @job.idle?
+        puts 'the backup job is still running: waiting for it to finish' unless @job.idle?
         # One from the future is from a time when the clock was wrong.
         began = @job.started.between?(since, Time.now.to_i + Backups::SKEW)
         @watch.await(lost(began))
@@ -56,11 +56,11 @@ module VmBackup
     def back_up
       machines = possible
       if machines.empty?
-        puts 'there is no virtual machine to back up'
+        puts 'there are no VMs to back up'
         return false
       end
       RepositoryUsers.new(@cloud, Datastore.repository(@cloud, @datastore, @job.repository)).await_end(only_exclusive: true)
-      puts "backing up #{machines.size} virtual machines"
+      puts "backing up #{machines.size} VMs"
       @former = machines.to_h { |machine| [machine.id, machine.error] }
       start(machines)
       @watch.await
@@ -95,7 +95,7 @@ module VmBackup
 
     def possible
       machines, quotas, doubt = wanted, Quotas.new(@cloud, @datastore), Reality.unknown(@cloud)
-      reasons = machines.to_h { |machine| [machine, machine.obstacle || quotas.obstacle(machine) || ("may run elsewhere, since #{doubt}" if doubt && machine.off?)] }.compact
+      reasons = machines.to_h { |machine| [machine, machine.obstacle || quotas.obstacle(machine) || ("may be running on another host, because #{doubt}" if doubt && machine.off?)] }.compact
       reasons.each { |machine, reason| puts "#{machine} can't be backed up: it #{reason}" }
       @resting = reasons.keys.select(&:chain?)
       # A check locks machines whose disks aren't merged, and unlocks them when they are.
@@ -110,7 +110,7 @@ module VmBackup
       ForeignJobs.new(@cloud).release(Machine.living(@cloud)).reject do |machine|
         reason = machine.opted_out(marked_only: @plan.marked_only?, job: @job.id)
         # Somebody may have done that who shouldn't, and a machine without backups raises no alert then.
-        puts "#{machine} isn't backed up any more: #{reason}" if reason && former.include?(machine.id)
+        puts "#{machine} is no longer backed up: #{reason}" if reason && former.include?(machine.id)
         reason
       end
     end
@@ -163,7 +163,7 @@ module VmBackup
     end
 
     def try_again
-      puts "#{failed.size} backups failed: trying these once more"
+      puts "#{failed.size} backups failed: retrying them once"
       sleep PAUSE
       ids = failed
       machines = Machine.living(@cloud).select { |machine| ids.include?(machine.id) }
@@ -191,7 +191,7 @@ module VmBackup
         machine = Machine.new(@cloud.show('vm', id))
         # OpenNebula keeps an error until the next one.
         error = Cloud.reason(machine.error) if machine.error != @former[id]
-        reason = @watch.ended[id] || error || refusal || "look for [VM #{id}] in the log of oned"
+        reason = @watch.ended[id] || error || refusal || "search the oned log for [VM #{id}]"
         [machine.to_s, [reason, machine.advice].compact.join('; ')]
       end
     end

@@ -22,7 +22,7 @@ module VmBackup
       free = Command.must('df', '--output=avail', '-B1', folder).out.split.last.to_i
       return if bytes * SPARE <= free
 
-      raise Problem, "disk #{number} of the backup needs #{Progress.size(bytes)} for a while, and #{Progress.size(free)} are free in /var/lib/one/datastores: make room there"
+      raise Problem, "disk #{number} of the backup temporarily needs #{Progress.size(bytes)}, but only #{Progress.size(free)} are free in /var/lib/one/datastores: free up space there"
     end
 
     def initialize(repository, number, parts)
@@ -49,7 +49,7 @@ module VmBackup
 
     # Writes it to a file in the format qcow2. The file system has to hold it so many TIMES, since somebody copies it then.
     def write(file, progress, times: 1)
-      raise Problem, "disk #{number} is in Ceph's own format, which only a restore into OpenNebula can read" if ceph?
+      raise Problem, "disk #{number} is in Ceph's native format, which only a restore into OpenNebula can read" if ceph?
 
       SavedDisk.refuse_full(File.dirname(file), number, size * [times, whole? ? 1 : 2].max)
       return read(@parts.first, file, progress) if whole?
@@ -84,7 +84,7 @@ module VmBackup
 
     # Whatever restic says at its end.
     def refuse_part(read, size)
-      raise Problem, "disk #{@number} of the backup can't be read: only #{read} of its #{size} bytes have come" if read != size
+      raise Problem, "disk #{@number} of the backup can't be read: only #{read} of its #{size} bytes were received" if read != size
     end
 
     def dump(part, output)

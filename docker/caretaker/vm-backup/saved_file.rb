@@ -15,7 +15,7 @@ module VmBackup
       Attempt.run(@cloud) do |attempt|
         attempt.read(@backup)
         found = disks.any? { |disk| find(disk, path, attempt.folder) }
-        raise Problem, "no disk of this backup has a file #{path} that can be read here" unless found
+        raise Problem, "no disk of this backup has a readable file #{path}" unless found
 
         Delivery.send("#{attempt.folder}/file")
       end

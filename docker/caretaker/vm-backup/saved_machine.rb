@@ -37,7 +37,7 @@ module VmBackup
     # Description of the machine, as `onevm show --xml` prints it.
     def description
       part = @parts.last.find { |one| DESCRIPTION.match?(one.path) }
-      raise Problem, 'the backup has no description of the virtual machine' if part.nil?
+      raise Problem, 'the backup has no VM definition' if part.nil?
 
       Nokogiri::XML(Base64.decode64(read(part)), &:huge).root
     end
@@ -57,7 +57,7 @@ module VmBackup
 
     def list(snapshot)
       found = @repository.must("the backup can't be read", 'ls', '--json', snapshot, lock: false)
-      raise Problem, "the backup can't be read: restic names no file in it" if found.out.strip.empty?
+      raise Problem, "the backup can't be read: restic lists no files in it" if found.out.strip.empty?
 
       nodes = found.out.lines.map { |line| JSON.parse(line) }.select { |node| node['type'] == 'file' }
       nodes.map { |node| SavedDisk::Part.new(snapshot, *node.values_at('path', 'size')) }

@@ -31,7 +31,7 @@ module VmBackup
       ending = now + seconds
       loop do
         machine = Machine.new(@cloud.show('vm', @id))
-        raise Problem, 'somebody has deleted the restored machine' if machine.done?
+        raise Problem, 'the restored VM was deleted' if machine.done?
 
         found = look(machine)
         return found if found
@@ -49,16 +49,16 @@ module VmBackup
       return unless host && machine.active? && words.all?(/\A[\w:.-]+\z/)
 
       answer = Command.ssh(host, 'bash', '-s', '--', *words, input: LOOK, tries: 1)
-      raise Problem, "#{host} lacks the command ping, which the trial needs: install iputils-ping there" if answer.out.strip == 'no ping'
+      raise Problem, "#{host} doesn't have ping, which the restore test needs: install iputils-ping on the host" if answer.out.strip == 'no ping'
 
       answer.out.strip if answer.success? && !answer.out.strip.empty?
     end
 
     def silence(machine, seconds)
-      return "the restored machine runs, and hasn't answered within #{seconds} s" if machine.running?
+      return "the restored VM is running, but didn't respond within #{seconds} s" if machine.running?
 
       reason = machine.text('USER_TEMPLATE/SCHED_MESSAGE | USER_TEMPLATE/ERROR')
-      "the restored machine doesn't start#{": #{reason}" if reason}"
+      "the restored VM failed to start#{": #{reason}" if reason}"
     end
   end
 end

@@ -22,33 +22,33 @@ module VmBackup
     KEY = '/var/lib/one/.one/one_key'.freeze
     # Of commands that can also read the second copy.
     COPY = {
-      '--from-copy' => 'from the second copy of the backups, with its settings on stdin',
-      '--as-of TIME' => 'as that was then, before somebody deleted or changed it'
+      '--from-copy' => 'reads from the secondary repository, with its settings on stdin',
+      '--as-of TIME' => 'reads the secondary repository as of this time, before it was deleted or modified'
     }.freeze
 
     def initialize(cloud = Cloud.new(Oned.new(port: PORT, timeout: TIMEOUT), patience: PATIENCE))
       @cloud = cloud
     end
 
-    command 'list [MACHINE]', 'virtual machines and their newest backups, also of machines that are gone; or all backups of one', COPY
+    command 'list [MACHINE]', 'lists VMs, including deleted ones, with their newest backups, or all backups of one VM', COPY
     def list(named = nil)
       overview = Overview.of(@cloud, Backups.whole(@cloud))
       puts named ? overview.backups_of(Restore.new(@cloud).number_of(named)) : overview.lines
     end
 
-    command 'restore MACHINE [TIME]', 'a virtual machine, by name or number, from its newest backup, or the newest until then',
-            '--in-place' => 'the machine itself gets the disks of the backup, not a copy',
-            '--disk NUMBER' => 'only this disk', **COPY
+    command 'restore MACHINE [TIME]', 'restores a VM, given by name or ID, from its newest backup or the newest one up to TIME',
+            '--in-place' => 'replaces the disks of the existing VM instead of creating a copy',
+            '--disk NUMBER' => 'restores only this disk', **COPY
     def restore(named, time = nil, **options)
-      raise Problem, 'OpenNebula reads no copies, so --in-place takes no backup from there: leave it out' if options[:in_place] && @cloud.copies
+      raise Problem, 'OpenNebula can\'t read the secondary repository, so --in-place can\'t restore from it: omit --in-place' if options[:in_place] && @cloud.copies
 
       Restore.new(@cloud).run(named, moment(time), **options)
       nil
     end
 
-    command 'file MACHINE PATH [TIME]', 'a file of a machine, to stdout', COPY
+    command 'file MACHINE PATH [TIME]', 'writes a file from a VM backup to stdout', COPY
     def file(named, path, time = nil)
-      raise Problem, "'#{path}' isn't a path from the root of a file system, such as /etc/hosts" unless path.start_with?('/')
+      raise Problem, "'#{path}' isn't an absolute path, such as /etc/hosts" unless path.start_with?('/')
 
       backup = Restore.new(@cloud).backup(named, moment(time))
       warn "from the backup of #{backup.text}"
@@ -56,24 +56,24 @@ module VmBackup
       nil
     end
 
-    command 'export MACHINE [TIME]', 'a definition for plain libvirt and the names of the disks, as JSON, to stdout',
-            '--folder PATH' => 'where the files will be',
-            '--bridge NAME' => 'of the computer where the machine will run',
-            '--disk NUMBER' => 'this disk, to stdout',
-            '--skip BYTES' => 'without its beginning', **COPY
+    command 'export MACHINE [TIME]', 'writes a plain libvirt definition and the disk names to stdout as JSON',
+            '--folder PATH' => 'directory that will hold the files',
+            '--bridge NAME' => 'bridge on the host that will run the VM',
+            '--disk NUMBER' => 'writes this disk to stdout',
+            '--skip BYTES' => 'skips this many bytes of the disk', **COPY
     def export(named, time = nil, disk: nil, skip: 0, folder: '/var/lib/libvirt/images', bridge: nil)
       export = Export.new(@cloud, Restore.new(@cloud).backup(named, moment(time)))
       disk ? export.pour(disk, skip) : export.describe(folder, bridge)
       nil
     end
 
-    command 'status', 'machines with their backups, as JSON'
+    command 'status', 'lists VMs and their backups as JSON'
     def status
       found = Overview.of(@cloud)
       { machines: found.machines, trial: found.trial }
     end
 
-    command 'saved', 'is for the Job that copies backups'
+    command 'saved', 'lists the backups for the replication Job'
     # The backups that OpenNebula knows. The Job runs outside of this pod, so that nobody here gets its key. Those at a former place are known, and
     # not copied.
     def saved
@@ -85,23 +85,23 @@ module VmBackup
       { cloud: cloud_id, backups: backups }
     end
 
-    command 'settings', 'is for a Job, with the settings on stdin: makes what backups need'
+    command 'settings', 'for a Job, with the settings on stdin: creates the objects that backups need'
     def settings
       prepare
       nil
     end
 
-    command 'run SINCE', 'is for a Job, with the settings on stdin: a round of backups, unless one has begun since this second'
+    command 'run SINCE', 'for a Job, with the settings on stdin: backs up the VMs, unless a run has started since this Unix timestamp'
     def run(since)
       tell(back_up(*prepare, Integer(since)).map { |pair| pair.join(': ') })
     end
 
-    command 'trial SECONDS', 'is for a Job, with the settings on stdin: tries a backup'
+    command 'trial SECONDS', 'for a Job, with the settings on stdin: runs a restore test'
     # Each trial deletes the remains of others.
     def trial(seconds)
       job, datastore, = declared
       trial = Trial.new(@cloud, job, Datastore.show(@cloud, datastore), Integer(seconds))
-      tell(Lock.hold('vm-backup-trial', 'waiting for another trial to end') { [trial.run].compact })
+      tell(Lock.hold('vm-backup-trial', 'waiting for another restore test to finish') { [trial.run].compact })
     end
 
     private
@@ -127,7 +127,7 @@ module VmBackup
     def declared
       plan = Plan.read($stdin.read)
       # `up` may do the same at the time of a round.
-      Lock.hold('vm-backup-settings', 'waiting until datastore and backup job are made') do
+      Lock.hold('vm-backup-settings', 'waiting for the datastore and backup job to be created') do
         datastore = Datastore.new(@cloud, plan).ensure
         [Job.ensure(@cloud, plan, datastore), datastore, plan]
       end
@@ -157,7 +157,7 @@ module VmBackup
     def moment(time)
       time && Time.parse(time.match?(/Z|[+-]\d\d:?\d\d\z/) ? time : "#{time} UTC")
     rescue ArgumentError
-      raise Problem, "'#{time}' isn't a time: write one such as 2026-01-31T12:00:00Z"
+      raise Problem, "'#{time}' isn't a valid time: use a format such as 2026-01-31T12:00:00Z"
     end
   end
 end

@@ -27,7 +27,7 @@ module VmBackup
     # Reason why backups are no good; nil if they are.
     def run
       doubt = Reality.unknown(@cloud)
-      doubt ? puts("there is no trial now, since #{doubt}") : prove
+      doubt ? puts("the restore test is skipped because #{doubt}") : prove
     end
 
     private
@@ -38,7 +38,7 @@ module VmBackup
       return report(nil, broken.map { |name, reason| "repository #{name}: #{reason}" }.join('; ')) unless broken.empty?
 
       backup = next_backup
-      return puts('there is no backup to try yet') if backup.nil?
+      return puts('there is no backup to test yet') if backup.nil?
 
       report(backup, problem_of(backup))
     ensure
@@ -82,10 +82,10 @@ module VmBackup
 
     def problem_of(backup)
       network = TrialNetwork.new(@cloud).ensure
-      puts "starting virtual machine #{backup.machine} from its backup of #{backup.text}, in a network of its own"
+      puts "starting VM #{backup.machine} from its backup of #{backup.text} in an isolated network"
       id = Restorer.new(@cloud, purpose: PURPOSE).restore(backup, "#{PURPOSE}-#{backup.machine}") { |*templates| isolate(*templates, network) }
       sign = SignOfLife.new(@cloud, id).await(@seconds)
-      puts "it answers: #{sign}"
+      puts "the VM responds: #{sign}"
       nil
     rescue Problem => e
       e.message
@@ -103,7 +103,7 @@ module VmBackup
       result = { 'TRIAL_TIME' => Time.now.to_i, 'TRIAL_VM' => backup&.machine, 'TRIAL_BACKUP' => backup&.time, 'TRIAL_ERROR' => problem }
       result['TRIED_VMS'] = [*(tried_machines - [backup.machine]), backup.machine].last(10_000).join(',') if backup
       @job.update(result.transform_values { |value| value.nil? ? Overview::NONE : value })
-      problem && "#{"virtual machine #{backup.machine}, backup of #{backup.text}: " if backup}#{problem}"
+      problem && "#{"VM #{backup.machine}, backup of #{backup.text}: " if backup}#{problem}"
     end
 
     # Deletes the remains of this trial, and of killed ones.

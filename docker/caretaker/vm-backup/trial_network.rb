@@ -45,7 +45,7 @@ module VmBackup
       attributes = { 'NAME' => free_name, 'SIZE' => SIZE }
       made(@cloud.call('vn.reserve', made(network), Cloud.template(attributes)))
     rescue Cloud::Refusal => e
-      raise Problem, "the network of trials, #{network}, has addresses that others use: `onevnet show #{network}` names them, and trials need all (#{e.message})"
+      raise Problem, "the restore test network #{network} has addresses in use, but restore tests need all of them: `onevnet show #{network}` lists the leases (#{e.message})"
     end
 
     # The addresses are those for documentation. A system that gets one switches its interface on, and then has one of IPv6 too.

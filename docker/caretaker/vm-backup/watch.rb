@@ -53,7 +53,7 @@ module VmBackup
       if @lost.include?(id)
         stop(id, 'the front-end was restarted during this backup')
       elsif @seconds[id] > @limit
-        stop(id, "its backup was ended after #{@limit} s, which is vmBackup.timeoutSeconds")
+        stop(id, "its backup was canceled after #{@limit} s (vmBackup.timeoutSeconds)")
       end
     end
 
@@ -61,7 +61,7 @@ module VmBackup
     def stop(id, reason)
       @over[id] += POLL
       if @over[id] == POLL
-        puts "virtual machine #{id}: #{reason}" unless @ended[id]
+        puts "VM #{id}: #{reason}" unless @ended[id]
         @ended[id] = reason
         @cloud.call('vm.backupcancel', id)
       elsif @over[id] > GRACE
@@ -77,8 +77,8 @@ module VmBackup
       @idle[id] += POLL
       return if @idle[id] <= GRACE
 
-      @ended[id] = 'OpenNebula has lost its backup: the log of oned has the reason'
-      puts "virtual machine #{id}: #{@ended[id]}"
+      @ended[id] = 'OpenNebula lost track of its backup: see the oned log for the reason'
+      puts "VM #{id}: #{@ended[id]}"
       @job.give_up(id)
     end
   end
