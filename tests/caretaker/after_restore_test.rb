@@ -127,7 +127,7 @@ class AfterRestoreTest < Minitest::Test
     cloud = @cloud
     Enrolment::Hosts.define_singleton_method(:cloud) { cloud }
     remove = -> { capture_io { Enrolment::Steps.allocate.send(:remove, Enrolment::Hosts.new.select { |host| host.name == 'kvm2' }) }.first }
-    assert_match(/kvm2: will be removed by a later `up`, because the database is from/, remove.call)
+    assert_match(/kvm2: will be removed by a later `up`, because the database was restored to its state of/, remove.call)
     assert @oned.objects['host'].key?(1)
     @restored.finish(silent)
     remove.call
@@ -178,7 +178,7 @@ class AfterRestoreTest < Minitest::Test
     person.define_singleton_method(:sleep) { |_| waits = restored.finish('notCompared' => [{ 'host' => 'kvm1', 'reason' => '' }]) || 'it has ended' }
     person.define_singleton_method(:recover) { |host, *| "#{host.name} is recovered" }
     out, = capture_io { person.confirm('kvm1') }
-    assert_match(/kvm1 is powered off. Failover of its VMs is postponed because the database is from 2023.*kvm1 is recovered/m, out)
+    assert_match(/kvm1 is powered off. Failover of its VMs is postponed because the database was restored to its state of 2023.*kvm1 is recovered/m, out)
     assert_equal 'it has ended', waits
   end
 

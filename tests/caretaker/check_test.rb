@@ -92,7 +92,7 @@ class CheckTest < Minitest::Test
       api(cloud).update('cluster', 0, Reality::MARK => Time.now.to_i - (4 * day))
       finding = check(cloud)[:findings].first
       assert_equal ['unknown-disks', 'lost', []], finding.values_at(:id, :severity, :repair)
-      assert_match(/\ALeave these disks in place, because the database is from /, finding[:advice])
+      assert_match(/\ALeave these disks in place, because the database was restored to its state of /, finding[:advice])
       Reality.compared(api(cloud))
       assert_empty check(cloud, '--repair', 'unused-disks')[:failed]
       assert_equal [true, false], files.map { |file| File.exist?(file) }
@@ -265,7 +265,7 @@ class CheckTest < Minitest::Test
       ids = check(cloud)[:findings].reject { |one| one[:repair].empty? }.map { |one| one[:id] }
       assert_equal %w[deleted-disk-1 free-address-5-10.0.0.4 not-running-2], ids.sort
       calls = cloud.calls.size
-      check(cloud, '--repair', *ids)[:failed].each { |one| assert_match(/not done, since the database is from 2023-11-14/, one[:reason]) }
+      check(cloud, '--repair', *ids)[:failed].each { |one| assert_match(/skipped because the database was restored to its state of 2023-11-14/, one[:reason]) }
       assert_equal calls, cloud.calls.size
     end
   end

@@ -32,8 +32,8 @@ class CommandsTest < Minitest::Test
 
   def test_wrong_words_get_the_right_ones
     machines = task('vm-backup').new(nil)
-    { [] => "'' isn't one of these:", %w[restart 7] => "'restart 7' isn't one of these:", %w[restore] => "`restore` doesn't take these words:",
-      %w[restore 7 now then] => "`restore` doesn't take these words:", %w[restore 7 --disk first] => 'invalid argument: --disk first:',
+    { [] => "unknown command ''. Usage:", %w[restart 7] => "unknown command 'restart 7'. Usage:", %w[restore] => "invalid arguments for `restore`. Usage:",
+      %w[restore 7 now then] => "invalid arguments for `restore`. Usage:", %w[restore 7 --disk first] => 'invalid argument: --disk first:',
       %w[file 7 /a --in-place] => 'invalid option: --in-place:' }.each do |words, text|
       problem = assert_raises(Problem) { machines.call(*words) }
       assert_equal text, problem.message.lines.first.chomp

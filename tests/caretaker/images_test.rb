@@ -95,7 +95,7 @@ class ImagesTest < Minitest::Test
     save_first
     File.write("#{@files}/a", 'changed')
     assert_nil run_task('send-images', damaged: 'a')
-    assert_match(%r{isn't whole, since 1/a can't be read below .*All older backups stay}, @said)
+    assert_match(%r{is incomplete: failed to read 1/a in .*All older backups are kept}, @said)
     assert_equal 2, backups.size
     restored = Dir.mktmpdir('restored-', Image::ROOT)
     run_task('restore-images', restored, run_task('find-images', restored, 'storage.size', '2030-01-01T00:00:00Z').strip)
@@ -135,7 +135,7 @@ class ImagesTest < Minitest::Test
   def test_nothing_is_deleted_where_restic_says_nothing
     save_first
     File.delete("#{@files}/b")
-    { 'ls' => /can't be read: restic names no file in it/, 'backup' => /without a word about the backup/, 'snapshots' => /output can't be parsed: it is empty/ }.each do |silent, said|
+    { 'ls' => /failed to read backup \h+: restic lists no files in it/, 'backup' => /without a backup summary/, 'snapshots' => /output can't be parsed: it is empty/ }.each do |silent, said|
       assert_nil run_task('send-images', silent: silent)
       assert_match(said, @said)
     end
@@ -161,7 +161,7 @@ class ImagesTest < Minitest::Test
     [lost, lost, new, new].each { |account| refute_nil saved_in(account), @said }
     [lost, new].each do |account|
       assert_nil saved_in(account)
-      assert_match(/the deletion of old ones: not done, since the same front-end runs in another cluster too, and made a backup at 20/, @said)
+      assert_match(/deletion of old backups: skipped because the same front-end also runs in another Kubernetes cluster, where it created a backup at 20/, @said)
     end
     refute_nil saved_in(new), @said
   end
@@ -169,11 +169,11 @@ class ImagesTest < Minitest::Test
   def test_nothing_is_deleted_while_the_clock_is_wrong_or_a_restored_database_is_new
     restic('backup', '--host', 'one/one', '--tag', 'datastores', '--time', (Time.now + (365 * 86_400)).strftime('%F %T'), @files)
     assert_nil run_task('send-images')
-    assert_match(/1 of them are from the future/, @said)
+    assert_match(/1 of the backups are dated in the future/, @said)
     restic('forget', backups.max_by { |one| one['time'] }['id'])
     ask("UPDATE cluster_pool SET body = '<TEMPLATE><RESTORED_BACKUP><![CDATA[1700000000]]></RESTORED_BACKUP></TEMPLATE>'")
     assert_nil run_task('send-images')
-    assert_match(/not done, since the database is from 2023-11-14/, @said)
+    assert_match(/skipped because the database was restored to its state of 2023-11-14/, @said)
     assert_equal 2, backups.size
   end
 end

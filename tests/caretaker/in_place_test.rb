@@ -53,7 +53,7 @@ class InPlaceTest < Minitest::Test
       [nil, number].each do |disk|
         calls, reason = restore(SAVED.merge(number => image), disk)
         assert_empty calls
-        assert_match(/not done, since disk #{number} doesn't match the backup/, reason)
+        assert_match(/skipped because disk #{number} doesn't match the backup/, reason)
       end
       # The others can still be replaced.
       assert_nil restore(SAVED.merge(number => image), (number + 1) % 3).last
@@ -84,7 +84,7 @@ class InPlaceTest < Minitest::Test
     end
     calls, reason = restore(state: 8)
     assert_empty calls
-    assert_match(/not done, since it is already running on kvm1/, reason)
+    assert_match(/skipped because it is already running on kvm1/, reason)
   end
 
   # Else its neighbours would pause.
@@ -144,6 +144,6 @@ class InPlaceTest < Minitest::Test
     Cloud.new(@oned).update('cluster', 0, Reality::MARK => 1_700_000_000)
     calls, reason = restore
     assert_empty calls
-    assert_match(/since the database is from/, reason)
+    assert_match(/because the database was restored to its state of/, reason)
   end
 end

@@ -26,7 +26,7 @@ class MergesTest < Minitest::Test
   def test_a_restored_database_merges_nothing
     merge('restore') do |cloud, machine|
       assert_equal @before, digest(cloud, machine)
-      assert_match(/not done, since the database is from/, @reasons.fetch(NUMBER))
+      assert_match(/skipped because the database was restored to its state of/, @reasons.fetch(NUMBER))
     end
   end
 

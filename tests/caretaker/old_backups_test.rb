@@ -75,7 +75,7 @@ class OldBackupsTest < Minitest::Test
     now = Time.now.to_i
     1.upto(KEEP) { |number| night(number, now + number) }
     reasons = night(4, now + 4) { @repository.snapshots.reject! { |one| one['id'].start_with?('00000003') } }
-    assert_match(/not done, since the newer backups of VM 7 are missing from their repository/, reasons.values.join)
+    assert_match(/skipped because the newer backups of VM 7 are missing from their repository/, reasons.values.join)
     assert_equal [1, 2, 3, 4], @oned.objects['image'].keys.sort
     assert_equal 3, @repository.snapshots.size
   end
@@ -138,6 +138,6 @@ class OldBackupsTest < Minitest::Test
     @cloud.update('cluster', 0, Reality::MARK => 1_700_000_000)
     1.upto(5) { |number| night(number, Time.now.to_i) }
     assert_equal [*1..5], left
-    assert_match(/old backups are kept because the database is from/, @said)
+    assert_match(/old backups are kept because the database was restored to its state of/, @said)
   end
 end

@@ -10,7 +10,7 @@ class RealityTest < Minitest::Test
   def test_a_restored_database_is_trusted_after_a_comparison_with_all_hypervisors
     assert_nil Reality.unknown(@cloud)
     @cloud.update('cluster', Reality::CLUSTER, Reality::MARK => 1_700_000_000)
-    assert_match(/\Athe database is from 2023-11-14 22:13 UTC/, Reality.unknown(@cloud))
+    assert_match(/\Athe database was restored to its state of 2023-11-14 22:13 UTC/, Reality.unknown(@cloud))
     Reality.compared(@cloud)
     assert_nil Reality.unknown(@cloud)
   end
@@ -28,7 +28,7 @@ class RealityTest < Minitest::Test
     assert_equal :done, FinalStep.take('a step', **answers) { :done }
     answers.each_key do |question|
       refused = assert_raises(FinalStep::Refused) { FinalStep.take('a step', **answers, question => -> { 'it is another one' }) { flunk } }
-      assert_equal 'a step: not done, since it is another one', refused.message
+      assert_equal 'a step: skipped because it is another one', refused.message
     end
   end
 end

@@ -103,8 +103,8 @@ class RemainsTest < Minitest::Test
     leave('vm-backup-trial')
     before = there
     @cloud.update('cluster', 0, Reality::MARK => 1_700_000_000)
-    assert_match(/not done, since the database is from 2023-11-14/, assert_raises(FinalStep::Refused) { prove }.message)
-    assert_match(/restore test is skipped because the database is from/, try)
+    assert_match(/skipped because the database was restored to its state of 2023-11-14/, assert_raises(FinalStep::Refused) { prove }.message)
+    assert_match(/restore test is skipped because the database was restored to its state of/, try)
     assert_equal before, there
   end
 
@@ -148,7 +148,7 @@ class RemainsTest < Minitest::Test
   def test_a_restored_database_keeps_them
     left = abandon
     @cloud.update('cluster', 0, Reality::MARK => 1_700_000_000)
-    assert_match(/not done, since the database is from/, clean)
+    assert_match(/skipped because the database was restored to its state of/, clean)
     assert_equal [left], there['image']
     Reality.compared(@cloud)
     clean

@@ -10,8 +10,8 @@ class ReportedErrorsTest < Minitest::Test
   def test_list_and_restore_name_a_repository_that_cannot_be_read
     start_restored
     command('restic', DENIED)
-    assert_match(/^warning: backups made since .* may be missing: .*the store refuses this key/, type('list'))
-    %w[43 db].each { |vm| assert_match(/^no matching backup of .* may be missing: .*the store refuses this key/, type('restore', vm)) }
+    assert_match(/^warning: backups made since .* may be missing: .*the object store denied access/, type('list'))
+    %w[43 db].each { |vm| assert_match(/^no matching backup of .* may be missing: .*the object store denied access/, type('restore', vm)) }
   end
 
   def test_list_names_snapshots_that_restic_skips

@@ -108,7 +108,7 @@ class RestartTest < Minitest::Test
     Cloud.new(@oned).update('cluster', Reality::CLUSTER, Reality::MARK => 1_700_000_000)
     root = RootOn.new([])
     refused = assert_raises(FinalStep::Refused) { restart(root) }
-    assert_match(/reboot of kvm1: not done, since the database is from 2023/, refused.message)
+    assert_match(/reboot of kvm1: skipped because the database was restored to its state of 2023/, refused.message)
     assert_equal 0, root.restarts
   end
 end

@@ -41,7 +41,7 @@ class RestoredTest < Minitest::Test
      '<TEMPLATE><RESTORED_BACKUP><![CDATA[12]]></RESTORED_BACKUP><A><![CDATA[b]]></A></TEMPLATE>'].each do |template|
       cloud = restore(template)
       assert_equal ['', 0], [@said, @ended]
-      assert_match(/\Athe database is from 2023-11-14 22:13 UTC/, Reality.unknown(cloud))
+      assert_match(/\Athe database was restored to its state of 2023-11-14 22:13 UTC/, Reality.unknown(cloud))
       found = cloud.show('cluster', 0)
       assert_equal [1, template[/<A>/] ? 'b' : nil], [found.xpath('TEMPLATE/RESTORED_BACKUP').size, found.at_xpath('TEMPLATE/A')&.text]
     end
@@ -88,7 +88,7 @@ class RestoredTest < Minitest::Test
   def test_the_mark_is_in_the_database_before_it_is_in_its_place
     cloud = restore('<TEMPLATE></TEMPLATE>', 'mv() { command mv "$@"; [[ ${!#} != */one.db || ${!#} == "$SET"* ]] || kill -KILL $$; }')
     assert_nil @ended
-    assert_match(/\Athe database is from 2023/, Reality.unknown(cloud))
+    assert_match(/\Athe database was restored to its state of 2023/, Reality.unknown(cloud))
   end
 
   def test_what_came_after_the_backup_is_forgotten_with_the_former_database

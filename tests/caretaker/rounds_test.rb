@@ -91,7 +91,7 @@ class RoundsTest < Minitest::Test
     assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
     command('ssh', "[[ $* != *' ruby '* ]] || exec echo '#{JSON.generate(EMPTY_HOST)}'")
     template('cluster', 0)[Reality::MARK] = MONDAY.to_s
-    assert_match(/^db \(2\) can't be backed up: it may be running on another host, because the database is from/, run_round(Time.now.to_i + 100))
+    assert_match(/^db \(2\) can't be backed up: it may be running on another host, because the database was restored to its state of/, run_round(Time.now.to_i + 100))
     assert_equal '1', template('backupjob', 100)['BACKUP_VMS']
   end
 
@@ -195,7 +195,7 @@ class RoundsTest < Minitest::Test
   end
 
   def test_what_cannot_be_done_is_refused_with_a_sentence
-    { ['settings', { **SETTINGS, password: "it's-a-password" }] => "contains a '", ['settings', { password: 'x' }] => "the settings on stdin can't be read: key not found",
+    { ['settings', { **SETTINGS, password: "it's-a-password" }] => "contains a '", ['settings', { password: 'x' }] => "failed to read the settings from stdin: key not found",
       ['list', SETTINGS] => 'VM backups are not configured' }.each do |(word, settings), text|
       assert_includes type(word, settings: settings), text
       assert_equal false, @answer

@@ -43,7 +43,7 @@ class UndoMeanwhileTest < Minitest::Test
     assert_equal ['rule/14'], task.plan('all', 'all', @time.to_f)[:steps].map { |step| "#{step[:kind]}/#{step[:id]}" }
     assert_match(/when a VDC resource/, assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'rule/10') }.message)
     @cloud.restored(1_700_000_000)
-    assert_match(/hasn't been compared/, assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'rule/14') }.message)
+    assert_match(/hasn't been checked/, assert_raises(FinalStep::Refused) { task.back(@time.to_f, 'rule/14') }.message)
     assert_empty @cloud.calls
   end
 

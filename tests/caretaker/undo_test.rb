@@ -138,7 +138,7 @@ class UndoTest < Minitest::Test
   def test_a_restored_database_gets_nothing_from_the_time_before
     @cloud.sql('DELETE FROM template_pool')
     @cloud.restored(1_700_000_000)
-    assert_match(/hasn't been compared/, assert_raises(FinalStep::Refused) { task.back(@time.to_i, 'template/5') }.message)
+    assert_match(/hasn't been checked/, assert_raises(FinalStep::Refused) { task.back(@time.to_i, 'template/5') }.message)
     @cloud.restored('')
     @cloud.sql("UPDATE pool_control SET last_oid = 4 WHERE tablename = 'template_pool'")
     assert_match(/never|no record of having assigned ID 5/, task.plan('template', '5')[:steps].last[:reason])
