@@ -3,15 +3,8 @@ import { dockerfiles, projectFolder, shellScripts, workflows } from "../support/
 import { executableOnPath } from "../support/searchPath";
 import { skipBecause } from "../support/skip";
 
-/** Scripts of npm packages, by what they find nothing wrong in. */
-const packaged: Readonly<Record<string, readonly string[]>> = {
-  "types and code": ["oxlint/bin/oxlint", "--config=oxlint.config.mjs", "--max-warnings=0", "."],
-  "names and layers": ["oxlint/bin/oxlint", "--config=names.config.mjs", "--max-warnings=0", "."],
-  "the format of all files": ["oxfmt/bin/oxfmt", "--check", "."],
-};
-
-/** Commands that npm doesn't bring, with what does, and their arguments. */
-const installed: Readonly<Record<string, readonly [source: string, args: () => string[]]>> = {
+/** Linters for other languages, each with its install command and its arguments. */
+const linters: Readonly<Record<string, readonly [install: string, args: () => string[]]>> = {
   shellcheck: [
     "apt-get install shellcheck",
     () => [
@@ -35,16 +28,14 @@ async function lint(command: string, args: readonly string[]): Promise<void> {
 describe("lint", function () {
   this.timeout(600_000);
 
-  for (const [subject, [script = "", ...args]] of Object.entries(packaged)) {
-    it(`has nothing against ${subject}`, async () => {
-      await lint(process.execPath, [`node_modules/${script}`, ...args]);
-    });
-  }
+  it("passes `npm run lint`", async () => {
+    await lint("npm", ["run", "--silent", "lint"]);
+  });
 
-  for (const [name, [source, args]] of Object.entries(installed)) {
-    it(`by ${name} has nothing to say`, async function () {
+  for (const [name, [install, args]] of Object.entries(linters)) {
+    it(`passes ${name}`, async function () {
       const command = executableOnPath(name, process.env);
-      if (command === undefined) skipBecause(this, `it isn't on PATH; ${source} brings it`);
+      if (command === undefined) skipBecause(this, `${name} isn't on PATH; run ${install}`);
       await lint(command, args());
     });
   }

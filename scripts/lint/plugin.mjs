@@ -1,0 +1,43 @@
+// Oxlint rules that are specific to this project.
+import { layers } from "./layers.mjs";
+
+/** Creates a rule that reports every node that matches a selector, with the selector's message. */
+function createSelectorRule(messages) {
+  return {
+    create: (context) =>
+      Object.fromEntries(
+        Object.entries(messages).map(([selector, message]) => [
+          selector,
+          (node) => context.report({ node, message }),
+        ]),
+      ),
+  };
+}
+
+const constant =
+  ":matches(Program, ExportNamedDeclaration) > VariableDeclaration > VariableDeclarator";
+const type = ":matches(ClassDeclaration, TSInterfaceDeclaration, TSTypeAliasDeclaration)";
+
+const naming = createSelectorRule({
+  [`${constant} > Identifier.id[name!=/^[A-Za-z][A-Za-z0-9]*$/]`]:
+    "Name a constant in camelCase, or in PascalCase if it is an enum.",
+  "FunctionDeclaration > Identifier.id[name!=/^[a-z][A-Za-z0-9]*$/]":
+    "Name a function in camelCase.",
+  [`${type} > Identifier.id[name!=/^[A-Z][A-Za-z0-9]*$/]`]: "Name a type in PascalCase.",
+});
+
+// Users paste the commands that we print, and an interpolated name may be untrusted.
+const commands =
+  "docker|helm|kubectl|npm run|npx|one[a-z]+|podman|pulumi|restic|scp|ssh|sudo|virsh";
+const unquotedValue = [`(^|[\\s\\x60(])(${commands}) (?!.*[.;:,)\\x60] ).*$`, " --[a-z-]+[ =]$"]
+  .map((pattern) => `TemplateElement[tail=false][value.raw=/${pattern}/]`)
+  .map((element) => `:not(TaggedTemplateExpression) > TemplateLiteral > ${element}`)
+  .join(", ");
+const quoteCommands = createSelectorRule({
+  [unquotedValue]: "Tag a printed command with shell`…`, which quotes its values.",
+});
+
+export default {
+  meta: { name: "project" },
+  rules: { layers, naming, "quote-commands": quoteCommands },
+};
