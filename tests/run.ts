@@ -1,196 +1,185 @@
+// Entry point of `npm test`: builds the package, runs the test levels side by side, and prints a summary.
 import { existsSync, readdirSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { runAgain } from "./support/again";
-import { runCommand } from "./support/command";
-import { countTests, runMocha } from "./support/mochaRun";
-import { dockerClient } from "./support/needs";
-import { beginPeriod } from "./support/period";
-import { type Level, testRequest } from "./support/request";
+import { type Level, parseTestOptions } from "./runner/levels";
 import {
-  closingLine,
-  emptyTally,
-  slowest,
-  succeeded,
-  sumOf,
-  type Tallies,
-  type Tally,
-  timeOf,
-} from "./support/tally";
+  emptyResults,
+  formatCounts,
+  formatTime,
+  isSuccess,
+  listSlowest,
+  type Results,
+  type ResultsBySpec,
+  sumResults,
+} from "./runner/results";
+import { countTests, type MochaOptions, runMocha } from "./runner/runMocha";
+import { startTimer } from "./runner/timer";
+import { runCommand } from "./support/command";
+import { dockerClient } from "./support/needs";
 import { shareImage } from "./support/testImage";
 
-const ownFolder = process.env["OPENNEBULA_TEST_FOLDER"];
+/** Directory with other specs, for the tests of this runner. */
+const customDirectory = process.env["OPENNEBULA_TEST_FOLDER"];
 
 /** A level with its spec files. */
-interface Part extends Level {
+interface Suite extends Level {
   specs: readonly string[];
-  home: boolean;
-  /** Why it can't run. */
-  missing?: string;
+  keepsHome: boolean;
+  skipReason?: string;
 }
 
-/** How long each step of the run took. */
-const periods: string[] = [];
+type Output = MochaOptions["output"];
 
-function say(text: string): void {
+/** Duration of each step, for the summary. */
+const timings: string[] = [];
+
+function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-function partOf(level: Level, folder: string, long: boolean): Part {
-  const own = join(folder, level.name);
-  const files = existsSync(own) ? readdirSync(own, { recursive: true, encoding: "utf8" }) : [];
-  const first = (level.first ?? []).map((name) => `${name}.spec.ts`);
-  const found = files.filter((file) => file.endsWith(".spec.ts")).sort();
-  const rest = found.filter((file) => !first.includes(file));
-  const specs = [...first.filter((file) => found.includes(file)), ...rest];
-  // Long tests build programs in all languages, whose registries are named in the user's home.
+function loadSuite(level: Level, root: string, long: boolean): Suite {
+  const directory = join(root, level.name);
+  const files = existsSync(directory)
+    ? readdirSync(directory, { recursive: true, encoding: "utf8" })
+    : [];
+  const specs = files.filter((file) => file.endsWith(".spec.ts")).sort();
+  const slow = (level.slowSpecs ?? [])
+    .map((name) => `${name}.spec.ts`)
+    .filter((file) => specs.includes(file));
   return {
     ...level,
-    specs: specs.map((file) => join(own, file)),
-    home: long || level.gap !== undefined,
+    specs: [...new Set([...slow, ...specs])].map((file) => join(directory, file)),
+    // Long tests build programs in other languages, whose package registries are configured in the home directory.
+    keepsHome: long || level.findSkipReason !== undefined,
   };
 }
 
-/** Runs levels in one process, with the time for a test and the jobs of the first. */
-async function run(
-  parts: readonly Part[],
-  options: readonly string[],
-  output: "live" | "kept",
-): Promise<Tallies> {
-  const specs = parts.flatMap((part) => part.specs);
-  const [first] = parts;
-  if (first === undefined || specs.length === 0) return {};
-  const name = parts.map((part) => part.name).join(", ");
-  if (output === "live") say(`\n== ${name}`);
-  const end = beginPeriod();
-  const done = await runMocha(specs, { ...first, name, options, output });
-  if (output === "kept") say(`\n== ${name}\n${done.output}`);
-  periods.push(`${name}: ${end()}`);
-  say(`\n== ${periods.at(-1)}`);
-  return done.tallies;
+/** Runs suites in one Mocha process, with the timeout and parallelism of the first. */
+async function runTogether(
+  suites: readonly Suite[],
+  mochaArgs: readonly string[],
+  output: Output,
+): Promise<ResultsBySpec> {
+  const [first] = suites;
+  if (first === undefined) return {};
+  const name = suites.map((suite) => suite.name).join(", ");
+  if (output === "stream") print(`\n== ${name}`);
+  const stopTimer = startTimer();
+  const specs = suites.flatMap((suite) => suite.specs);
+  const run = await runMocha(specs, { ...first, name, mochaArgs, output });
+  if (output === "buffer") print(`\n== ${name}\n${run.output}`);
+  timings.push(`${name}: ${stopTimer()}`);
+  print(`\n== ${timings.at(-1)}`);
+  return run.results;
 }
 
-async function skip({ specs }: Part, options: readonly string[]): Promise<Tallies> {
-  const { tallies, output } = await countTests(specs, options);
-  if (sumOf(Object.values(tallies)).failed > 0) say(output);
-  return tallies;
+async function skipSuite({ specs }: Suite, mochaArgs: readonly string[]): Promise<ResultsBySpec> {
+  const { results, output } = await countTests(specs, mochaArgs);
+  if (sumResults(Object.values(results)).failed > 0) print(output);
+  return results;
 }
 
-/** Runs a level as soon as what it needs is there, which may come while others run. */
-async function runReal(
-  part: Part,
-  options: readonly string[],
-  output: "live" | "kept",
-): Promise<Tallies> {
-  part.missing = await part.gap?.();
-  if (part.missing !== undefined) return skip(part, options);
-  return run([part], options, output);
+/** Runs suites one after the other. Prerequisites are checked late, because CI installs some during the run. */
+async function runInSequence(
+  suites: readonly Suite[],
+  mochaArgs: readonly string[],
+  output: Output,
+): Promise<ResultsBySpec> {
+  const results: ResultsBySpec = {};
+  for (const suite of suites) {
+    suite.skipReason = await suite.findSkipReason?.();
+    const run =
+      suite.skipReason === undefined
+        ? runTogether([suite], mochaArgs, output)
+        : skipSuite(suite, mochaArgs);
+    Object.assign(results, await run);
+  }
+  return results;
 }
 
-/** Runs levels one after the other. */
-async function runInTurn(
-  parts: readonly Part[],
-  options: readonly string[],
-  output: "live" | "kept",
-): Promise<Tallies> {
-  const tallies: Tallies = {};
-  for (const part of parts) Object.assign(tallies, await runReal(part, options, output));
-  return tallies;
-}
-
-// The cluster has room for the pods of one level only. The Docker engine is free meanwhile.
-async function runAll(
-  parts: readonly Part[],
-  options: readonly string[],
-  withImage: boolean,
-): Promise<Tallies> {
-  const end = beginPeriod();
-  const repository = withImage ? await shareImage() : undefined;
-  if (withImage) periods.push(`the image: ${end()}`);
-  const [first, ...others] = ["Docker", "cluster"]
-    .map((place) => parts.filter(({ on }) => on === place))
-    .filter(({ length }) => length > 0);
-  const done = await Promise.all([
-    runInTurn(first ?? [], options, "live"),
-    ...others.map((turn) => runInTurn(turn, options, "kept")),
-  ]);
+/** Runs the suites that need Docker or a cluster. The cluster has capacity for one level at a time. */
+async function runIntegrationSuites(
+  suites: readonly Suite[],
+  mochaArgs: readonly string[],
+  buildsImage: boolean,
+): Promise<ResultsBySpec> {
+  const stopTimer = startTimer();
+  const repository = buildsImage ? await shareImage() : undefined;
+  if (buildsImage) timings.push(`image build: ${stopTimer()}`);
+  const runs = ["Docker", "cluster"]
+    .map((resource) => suites.filter((suite) => suite.resource === resource))
+    .filter((queue) => queue.length > 0)
+    .map((queue, index) => runInSequence(queue, mochaArgs, index === 0 ? "stream" : "buffer"));
+  const results = await Promise.all(runs);
   await repository?.stop();
-  return Object.assign({}, ...done) as Tallies;
+  return Object.fromEntries(results.flatMap((bySpec) => Object.entries(bySpec)));
 }
 
-// Tests of the commands run what is compiled, and a stale compilation would be tested silently.
-async function build(): Promise<Tallies> {
-  const cwd = join(__dirname, "..");
-  const args = ["scripts/build.mjs"];
-  const { code, stdout } = await runCommand(process.execPath, args, { cwd, seconds: 300 });
+// Some CLI tests run the compiled package, which must not be stale.
+async function build(): Promise<ResultsBySpec> {
+  const options = { cwd: join(__dirname, ".."), seconds: 300 };
+  const { code, stdout } = await runCommand(process.execPath, ["scripts/build.mjs"], options);
   if (code === 0) return {};
-  say(`\n== build\n${stdout}`);
-  return { build: { ...emptyTally, failed: 1, failures: ["the sources compile"] } };
+  print(`\n== build\n${stdout}`);
+  return { build: { ...emptyResults, failed: 1, failures: ["npm run build"] } };
 }
 
-function toldOf({ name, specs, missing }: Part, folder: string, tallies: Tallies): string {
+function formatSuite(
+  { name, specs, skipReason }: Suite,
+  root: string,
+  results: ResultsBySpec,
+): string {
   if (specs.length === 0) return "has no tests";
-  const own = Object.entries(tallies).filter(
-    ([path]) => relative(folder, path).split(sep)[0] === name,
+  const own = Object.entries(results).filter(
+    ([path]) => relative(root, path).split(sep)[0] === name,
   );
-  const sum = sumOf(own.map(([, tally]) => tally));
-  return `${closingLine(sum)}${missing === undefined ? ` in ${timeOf(sum)}` : `: ${missing}`}`;
+  const sum = sumResults(own.map(([, specResults]) => specResults));
+  return `${formatCounts(sum)}${skipReason === undefined ? ` in ${formatTime(sum)}` : `: ${skipReason}`}`;
 }
 
-function summarize(
-  parts: readonly Part[],
-  folder: string,
-  tallies: Tallies,
-  passedAlone: readonly string[],
-): Tally {
-  const sum = sumOf(Object.values(tallies));
-  say("\n== the slowest spec files");
-  for (const [path, tally] of slowest(tallies)) say(`${relative(folder, path)}: ${timeOf(tally)}`);
-  say("\n== what the run took");
-  for (const period of periods) say(period);
-  say("\n== summary");
-  for (const part of parts) say(`${part.name.padEnd(10)} ${toldOf(part, folder, tallies)}`);
-  for (const failure of sum.failures) say(`failed: ${failure}`);
-  for (const title of passedAlone) say(`failed beside others, and passed alone: ${title}`);
-  say(closingLine(sum));
-  // The last line of a run is what people read first.
-  const gaps = parts.flatMap(({ name, missing }) => (missing ? [`${name}: ${missing}`] : []));
-  if (gaps.length > 0) say(`Didn't run: ${gaps.join("; ")}`);
-  return sum;
+function printSummary(suites: readonly Suite[], root: string, results: ResultsBySpec): Results {
+  const total = sumResults(Object.values(results));
+  print("\n== slowest spec files");
+  for (const [path, spec] of listSlowest(results))
+    print(`${relative(root, path)}: ${formatTime(spec)}`);
+  print("\n== durations");
+  for (const timing of timings) print(timing);
+  print("\n== summary");
+  for (const suite of suites)
+    print(`${suite.name.padEnd(10)} ${formatSuite(suite, root, results)}`);
+  for (const failure of total.failures) print(`failed: ${failure}`);
+  print(formatCounts(total));
+  const skipped = suites.flatMap(({ name, skipReason }) =>
+    skipReason ? [`${name}: ${skipReason}`] : [],
+  );
+  if (skipped.length > 0) print(`Didn't run: ${skipped.join("; ")}`);
+  return total;
 }
 
 async function main(): Promise<number> {
   process.umask(0o022);
-  const { levels, options, long } = testRequest(process.argv.slice(2));
-  const folder = join(ownFolder ?? __dirname, long ? "long" : "");
+  const { levels, mochaArgs, long } = parseTestOptions(process.argv.slice(2));
+  const root = join(customDirectory ?? __dirname, long ? "long" : "");
   const client = await dockerClient();
   if (client !== undefined) process.env["TEST_DOCKER"] = client;
-  const built = ownFolder === undefined ? await build() : {};
-  const parts = levels.map((level) => partOf(level, folder, long));
-  const [plain, real] = [false, true].map((needy) =>
-    parts.filter(({ gap, specs }) => specs.length > 0 && (gap !== undefined) === needy),
-  ) as [Part[], Part[]];
-  const alone = real[0] === undefined || (await real[0].gap?.()) !== undefined;
-  const tallies = await Promise.all([
-    run(plain, options, alone ? "live" : "kept"),
-    runAll(real, options, !alone),
+  const buildResults = customDirectory === undefined ? await build() : {};
+  const suites = levels.map((level) => loadSuite(level, root, long));
+  const withSpecs = suites.filter(({ specs }) => specs.length > 0);
+  const local = withSpecs.filter(({ resource }) => resource === undefined);
+  const integration = withSpecs.filter(({ resource }) => resource !== undefined);
+  const canIntegrate =
+    integration[0] !== undefined && (await integration[0].findSkipReason?.()) === undefined;
+  const [localResults, integrationResults] = await Promise.all([
+    runTogether(local, mochaArgs, canIntegrate ? "buffer" : "stream"),
+    runIntegrationSuites(integration, mochaArgs, canIntegrate),
   ]);
-  const all: Tallies = Object.assign(built, ...tallies);
-  const specs = parts.flatMap((part) => part.specs);
-  const again = await runAgain(specs, all, (spec) => {
-    const part = parts.filter((one) => one.specs.includes(spec));
-    return run(
-      part.map((one) => ({ ...one, specs: [spec], jobs: 1 })),
-      options,
-      "live",
-    );
-  });
-  Object.assign(all, again.tallies);
-  return succeeded(summarize(parts, folder, all, again.passed)) ? 0 : 1;
+  const results = { ...buildResults, ...localResults, ...integrationResults };
+  return isSuccess(printSummary(suites, root, results)) ? 0 : 1;
 }
 
 main().then(
-  (code) => {
-    process.exitCode = code;
+  (exitCode) => {
+    process.exitCode = exitCode;
   },
   (error: unknown) => {
     process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);

@@ -1,53 +1,56 @@
+// Root hooks for Mocha that record the CPU time of each spec file.
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 
-/** Names the file to which each process of mocha adds what its spec files cost. */
-export const costsVariable = "OPENNEBULA_TEST_COSTS";
+/** Environment variable with the file to which each Mocha process appends its measurements. */
+export const cpuTimeVariable = "OPENNEBULA_TEST_CPU_TIME";
 
-/** The spec files in such a file, with their seconds. */
-export function costsIn(file: string): [spec: string, seconds: number][] {
+/** Reads the CPU seconds of each spec file from the file that the hooks wrote. */
+export function readCpuTimes(file: string): [spec: string, seconds: number][] {
   const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
   return lines.map((line) => JSON.parse(line) as [string, number]);
 }
 
-/** Seconds for which processors have worked for a process and for those that it started and that ended. */
-function secondsOf(process: string): number {
-  const fields = readFileSync(`/proc/${process}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
+/** Returns the CPU seconds of a process and of its terminated children. */
+function readProcessSeconds(pid: string): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
+  // utime, stime, cutime and cstime, in hundredths of a second.
   return fields.slice(11, 15).reduce((sum, field) => sum + Number(field) / 100, 0);
 }
 
-function processorSeconds(): number {
-  // Linux counts in hundredths; elsewhere only this process is counted.
+function readTotalSeconds(): number {
   try {
-    const living = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8");
-    const all = ["self", ...living.split(" ").filter(Boolean)];
-    return all.reduce((sum, each) => sum + secondsOf(each), 0);
+    const children = readFileSync(`/proc/self/task/${process.pid}/children`, "utf8");
+    const pids = ["self", ...children.split(" ").filter(Boolean)];
+    return pids.reduce((sum, pid) => sum + readProcessSeconds(pid), 0);
   } catch {
+    // Without /proc, only this process can be measured.
     const { user, system } = process.cpuUsage();
     return (user + system) / 1e6;
   }
 }
 
-const costs = new Map<string, number>();
-let counted = 0;
-let last = "";
+const secondsBySpec = new Map<string, number>();
+let recordedSeconds = 0;
+let lastSpec = "";
 
-function count(spec: string): void {
-  const now = processorSeconds();
-  costs.set(spec, (costs.get(spec) ?? 0) + now - counted);
-  [counted, last] = [now, spec];
+function record(spec: string): void {
+  const total = readTotalSeconds();
+  secondsBySpec.set(spec, (secondsBySpec.get(spec) ?? 0) + total - recordedSeconds);
+  recordedSeconds = total;
+  lastSpec = spec;
 }
 
 export const mochaHooks = {
   afterEach(this: Mocha.Context): void {
-    count(this.currentTest?.file ?? last);
+    record(this.currentTest?.file ?? lastSpec);
   },
 
-  // Mocha runs it once for each spec file where several run side by side.
+  // In parallel mode, Mocha calls this once per spec file.
   afterAll(): void {
-    count(last);
-    const file = process.env[costsVariable];
-    const lines = [...costs].map((cost) => `${JSON.stringify(cost)}\n`);
+    record(lastSpec);
+    const file = process.env[cpuTimeVariable];
+    const lines = [...secondsBySpec].map((entry) => `${JSON.stringify(entry)}\n`);
     if (file !== undefined) appendFileSync(file, lines.join(""));
-    costs.clear();
+    secondsBySpec.clear();
   },
 };

@@ -1,45 +1,53 @@
 import { accessSync, constants } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { temporaryFolder } from "./scratch";
+import { temporaryFolder } from "../support/scratch";
 
-/** What finds commands, registries and their certificates, and what tests are told by name. */
-const kept = [
+/** Variables that locate commands, package registries and CA certificates, or that configure the tests. */
+const sharedVariables = [
   /^(PATH|TMPDIR|TERM|USER|CI|DEBIAN_FRONTEND)$/,
   /^(TEST|UPDATE_|OPENNEBULA_TEST_|GO|PIP_|PYENV_|NODE_EXTRA_)/,
   /CERT|_CA_|CAINFO|cafile$|_proxy$|registry$/i,
 ];
 
-/** What leads to the user's settings, cluster and Docker engine. */
-const personal = /^(HOME|KUBECONFIG|DOCKER_.*|BUILDKIT_.*)$/;
+/** Variables that give access to the user's settings, cluster and Docker engine. */
+const userVariables = /^(HOME|KUBECONFIG|DOCKER_.*|BUILDKIT_.*)$/;
+
+/** Environment variable that marks an environment as already isolated. */
+export const isolatedVariable = "OPENNEBULA_TEST_ISOLATED";
 
 /**
- * The environment of specs: nothing that somebody has set for other work changes what they see. Most don't find the user's
- * home either, nor the cluster and the Docker engine.
+ * Returns the environment for specs, without unrelated variables of the developer's shell.
+ *
+ * @param keepsHome whether specs may use the user's home directory, cluster and Docker engine
  */
-export function surroundings(given: NodeJS.ProcessEnv, home: boolean): NodeJS.ProcessEnv {
-  const patterns = home ? [...kept, personal] : kept;
-  const names = Object.keys(given).filter((name) => patterns.some((each) => each.test(name)));
-  const common = { LANG: "C.UTF-8", TZ: "UTC", PULUMI_SKIP_UPDATE_CHECK: "true" };
+export function isolateEnvironment(env: NodeJS.ProcessEnv, keepsHome: boolean): NodeJS.ProcessEnv {
+  const patterns = keepsHome ? [...sharedVariables, userVariables] : sharedVariables;
+  const kept = Object.entries(env).filter(([name]) =>
+    patterns.some((pattern) => pattern.test(name)),
+  );
   return {
-    ...Object.fromEntries(names.map((name) => [name, given[name]])),
-    ...common,
-    ...(home ? {} : ownHome()),
+    ...Object.fromEntries(kept),
+    LANG: "C.UTF-8",
+    TZ: "UTC",
+    PULUMI_SKIP_UPDATE_CHECK: "true",
+    [isolatedVariable]: "1",
+    ...(keepsHome ? {} : createEmptyHome()),
   };
 }
 
-/** An empty home, but for npm, which keeps its registry and its cache. */
-function ownHome(): NodeJS.ProcessEnv {
+/** Returns the variables for an empty home directory. npm keeps the user's configuration and cache. */
+function createEmptyHome(): NodeJS.ProcessEnv {
   const cache = join(homedir(), ".npm");
   const userconfig = join(homedir(), ".npmrc");
   return {
     HOME: temporaryFolder(),
-    ...(may(cache, constants.W_OK) ? { npm_config_cache: cache } : {}),
-    ...(may(userconfig, constants.R_OK) ? { npm_config_userconfig: userconfig } : {}),
+    ...(canAccess(cache, constants.W_OK) ? { npm_config_cache: cache } : {}),
+    ...(canAccess(userconfig, constants.R_OK) ? { npm_config_userconfig: userconfig } : {}),
   };
 }
 
-function may(path: string, mode: number): boolean {
+function canAccess(path: string, mode: number): boolean {
   try {
     accessSync(path, mode);
     return true;

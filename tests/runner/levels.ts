@@ -1,66 +1,71 @@
 import { availableParallelism } from "node:os";
-import { clusterGap, dockerGap, engineGap, type Gap } from "./needs";
+import { clusterGap, dockerGap, engineGap } from "../support/needs";
 
-/** A level of tests: the folder of its name under tests/. */
+/** A test level: the specs in the directory of that name under tests/. */
 export interface Level {
   name: string;
-  /** Why this machine can't run it; a level without this question needs Node only. */
-  gap?: () => Promise<Gap>;
-  /** Longest time for one test, unless it sets its own. */
-  seconds: number;
-  /** Spec files at a time. */
+  /** Returns why the level can't run here, if a prerequisite is missing. Levels without it need only Node.js. */
+  findSkipReason?: () => Promise<string | undefined>;
+  /** Default timeout of a test. */
+  timeoutSeconds: number;
+  /** Number of spec files that run in parallel. */
   jobs: number;
-  /** Spec files that take long, so that none of them begins when all others have ended. */
-  first?: readonly string[];
-  /** What its tests fill: levels with the same one take turns. */
-  on?: "Docker" | "cluster";
+  /** Slow spec files, which start first so that they don't finish last. */
+  slowSpecs?: readonly string[];
+  /** Levels that use the same resource run one after the other. */
+  resource?: "Docker" | "cluster";
 }
 
-// Some tests wait, and others use the processors meanwhile.
+// One job more than CPUs, because some tests mostly wait.
 const jobs = availableParallelism() + 1;
 
-/** Those that need Node only share the processors, so the longest of them comes first. The others mostly wait. */
+/** All levels. The CPU-bound ones share one Mocha process, in this order. */
 export const levels: readonly Level[] = [
-  { name: "static", seconds: 180, jobs },
-  { name: "component", seconds: 180, jobs },
-  { name: "unit", seconds: 180, jobs },
-  { name: "image", seconds: 900, jobs: 2, gap: dockerGap, on: "Docker" },
+  { name: "static", timeoutSeconds: 180, jobs },
+  { name: "component", timeoutSeconds: 180, jobs },
+  { name: "unit", timeoutSeconds: 180, jobs },
+  { name: "image", timeoutSeconds: 900, jobs: 2, findSkipReason: dockerGap, resource: "Docker" },
   {
-    ...{ name: "cluster", seconds: 900, jobs: 2, gap: clusterGap, on: "cluster" },
-    first: ["outside", "frontEnd", "edge"],
+    name: "cluster",
+    timeoutSeconds: 900,
+    jobs: 2,
+    findSkipReason: clusterGap,
+    resource: "cluster",
+    slowSpecs: ["outside", "frontEnd", "edge"],
   },
-  { name: "engine", seconds: 1200, jobs: 2, gap: engineGap, on: "cluster" },
+  { name: "engine", timeoutSeconds: 1200, jobs: 2, findSkipReason: engineGap, resource: "cluster" },
 ];
 
-/** What a run is asked to do: these levels, and these options for mocha. */
-export interface TestRequest {
+/** The parsed command line of `npm test`. */
+export interface TestOptions {
   levels: readonly Level[];
-  options: string[];
-  /** Whether to run the tests below tests/long/ instead. */
+  /** Arguments that are forwarded to Mocha. */
+  mochaArgs: string[];
+  /** Whether to run the specs in tests/long/ instead. */
   long: boolean;
 }
 
 const optionsWithValue = new Set(["--grep", "-g", "--fgrep", "-f", "--timeout", "-t"]);
 
-function levelNamed(name: string): Level {
+function getLevel(name: string): Level {
   const level = levels.find((candidate) => candidate.name === name);
   if (level === undefined) {
-    const known = levels.map((candidate) => candidate.name).join(", ");
-    throw new Error(`"${name}" isn't a level of tests; there are ${known}`);
+    const names = levels.map((candidate) => candidate.name).join(", ");
+    throw new Error(`Unknown test level "${name}". Use one of: ${names}.`);
   }
   return level;
 }
 
-/** Words are levels, everything else goes to mocha; no word means all levels. */
-export function testRequest(args: readonly string[]): TestRequest {
-  // npm takes the "--" before options away, tsx doesn't.
-  const rest = args.filter((arg) => arg !== "--long" && arg !== "--");
-  const isLevel = (arg: string, place: number): boolean =>
-    !arg.startsWith("-") && !optionsWithValue.has(rest[place - 1] ?? "");
-  const named = rest.filter(isLevel).map(levelNamed);
+/** Parses positional arguments as levels, by default all of them, and forwards options to Mocha. */
+export function parseTestOptions(argv: readonly string[]): TestOptions {
+  // npm strips the "--" before options, but tsx doesn't.
+  const args = argv.filter((arg) => arg !== "--long" && arg !== "--");
+  const isLevel = (arg: string, index: number): boolean =>
+    !arg.startsWith("-") && !optionsWithValue.has(args[index - 1] ?? "");
+  const selected = args.filter(isLevel).map(getLevel);
   return {
-    levels: named.length > 0 ? named : levels,
-    options: rest.filter((arg, place) => !isLevel(arg, place)),
-    long: args.includes("--long"),
+    levels: selected.length > 0 ? selected : levels,
+    mochaArgs: args.filter((arg, index) => !isLevel(arg, index)),
+    long: argv.includes("--long"),
   };
 }

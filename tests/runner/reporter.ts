@@ -1,18 +1,21 @@
 import { writeFileSync } from "node:fs";
 import Mocha from "mocha";
-import { emptyTally, type Tallies, type Tally } from "./tally";
+import { emptyResults, type Results, type ResultsBySpec } from "./results";
 
-/** Mocha's own listing, and a tally of each spec in the file named by `--reporter-option tally=FILE`. */
-class TallyReporter extends Mocha.reporters.Spec {
+/** Mocha's spec reporter, which also writes each spec file's results to `--reporter-option results=FILE`. */
+class ResultsReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
-    const { tally: file } = (options.reporterOptions ?? {}) as { tally?: string };
-    const tallies: Tallies = {};
-    const on = (event: string, count: (tally: Tally, title: string) => Partial<Tally>): void => {
-      runner.on(event, (each: Mocha.Runnable) => {
-        const tally = (tallies[each.file ?? ""] ??= { ...emptyTally });
-        Object.assign(tally, count(tally, each.fullTitle()));
-        tally.seconds += (each.duration ?? 0) / 1000;
+    const { results: file } = (options.reporterOptions ?? {}) as { results?: string };
+    const bySpec: ResultsBySpec = {};
+    const on = (
+      event: string,
+      update: (results: Results, title: string) => Partial<Results>,
+    ): void => {
+      runner.on(event, (runnable: Mocha.Runnable) => {
+        const results = (bySpec[runnable.file ?? ""] ??= { ...emptyResults });
+        Object.assign(results, update(results, runnable.fullTitle()));
+        results.seconds += (runnable.duration ?? 0) / 1000;
       });
     };
     const { constants } = Mocha.Runner;
@@ -24,9 +27,9 @@ class TallyReporter extends Mocha.reporters.Spec {
     }));
     on(constants.EVENT_HOOK_END, () => ({}));
     runner.once(constants.EVENT_RUN_END, () => {
-      if (file !== undefined) writeFileSync(file, JSON.stringify(tallies));
+      if (file !== undefined) writeFileSync(file, JSON.stringify(bySpec));
     });
   }
 }
 
-export = TallyReporter;
+export = ResultsReporter;

@@ -1,61 +1,62 @@
-/** What came of tests. */
-export interface Tally {
+/** Counts and timings of a set of tests. */
+export interface Results {
   passed: number;
   failed: number;
   skipped: number;
-  /** Full titles of the tests that failed. */
+  /** Full titles of the failed tests. */
   failures: string[];
-  /** How long tests and hooks took. */
+  /** Wall time of the tests and hooks. */
   seconds: number;
-  /** How long processors worked for them, without containers. */
-  processor: number;
+  /** CPU time of the tests and their subprocesses, excluding containers. */
+  cpuSeconds: number;
 }
 
-/** Tallies by the paths of spec files. */
-export type Tallies = Record<string, Tally>;
+/** Results by the path of the spec file. */
+export type ResultsBySpec = Record<string, Results>;
 
-export const emptyTally: Tally = {
+export const emptyResults: Results = {
   passed: 0,
   failed: 0,
   skipped: 0,
   failures: [],
   seconds: 0,
-  processor: 0,
+  cpuSeconds: 0,
 };
 
-export function sumOf(tallies: readonly Tally[]): Tally {
-  return tallies.reduce(
-    (sum, tally) => ({
-      passed: sum.passed + tally.passed,
-      failed: sum.failed + tally.failed,
-      skipped: sum.skipped + tally.skipped,
-      failures: [...sum.failures, ...tally.failures],
-      seconds: sum.seconds + tally.seconds,
-      processor: sum.processor + tally.processor,
+export function sumResults(results: readonly Results[]): Results {
+  return results.reduce(
+    (sum, next) => ({
+      passed: sum.passed + next.passed,
+      failed: sum.failed + next.failed,
+      skipped: sum.skipped + next.skipped,
+      failures: [...sum.failures, ...next.failures],
+      seconds: sum.seconds + next.seconds,
+      cpuSeconds: sum.cpuSeconds + next.cpuSeconds,
     }),
-    emptyTally,
+    emptyResults,
   );
 }
 
-/** Paths and tallies of the spec files that took longest, the slowest first. */
-export function slowest(tallies: Tallies, count = 20): [path: string, tally: Tally][] {
-  return Object.entries(tallies)
+/** Returns the slowest spec files with their results, slowest first. */
+export function listSlowest(
+  results: ResultsBySpec,
+  count = 20,
+): [path: string, results: Results][] {
+  return Object.entries(results)
     .filter(([path, { seconds }]) => path !== "" && seconds > 0)
     .sort(([, a], [, b]) => b.seconds - a.seconds)
     .slice(0, count);
 }
 
-/** How long tests took, and how much of that was work on this machine's processors. */
-export function timeOf({ seconds, processor }: Tally): string {
-  return `${seconds.toFixed(1)} s, ${processor.toFixed(1)} s of a processor`;
+export function formatTime({ seconds, cpuSeconds }: Results): string {
+  return `${seconds.toFixed(1)} s, ${cpuSeconds.toFixed(1)} s of CPU`;
 }
 
-/** The closing line of a run. */
-export function closingLine(tally: Tally): string {
-  return `${tally.passed} passed, ${tally.failed} failed, ${tally.skipped} skipped`;
+export function formatCounts({ passed, failed, skipped }: Results): string {
+  return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 
-/** A run in which no test ran proves nothing, so it does not succeed. */
-export function succeeded(tally: Tally): boolean {
-  return tally.failed === 0 && tally.passed > 0;
+/** Returns true if no test failed and at least one passed. A run without tests proves nothing. */
+export function isSuccess({ passed, failed }: Results): boolean {
+  return failed === 0 && passed > 0;
 }

@@ -1,102 +1,95 @@
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { costsIn, costsVariable } from "./costs";
-import type { Level } from "./request";
-import { temporaryFolder } from "./scratch";
-import { surroundings } from "./surroundings";
-import { emptyTally, sumOf, type Tallies } from "./tally";
+import { projectFolder } from "../support/projectFiles";
+import { temporaryFolder } from "../support/scratch";
+import { cpuTimeVariable, readCpuTimes } from "./cpuTime";
+import { isolateEnvironment } from "./environment";
+import type { Level } from "./levels";
+import { emptyResults, type ResultsBySpec, sumResults } from "./results";
 
-export interface MochaSettings extends Pick<Level, "seconds" | "jobs"> {
-  /** Whether specs have the user's home, cluster and Docker engine. */
-  home?: boolean;
-  /** What the specs are called together. */
-  name: string;
-  /** Mocha's own. */
-  options: readonly string[];
-  /** Show the output as it comes, or keep it. */
-  output: "live" | "kept";
+export interface MochaOptions extends Pick<Level, "name" | "timeoutSeconds" | "jobs"> {
+  /** Whether specs may use the user's home directory, cluster and Docker engine. */
+  keepsHome?: boolean;
+  mochaArgs: readonly string[];
+  output: "stream" | "buffer";
 }
 
 export interface MochaRun {
-  tallies: Tallies;
-  /** What mocha printed, if it was not shown at once. */
+  results: ResultsBySpec;
+  /** Mocha's output, if it was buffered. */
   output: string;
 }
 
-function mochaArguments(settings: MochaSettings, parallel: boolean, tallyFile: string): string[] {
+// These add to .mocharc.json.
+function buildArgs(options: MochaOptions, specs: readonly string[], resultsFile: string): string[] {
   return [
-    "--import=tsx",
-    // Programs on mocks leave much garbage at once, which costs least in one go.
-    "--max-semi-space-size=64",
     require.resolve("mocha/bin/mocha.js"),
-    "--exit",
     "--forbid-only",
-    `--timeout=${settings.seconds}s`,
-    `--require=${require.resolve("./quickly")}`,
-    `--require=${require.resolve("./costs")}`,
+    `--timeout=${options.timeoutSeconds}s`,
+    `--require=${require.resolve("./cpuTime")}`,
     `--reporter=${require.resolve("./reporter")}`,
-    `--reporter-option=tally=${tallyFile}`,
-    ...(parallel ? ["--parallel", `--jobs=${settings.jobs}`] : []),
+    `--reporter-option=results=${resultsFile}`,
+    ...(options.jobs > 1 && specs.length > 1 ? ["--parallel", `--jobs=${options.jobs}`] : []),
     ...(process.stdout.isTTY ? ["--color"] : []),
-    ...settings.options,
+    ...options.mochaArgs,
+    ...specs,
   ];
 }
 
-// Mocha writes no tally when it could not load a spec or was ended: that must not look like success.
-function talliesIn(file: string, name: string, code: number | null): Tallies {
-  const written = existsSync(file);
-  const tallies = written ? (JSON.parse(readFileSync(file, "utf8")) as Tallies) : {};
-  if (written && (code === 0 || sumOf(Object.values(tallies)).failed > 0)) return tallies;
-  const failure = `${name}: the tests did not run to their end`;
-  return { ...tallies, [name]: { ...emptyTally, failed: 1, failures: [failure] } };
+// Mocha writes no results if it fails to load a spec or is killed, which must not count as success.
+function readResults(file: string, name: string, exitCode: number | null): ResultsBySpec {
+  const exists = existsSync(file);
+  const results = exists ? (JSON.parse(readFileSync(file, "utf8")) as ResultsBySpec) : {};
+  if (exists && (exitCode === 0 || sumResults(Object.values(results)).failed > 0)) return results;
+  const failures = [`${name}: Mocha exited before the tests finished`];
+  return { ...results, [name]: { ...emptyResults, failed: 1, failures } };
 }
 
-/** Runs spec files in a process of their own. */
-export function runMocha(specs: readonly string[], settings: MochaSettings): Promise<MochaRun> {
-  const folder = temporaryFolder();
-  const [tallyFile, costs] = [join(folder, "tally.json"), join(folder, "costs")];
+/** Runs spec files in a new Mocha process. */
+export function runMocha(specs: readonly string[], options: MochaOptions): Promise<MochaRun> {
+  const directory = temporaryFolder();
+  const resultsFile = join(directory, "results.json");
+  const cpuTimeFile = join(directory, "cpu-time");
   const env = {
-    ...surroundings(process.env, settings.home === true),
-    [costsVariable]: costs,
+    ...isolateEnvironment(process.env, options.keepsHome === true),
+    [cpuTimeVariable]: cpuTimeFile,
   };
   const chunks: Buffer[] = [];
   return new Promise((resolve) => {
-    const stream = settings.output === "live" ? "inherit" : "pipe";
-    // One file needs no processes for others.
-    const parallel = settings.jobs > 1 && specs.length > 1;
-    const args = [...mochaArguments(settings, parallel, tallyFile), ...specs];
-    const child = spawn(process.execPath, args, { env, stdio: ["ignore", stream, stream] });
+    const stream = options.output === "stream" ? "inherit" : "pipe";
+    const child = spawn(process.execPath, buildArgs(options, specs, resultsFile), {
+      cwd: projectFolder,
+      env,
+      stdio: ["ignore", stream, stream],
+    });
     child.stdout?.on("data", (chunk: Buffer) => chunks.push(chunk));
     child.stderr?.on("data", (chunk: Buffer) => chunks.push(chunk));
-    child.on("close", (code) => {
-      const tallies = talliesIn(tallyFile, settings.name, code);
-      for (const [spec, seconds] of costsIn(costs)) {
-        const tally = tallies[spec];
-        if (tally !== undefined) tally.processor += seconds;
+    child.on("close", (exitCode) => {
+      const results = readResults(resultsFile, options.name, exitCode);
+      for (const [spec, seconds] of readCpuTimes(cpuTimeFile)) {
+        if (results[spec] !== undefined) results[spec].cpuSeconds += seconds;
       }
-      resolve({ tallies, output: Buffer.concat(chunks).toString() });
+      resolve({ results, output: Buffer.concat(chunks).toString() });
     });
   });
 }
 
-/** Finds out how many tests there are, and whether they load, without running any. */
+/** Loads spec files without running them, and counts their tests as skipped. */
 export async function countTests(
   specs: readonly string[],
-  options: readonly string[],
+  mochaArgs: readonly string[],
 ): Promise<MochaRun> {
-  const asked = [...options, "--dry-run"];
-  const settings = {
+  const run = await runMocha(specs, {
     name: "skipped",
-    options: asked,
-    output: "kept",
-    seconds: 60,
+    mochaArgs: [...mochaArgs, "--dry-run"],
+    output: "buffer",
+    timeoutSeconds: 60,
     jobs: 1,
-  } as const;
-  const run = await runMocha(specs, settings);
-  const counted = Object.entries(run.tallies).map(([spec, tally]) => [
-    spec,
-    { ...tally, passed: 0, skipped: tally.passed + tally.skipped },
-  ]);
-  return { ...run, tallies: Object.fromEntries(counted) as Tallies };
+  });
+  for (const results of Object.values(run.results)) {
+    results.skipped += results.passed;
+    results.passed = 0;
+  }
+  return run;
 }

@@ -1,20 +1,21 @@
 import { cpus } from "node:os";
 
-function processorTimes(): { all: number; idle: number } {
+function readCpuTimes(): { total: number; idle: number } {
   const times = cpus().map((cpu) => cpu.times);
   return {
-    all: times.flatMap((each) => Object.values(each)).reduce((sum, time) => sum + time, 0),
+    total: times.flatMap((modes) => Object.values(modes)).reduce((sum, time) => sum + time, 0),
     idle: times.reduce((sum, { idle }) => sum + idle, 0),
   };
 }
 
-/** Begins a period; what it returns says how long that was, and how much of it the processors had nothing to do. */
-export function beginPeriod(): () => string {
-  const [start, before] = [performance.now(), processorTimes()];
+/** Starts a timer. The returned function formats the elapsed time and the CPUs' idle share. */
+export function startTimer(): () => string {
+  const start = performance.now();
+  const before = readCpuTimes();
   return () => {
-    const { all, idle } = processorTimes();
-    const share = (idle - before.idle) / Math.max(all - before.all, 1);
+    const { total, idle } = readCpuTimes();
+    const idleShare = (idle - before.idle) / Math.max(total - before.total, 1);
     const seconds = (performance.now() - start) / 1000;
-    return `${seconds.toFixed(0)} s, processors idle for ${(share * 100).toFixed(0)} %`;
+    return `${seconds.toFixed(0)} s, CPUs ${(idleShare * 100).toFixed(0)}% idle`;
   };
 }
