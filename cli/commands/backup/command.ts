@@ -10,8 +10,8 @@ import { sizeText } from "../../lib/util/text";
 import { backUp, type BackupMade } from "./runBackup";
 
 const declaration = {
-  verb: "backup",
-  does: "Back up each front-end of the stack now, and wait for the backups to finish.",
+  name: "backup",
+  description: "Back up each front-end of the stack now, and wait for the backups to finish.",
   example: "--stack live",
   options: { stack: stackOption, json: jsonOption },
   notes: `To restore a front-end, set \`restore\` in the stack configuration file (see docs/backup/front-end.md). To restore a VM, run

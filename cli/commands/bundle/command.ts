@@ -21,8 +21,8 @@ import type { Contents } from "./contents";
 import { writeBundle } from "./write";
 
 const declaration = {
-  verb: "bundle",
-  does: `Write everything that an air-gapped installation needs to a directory: the images, Pulumi with its plugins, and this
+  name: "bundle",
+  description: `Write everything that an air-gapped installation needs to a directory: the images, Pulumi with its plugins, and this
 project with its npm packages. See docs/getting-started/air-gapped.md.`,
   example: "--stack live",
   options: {

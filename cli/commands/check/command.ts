@@ -17,8 +17,8 @@ import { exitCode, forStack, headText, report } from "./report";
 import { prove } from "./smokeTest";
 
 const declaration = {
-  verb: "check",
-  does: "Check that OpenNebula is consistent with its hosts: which VMs run where, and which disks exist.",
+  name: "check",
+  description: "Check that OpenNebula is consistent with its hosts: which VMs run where, and which disks exist.",
   example: "",
   options: {
     repair: flag("show the repair steps for each finding, and run them after confirmation"),

@@ -19,8 +19,8 @@ import { DemoFrontEnd, namespace } from "./frontEnd";
 import { isWhole, MadeClusters, refuseUnfinished, removal } from "./localCluster";
 
 const declaration = {
-  verb: "demo",
-  does: `Run OpenNebula with 100 simulated hosts and several hundred VMs, in the namespace ${namespace} of the current cluster.
+  name: "demo",
+  description: `Run OpenNebula with 100 simulated hosts and several hundred VMs, in the namespace ${namespace} of the current cluster.
 Without a cluster, the command creates one with kind, k3d or minikube.`,
   example: "",
   options: {

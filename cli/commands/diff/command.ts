@@ -14,8 +14,8 @@ import { jsonText } from "./renderJson";
 import { terminalText } from "./renderText";
 
 const declaration = {
-  verb: "diff",
-  does: `Show how a change to a Pulumi program affects its OpenNebula front-ends. Needs no Pulumi engine,
+  name: "diff",
+  description: `Show how a change to a Pulumi program affects its OpenNebula front-ends. Needs no Pulumi engine,
 cluster or credentials.`,
   example: "--base main",
   options: {

@@ -6,8 +6,8 @@ import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOpti
 import { diagnosis } from "./runChecks";
 
 const declaration = {
-  verb: "doctor",
-  does: "Check the prerequisites of `up`, and report what is missing and how to fix it. Changes nothing.",
+  name: "doctor",
+  description: "Check the prerequisites of `up`, and report what is missing and how to fix it. Changes nothing.",
   example: "--stack live",
   options: {
     stack: stackOption,

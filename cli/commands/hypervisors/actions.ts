@@ -2,45 +2,45 @@ import { flag, option } from "../../lib/args/commandSpec";
 import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
 import { jsonOption, stackOption } from "../../lib/pulumi/stackOptions";
 
-const actions = {
+const subcommands = {
   drain: {
-    form: "HOSTS",
-    does: "Migrate all VMs off the hosts, after listing any VMs that can't be migrated.",
+    usage: "HOSTS",
+    description: "Migrate all VMs off the hosts, after listing any VMs that can't be migrated.",
     example: "drain kvm1 kvm2",
-    also: ["cordon", "disable", "empty", "evacuate", "flush", "maintenance"],
+    synonyms: ["cordon", "disable", "empty", "evacuate", "flush", "maintenance"],
   },
   patch: {
-    form: "HOSTS | --all",
-    does:
+    usage: "HOSTS | --all",
+    description:
       "Patch one host at a time: drain it, update its packages, reboot if needed, start a test VM,\n" +
       "and return the host to service.",
     example: "patch --all",
-    own: ["all"],
-    also: ["reboot", "restart", "update", "upgrade"],
+    exclusiveOptions: ["all"],
+    synonyms: ["reboot", "restart", "update", "upgrade"],
   },
   resume: {
-    form: "HOSTS",
-    does: "End maintenance, or return a failed host to service.",
+    usage: "HOSTS",
+    description: "End maintenance, or return a failed host to service.",
     example: "resume kvm1",
-    also: ["activate", "enable", "uncordon", "undrain"],
+    synonyms: ["activate", "enable", "uncordon", "undrain"],
   },
   forecast: {
-    form: "",
-    does: "Show which VMs would fail over if a host failed.",
+    usage: "",
+    description: "Show which VMs would fail over if a host failed.",
     example: "forecast --without kvm1,kvm2",
-    own: ["without"],
-    also: ["simulate", "check", "plan"],
+    exclusiveOptions: ["without"],
+    synonyms: ["simulate", "check", "plan"],
   },
   dead: {
-    form: "HOST",
-    does: "Confirm that a host is powered off, so that its VMs fail over.",
+    usage: "HOST",
+    description: "Confirm that a host is powered off, so that its VMs fail over.",
     example: "dead kvm1",
-    also: ["fence", "kill", "lost", "off"],
+    synonyms: ["fence", "kill", "lost", "off"],
   },
 } as const;
 
 /** Hints for subcommands that users may expect here, but that are covered elsewhere. */
-const elsewhere: Readonly<Record<string, string>> = {
+const hints: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ["add", "create", "delete", "enrol", "enroll", "remove"].map((name) => [
       name,
@@ -54,12 +54,12 @@ const elsewhere: Readonly<Record<string, string>> = {
 
 /** Specification of the `hypervisors` command. */
 export const declaration = {
-  verb: "hypervisors",
-  does: "Drain, patch and resume KVM hosts.",
+  name: "hypervisors",
+  description: "Drain, patch and resume KVM hosts.",
   example: "drain kvm1 kvm2",
-  forms: actionList(actions),
-  actions,
-  elsewhere,
+  argumentsHelp: actionList(subcommands),
+  subcommands,
+  hints,
   options: {
     all: flag("select all hosts of the stack"),
     without: option("HOSTS", "exclude these hosts from the forecast, such as kvm1,kvm2"),
@@ -68,4 +68,4 @@ export const declaration = {
   },
   notes: `If a command is interrupted, run it again to resume.
 Exit codes: 0 success, 1 incomplete or the cluster is unreachable, 2 invalid options.`,
-} as const satisfies ActiveVerb<keyof typeof actions>;
+} as const satisfies ActiveVerb<keyof typeof subcommands>;

@@ -5,7 +5,7 @@ import { declaration } from "./actions";
 
 /** Parsed arguments of the `hypervisors` command. */
 export interface Maintenance {
-  readonly action: keyof typeof declaration.actions;
+  readonly action: keyof typeof declaration.subcommands;
   /** Host names. Empty for all hosts. */
   readonly hosts: readonly string[];
   /** Hosts that a forecast treats as removed. Default: none. */

@@ -7,8 +7,8 @@ import { recordedLogins } from "./fromState";
 import { refusals } from "./verifyPassword";
 
 const declaration = {
-  verb: "login",
-  does: "Show the Sunstone URL and the oneadmin credentials.",
+  name: "login",
+  description: "Show the Sunstone URL and the oneadmin credentials.",
   example: "",
   options: { stack: stackOption, json: jsonOption },
 } as const;

@@ -14,8 +14,8 @@ import { overview } from "./overview";
 import { document, summary } from "./summary";
 
 const declaration = {
-  verb: "manifests",
-  does: `Shows what the program would deploy, and writes its Kubernetes objects as plain YAML, one file each. It needs
+  name: "manifests",
+  description: `Shows what the program would deploy, and writes its Kubernetes objects as plain YAML, one file each. It needs
 neither Pulumi nor a cluster nor Docker.`,
   example: "--stack live",
   options: {

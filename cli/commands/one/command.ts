@@ -16,9 +16,9 @@ import { endingCall } from "./stdin";
 import { Screen } from "./tty";
 
 const spec = {
-  verb: "one",
-  does: "Run an OpenNebula command in the front-end, attached to this terminal.",
-  form: "<command> [arguments]",
+  name: "one",
+  description: "Run an OpenNebula command in the front-end, attached to this terminal.",
+  usage: "<command> [arguments]",
   example: "onehost list",
   options: {
     stack: stackOption,

@@ -13,8 +13,8 @@ import { endingOf } from "./summary";
 import { removeAll } from "./teardown/teardown";
 
 const declaration = {
-  verb: "quickstart",
-  does: `Turn this host into a small cloud: Kubernetes, OpenNebula, libvirt, and one VM. The command checks the host, prints its plan,
+  name: "quickstart",
+  description: `Turn this host into a small cloud: Kubernetes, OpenNebula, libvirt, and one VM. The command checks the host, prints its plan,
 and prompts before the first change. Run it again to resume. It supports Debian 12 and 13, and Ubuntu 24.04 and 26.04.`,
   example: "",
   options: {

@@ -7,8 +7,8 @@ import { stackStatus } from "./frontEnd";
 import { statusTable } from "./table";
 
 const declaration = {
-  verb: "status",
-  does: "Show the state of the deployed front-end and any drift from the stack configuration. Changes nothing.",
+  name: "status",
+  description: "Show the state of the deployed front-end and any drift from the stack configuration. Changes nothing.",
   example: "--stack live",
   options: { stack: stackOption, json: jsonOption },
   notes: "Exit codes: 0 success, 1 the cluster is unreachable, 2 invalid options.",

@@ -18,8 +18,8 @@ import { type Forecast, forecastText } from "./report/report";
 import { attemptFor, type Means } from "./upgrade";
 
 const declaration = {
-  verb: "twin",
-  does: `Test an upgrade before \`up\` applies it, on a clone of the front-end that is restored from the newest backup. Hosts and VMs
+  name: "twin",
+  description: `Test an upgrade before \`up\` applies it, on a clone of the front-end that is restored from the newest backup. Hosts and VMs
 are simulated. The clone has no network access, and the front-end itself isn't modified.`,
   example: "--stack live",
   options: {

@@ -23,10 +23,10 @@ import { type Change, changesIn, listText, timeText, titleOf } from "./changes";
 import { everything, type Request, requestIn } from "./options";
 
 const declaration = {
-  verb: "undo",
-  does: "List objects that were deleted or changed in OpenNebula, and restore them without downtime.",
+  name: "undo",
+  description: "List objects that were deleted or changed in OpenNebula, and restore them without downtime.",
   example: "user alice",
-  forms: `  undo              list deleted, changed and new objects
+  argumentsHelp: `  undo              list deleted, changed and new objects
   undo user alice   restore this user, or revert its changes
   undo all          restore all deleted objects
 

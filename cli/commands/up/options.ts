@@ -37,8 +37,8 @@ export function getOperationSpec(command: StackOperation): Declaration {
   const { "new-passphrase": _, ...previewFlags } = localFlags;
   const flags = { up: localFlags, preview: previewFlags, refresh: undefined, destroy: undefined };
   return {
-    verb: command,
-    does: `${descriptions[command]} The target stack and cluster are printed first.`,
+    name: command,
+    description: `${descriptions[command]} The target stack and cluster are printed first.`,
     example: "--stack live",
     options: {
       stack: stackOption,

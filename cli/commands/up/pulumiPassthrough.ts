@@ -12,9 +12,9 @@ import {
 } from "../../lib/pulumi/state/localBackend";
 
 const spec = {
-  verb: "pulumi",
-  does: "Run a Pulumi command with this project's backend and passphrase.",
-  form: "<pulumi arguments>",
+  name: "pulumi",
+  description: "Run a Pulumi command with this project's backend and passphrase.",
+  usage: "<pulumi arguments>",
   example: "stack output --show-secrets",
   options: {},
   notes: `All arguments are forwarded. To list Pulumi's commands, run \`${commandName} pulumi --help\`.`,

@@ -2,39 +2,39 @@ import { flag, option } from "../../lib/args/commandSpec";
 import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
 import { stackOption } from "../../lib/pulumi/stackOptions";
 
-const actions = {
+const subcommands = {
   list: {
-    form: "[VM]",
-    does: "List the newest backup of each VM, or all backups of one VM.",
+    usage: "[VM]",
+    description: "List the newest backup of each VM, or all backups of one VM.",
     example: "list web",
-    also: ["get", "ls", "show", "status"],
+    synonyms: ["get", "ls", "show", "status"],
   },
   restore: {
-    form: "VM [TIME] [--in-place] [--disk ID]",
-    does:
+    usage: "VM [TIME] [--in-place] [--disk ID]",
+    description:
       "Restore a backup as a new VM, or recreate a deleted VM. With --in-place, overwrite the disks of the existing VM, which\n" +
       "loses their current content. With --disk, restore only that disk.",
     example: "restore web 2026-01-31T12:00",
-    own: ["in-place", "disk"],
-    also: ["recover", "revert", "undelete"],
+    exclusiveOptions: ["in-place", "disk"],
+    synonyms: ["recover", "revert", "undelete"],
   },
   file: {
-    form: "VM PATH [TIME] > FILE",
-    does: "Restore a single file from a VM's disks.",
+    usage: "VM PATH [TIME] > FILE",
+    description: "Restore a single file from a VM's disks.",
     example: "file web /etc/fstab > fstab",
-    also: ["cat", "download"],
+    synonyms: ["cat", "download"],
   },
   export: {
-    form: "VM [TIME] [--out DIR] [--bridge NAME]",
-    does: "Write the disks and a libvirt domain definition to a local directory, named after the VM by default.",
+    usage: "VM [TIME] [--out DIR] [--bridge NAME]",
+    description: "Write the disks and a libvirt domain definition to a local directory, named after the VM by default.",
     example: "export web --out web",
-    own: ["out", "bridge"],
-    also: ["save", "move"],
+    exclusiveOptions: ["out", "bridge"],
+    synonyms: ["save", "move"],
   },
 } as const;
 
 /** Hints for subcommands that users may expect here, but that are covered elsewhere. */
-const elsewhere: Readonly<Record<string, string>> = {
+const hints: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ["backup", "create", "make", "now", "run", "start"].map((name) => [
       name,
@@ -51,12 +51,12 @@ const elsewhere: Readonly<Record<string, string>> = {
 
 /** Specification of the `vm-backup` command. */
 export const declaration = {
-  verb: "vm-backup",
-  does: "Restore VMs from their backups, or export them to plain libvirt.",
+  name: "vm-backup",
+  description: "Restore VMs from their backups, or export them to plain libvirt.",
   example: "restore web",
-  forms: actionList(actions),
-  actions,
-  elsewhere,
+  argumentsHelp: actionList(subcommands),
+  subcommands,
+  hints,
   options: {
     "in-place": flag("overwrite the disks of the existing VM"),
     disk: option("ID", "restore only this disk"),
@@ -68,4 +68,4 @@ export const declaration = {
   },
   notes: `VM is a name or an ID. TIME is in UTC, such as 2026-01-31T12:00, and defaults to the newest backup.
 Exit codes: 0 success, 1 failure, 2 invalid options.`,
-} as const satisfies ActiveVerb<keyof typeof actions>;
+} as const satisfies ActiveVerb<keyof typeof subcommands>;

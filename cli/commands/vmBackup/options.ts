@@ -3,7 +3,7 @@ import type { readLine } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
 import { declaration } from "./actions";
 
-type Action = keyof typeof declaration.actions;
+type Action = keyof typeof declaration.subcommands;
 type Line = Pick<
   ReturnType<typeof readLine<typeof declaration.options>>,
   "words" | (typeof forwardedOptions)[number]

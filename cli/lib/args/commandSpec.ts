@@ -9,7 +9,7 @@ export interface Option {
   /** Placeholder for the value in the help, such as NAME. */
   readonly value?: string;
   /** Lowercase phrase without a final period. An option without a description is hidden from the help. */
-  readonly does?: string;
+  readonly description?: string;
 }
 
 /** Options by long name, in the order in which the help lists them. */
@@ -32,15 +32,15 @@ export type Values<Specs extends OptionTable> = {
 
 /** Declares a command. `buildCommand` turns the declaration into a commander `Command`. */
 export interface Declaration<Specs extends OptionTable = OptionTable> {
-  readonly verb: string;
+  readonly name: string;
   /** Sentences for the help, starting with an imperative verb. */
-  readonly does: string;
+  readonly description: string;
   /** Sample arguments, shown after the command name. */
   readonly example: string;
   /** Syntax of the positional arguments in the usage line. */
-  readonly form?: string;
+  readonly usage?: string;
   /** Help text for the positional arguments. A command without this text rejects positional arguments. */
-  readonly forms?: string | undefined;
+  readonly argumentsHelp?: string | undefined;
   readonly options: Specs;
   /** Text at the end of the help, such as the exit codes. */
   readonly notes?: string;
@@ -48,12 +48,12 @@ export interface Declaration<Specs extends OptionTable = OptionTable> {
 
 /** Declares a boolean option. */
 export function flag(description: string) {
-  return { type: "boolean", default: false, does: description } as const;
+  return { type: "boolean", default: false, description } as const;
 }
 
 /** Declares an option that takes a value. */
 export function option(value: string, description: string) {
-  return { type: "string", value, does: description } as const;
+  return { type: "string", value, description } as const;
 }
 
 export const stackOption = {

@@ -23,8 +23,8 @@ export function buildCommand(name: string, options: OptionTable = {}): Command {
 function buildOption(name: string, spec: Option): CommanderOption {
   const short = spec.short === undefined ? "" : `-${spec.short}, `;
   const value = spec.type === "string" ? ` <${spec.value ?? "VALUE"}>` : "";
-  return new CommanderOption(`${short}--${name}${value}`, unwrap(spec.does ?? "")).hideHelp(
-    spec.does === undefined,
+  return new CommanderOption(`${short}--${name}${value}`, unwrap(spec.description ?? "")).hideHelp(
+    spec.description === undefined,
   );
 }
 

@@ -10,7 +10,7 @@ export { commandName } from "./commander";
 /** The parts of a `CommandSpec` that parsing needs. */
 export type Readable<Specs extends OptionTable> = Pick<
   Declaration<Specs>,
-  "verb" | "options" | "forms"
+  "name" | "options" | "argumentsHelp"
 >;
 
 /** A parsed command line: the option values, `--help`, and the positional arguments. */
@@ -26,7 +26,7 @@ export function asksForHelp(args: readonly string[]): boolean {
 
 /** Parses a command's arguments, including the options that `npm run` moved to `env`. Throws a `UsageError` if they are invalid. */
 export function readArguments<const Specs extends OptionTable>(
-  { verb, options: ownOptions, forms }: Readable<Specs>,
+  { name, options: ownOptions, argumentsHelp }: Readable<Specs>,
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
 ): ParsedArguments<Specs> {
@@ -37,11 +37,11 @@ export function readArguments<const Specs extends OptionTable>(
   // With --help, the other arguments may be invalid.
   const args = asksForHelp(argv)
     ? ["--help"]
-    : addNpmOptions(argv, env, options, forms !== undefined);
+    : addNpmOptions(argv, env, options, argumentsHelp !== undefined);
   checkHyphens(args, Object.keys(options));
-  const command = buildCommand(verb, options)
+  const command = buildCommand(name, options)
     .helpOption(false)
-    .allowExcessArguments(forms !== undefined);
+    .allowExcessArguments(argumentsHelp !== undefined);
   for (const option of command.options.filter(({ required }) => required)) {
     option.argParser<string | string[] | undefined>((value, previous) => {
       // Commander would accept `--stack --json` as a stack named "--json".
@@ -54,7 +54,7 @@ export function readArguments<const Specs extends OptionTable>(
     });
   }
   parseArguments(command, args, (code) => {
-    if (code === "ExcessArguments") return findArgumentHint(command.args[0] ?? "", verb, options);
+    if (code === "ExcessArguments") return findArgumentHint(command.args[0] ?? "", name, options);
     return code === "UnknownOption" ? findOptionHint(command.args, options) : undefined;
   });
   const values = command.options.flatMap((option) => {

@@ -8,50 +8,50 @@ import { usageOf } from "./help";
 /** Declares a second-level command, such as `drain` in `hypervisors drain`. */
 export interface Action {
   /** Syntax of the arguments in the usage line. */
-  readonly form: string;
+  readonly usage: string;
   /** Sentences for the help, starting with an imperative verb. */
-  readonly does: string;
+  readonly description: string;
   readonly example: string;
   /** Options of the parent command that only this subcommand accepts. */
-  readonly own?: readonly string[];
+  readonly exclusiveOptions?: readonly string[];
   /** Synonyms for which the error message suggests this subcommand. */
-  readonly also?: readonly string[];
+  readonly synonyms?: readonly string[];
 }
 
 /** Declares a command that has subcommands. */
 export interface ActiveVerb<Name extends string = string> extends Declaration {
-  readonly actions: Readonly<Record<Name, Action>>;
+  readonly subcommands: Readonly<Record<Name, Action>>;
   /** Hints for subcommands that users expect but that don't exist, by name. */
-  readonly elsewhere?: Readonly<Record<string, string>>;
+  readonly hints?: Readonly<Record<string, string>>;
 }
 
 /** Formats the subcommand names for the usage line. */
-export function actionList(subcommands: ActiveVerb["actions"]): string {
+export function actionList(subcommands: ActiveVerb["subcommands"]): string {
   return `<${Object.keys(subcommands).join("|")}>`;
 }
 
-function buildGroup({ verb, actions }: ActiveVerb, options?: OptionTable): Command {
-  const group = buildCommand(verb, options);
-  for (const [name, spec] of Object.entries(actions)) {
-    group.command(name).summary(unwrap(spec.does));
+function buildGroup({ name, subcommands }: ActiveVerb, options?: OptionTable): Command {
+  const group = buildCommand(name, options);
+  for (const [name, spec] of Object.entries(subcommands)) {
+    group.command(name).summary(unwrap(spec.description));
   }
   return group;
 }
 
 /** Returns the `--help` text of the subcommand that `args` name, or otherwise of the parent command. */
 export function actionUsage(spec: ActiveVerb, args: readonly string[]): string {
-  const name = args.find((arg) => Object.hasOwn(spec.actions, arg)) ?? "";
-  const selected = spec.actions[name];
-  const hidden = Object.values(spec.actions).flatMap((subcommand) =>
-    subcommand === selected ? [] : (subcommand.own ?? []),
+  const name = args.find((arg) => Object.hasOwn(spec.subcommands, arg)) ?? "";
+  const selected = spec.subcommands[name];
+  const hidden = Object.values(spec.subcommands).flatMap((subcommand) =>
+    subcommand === selected ? [] : (subcommand.exclusiveOptions ?? []),
   );
   const options = Object.fromEntries(
     Object.entries(spec.options).filter(([option]) => !hidden.includes(option)),
   );
-  const parent = { ...spec, form: spec.forms ?? "", forms: undefined };
+  const parent = { ...spec, usage: spec.argumentsHelp ?? "", argumentsHelp: undefined };
   return selected === undefined
     ? usageOf(parent, buildGroup(spec, options))
-    : usageOf({ ...parent, ...selected }, buildCommand(`${spec.verb} ${name}`, options));
+    : usageOf({ ...parent, ...selected }, buildCommand(`${spec.name} ${name}`, options));
 }
 
 /** Returns the subcommand that the first positional argument names. Throws a `UsageError` if there is no such subcommand. */
@@ -59,11 +59,11 @@ export function chosenAction<Name extends string>(
   spec: ActiveVerb<Name>,
   [first = "", ...rest]: readonly string[],
 ): Name {
-  const names = Object.keys(spec.actions) as Name[];
+  const names = Object.keys(spec.subcommands) as Name[];
   const misplaced = names.find((name) => rest.includes(name));
-  const synonym = names.find((name) => spec.actions[name].also?.includes(first));
-  const suggestion = misplaced === undefined ? synonym : shell`${spec.verb} ${misplaced} ${first}`;
-  const alternative = new Map(Object.entries(spec.elsewhere ?? {})).get(first);
+  const synonym = names.find((name) => spec.subcommands[name].synonyms?.includes(first));
+  const suggestion = misplaced === undefined ? synonym : shell`${spec.name} ${misplaced} ${first}`;
+  const alternative = new Map(Object.entries(spec.hints ?? {})).get(first);
   const hint =
     suggestion === undefined
       ? alternative && `Hint: ${alternative}.`
@@ -73,12 +73,12 @@ export function chosenAction<Name extends string>(
 
 /** Rejects options that belong to another subcommand. */
 export function checkOwn<Name extends string>(
-  { actions }: ActiveVerb<Name>,
+  { subcommands }: ActiveVerb<Name>,
   selected: Name,
   values: Readonly<Record<string, unknown>>,
 ): void {
-  for (const [name, { own = [] }] of Object.entries<Action>(actions)) {
-    const option = own.find((key) => (values[key] ?? false) !== false);
+  for (const [name, { exclusiveOptions = [] }] of Object.entries<Action>(subcommands)) {
+    const option = exclusiveOptions.find((key) => (values[key] ?? false) !== false);
     if (name !== selected && option !== undefined) {
       throw new UsageError("UnknownOption", `--${option} applies only to \`${name}\`.`);
     }

@@ -21,7 +21,7 @@ describe("parseStackOptions", () => {
     const pulumi = new PulumiStub();
     pulumi.selected = env["SELECTED"];
     const execOptions = { folder: scratch.path, env };
-    return readOptions({ verb: "status", options }, args, { place: execOptions, pulumi });
+    return readOptions({ name: "status", options }, args, { place: execOptions, pulumi });
   }
 
   it("prefers --stack to the selected stack", async () => {
