@@ -53,8 +53,8 @@ export function createVmBackup(
   const buildJob = (task: string): JobArgs => buildTaskJobArgs(task, secret, frontEnd);
   createJob(scope, `${name}-vm-backup`, runtime, { ...buildJob("settings"), deadline: 570 });
   const scheduleTask = (resource: string, schedule: string, task: string): void => {
-    const spreadSchedule = spread(schedule, pulumi.interpolate`${scope.namespace}/${name}`);
-    const spec = cronJobSpec(scope, spreadSchedule, jobSpec(scope, runtime, buildJob(task)));
+    const staggeredSchedule = spread(schedule, pulumi.interpolate`${scope.namespace}/${name}`);
+    const spec = cronJobSpec(scope, staggeredSchedule, jobSpec(scope, runtime, buildJob(task)));
     createCronJob(scope, resource, component, spec);
   };
   const { trial, copy } = vmBackup;

@@ -44,7 +44,7 @@ export async function quickstart(args: readonly string[], commandContext: Tools)
   const disk =
     flags.disk === undefined ? undefined : resolve(commandContext.place.folder, flags.disk);
   const host = createHost(commandContext.place);
-  const confirm = async (plan: string): Promise<void> => {
+  const confirmPlan = async (plan: string): Promise<void> => {
     commandContext.say(plan);
     if (flags.yes) return;
     if (!process.stdin.isTTY) {
@@ -55,10 +55,10 @@ export async function quickstart(args: readonly string[], commandContext: Tools)
     }
     if (!(await isConfirmed("Continue?"))) throw new UsageError("Canceled", "Nothing was changed.");
   };
-  if (flags.delete) return { text: await removeAll(stack, host, confirm, commandContext), code: 0 };
+  if (flags.delete) return { text: await removeAll(stack, host, confirmPlan, commandContext), code: 0 };
   const options = { stack, disk, image, registry };
   const plan = await planFor(options, host, commandContext);
-  await confirm(plan.text);
+  await confirmPlan(plan.text);
   const context = new Work(plan, options, host, commandContext);
   await runSteps(context);
   return { text: await endingOf(context), code: 0 };

@@ -45,7 +45,7 @@ export async function pinLocalBuild(
 }
 
 /** Delivers the stack's image again if Docker still has it. Otherwise uses the published image or builds one. Returns the reference. */
-export async function provideFrontEndImage(
+export async function ensureFrontEndImage(
   { version, current }: { readonly version: string; readonly current: string | undefined },
   to: Recipient,
   host: Host,

@@ -17,7 +17,7 @@ import {
   isLocalBuild,
   needsImage,
   pinLocalBuild,
-  provideFrontEndImage,
+  ensureFrontEndImage,
   selectRecipient,
 } from "./frontEndImage";
 import { admit, isAdmitted } from "./host/authorizedKeys";
@@ -77,7 +77,7 @@ const steps: readonly Step[] = [
       const settings = await context.settings();
       const wanted = { version: plan.version, current: settings.reference };
       const to = selectRecipient(cluster, wishes.registry);
-      const reference = wishes.image ?? (await provideFrontEndImage(wanted, to, host, tools));
+      const reference = wishes.image ?? (await ensureFrontEndImage(wanted, to, host, tools));
       await settings.write({ [`${prefix}:image.reference`]: reference });
     },
   },

@@ -111,14 +111,14 @@ function projectLiveValues(declared: Json, live: Json, includeUndeclared = false
  * one volume. The rest match by position, since generated names differ.
  */
 function pairItems(declared: readonly Json[], live: readonly Json[]): ReadonlyMap<Json, Json> {
-  const getName = (item: Json): Json | undefined => asObject(item)["name"];
+  const readName = (item: Json): Json | undefined => asObject(item)["name"];
   const remaining = [...live];
   const pairs = new Map<Json, Json>();
   const unpaired = declared.filter((item) => {
     const found = remaining.findIndex(
-      (candidate) => isObject(candidate) && getName(candidate) === getName(item),
+      (candidate) => isObject(candidate) && readName(candidate) === readName(item),
     );
-    if (found < 0 || getName(item) === undefined) return true;
+    if (found < 0 || readName(item) === undefined) return true;
     for (const candidate of remaining.splice(found, 1)) pairs.set(candidate, item);
     return false;
   });
