@@ -2,50 +2,57 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { packageName, packageRoot } from "../components/util";
-import { suggestCommand, verbs } from "./commands/registry";
+import { suggestCommand, commandRegistry } from "./commands/registry";
 import { buildCommand, commandName, resolveSubcommand } from "./lib/args/commander";
 import { pulumi } from "./lib/pulumi/cli/runner";
-import { type Answer, failureAnswer, type Tools } from "./lib/pulumi/commandContext";
-import { endWithOutput, print, warn } from "./lib/terminal/output";
+import {
+  type CommandResult,
+  toErrorResult,
+  type CommandContext,
+} from "./lib/pulumi/commandContext";
+import { exitOnOutputError, print, warn } from "./lib/terminal/output";
 import { UsageError } from "./lib/util/errors";
 
 /** Runs a command line, prints the result, and exits. */
 export function run(args: readonly string[]): void {
-  const context: Tools = {
-    place: { folder: process.cwd(), env: process.env },
+  const context: CommandContext = {
+    execOptions: { cwd: process.cwd(), env: process.env },
     pulumi,
     // Loading the Pulumi SDK dominates startup time, and few commands need it.
-    rehearse: async (options) =>
-      (await import("./lib/pulumi/desiredState.js")).rehearsedStack(options),
-    say: (text) => {
+    evaluate: async (options) =>
+      (await import("./lib/pulumi/desiredState.js")).evaluateDesiredState(options),
+    log: (text) => {
       warn(`${text}\n`);
     },
   };
-  endWithOutput();
+  exitOnOutputError();
   // Open client sockets would keep the process alive, so exit once the output is flushed.
-  const finish = (write: typeof print, { text, code }: Answer): void => {
+  const finish = (write: typeof print, { text, code }: CommandResult): void => {
     write(text, (error) => {
       if (!error) process.exit(code);
     });
   };
-  answerTo(args, context).then(
+  dispatch(args, context).then(
     (result) => {
       finish(print, result);
     },
     (error: unknown) => {
-      finish(warn, failureAnswer(error));
+      finish(warn, toErrorResult(error));
     },
   );
 }
 
 /** Loads the command that `argv` names, and runs it with the remaining arguments. */
-export async function answerTo(argv: readonly string[], context: Tools): Promise<Answer> {
+export async function dispatch(
+  argv: readonly string[],
+  context: CommandContext,
+): Promise<CommandResult> {
   const [first, ...args] = moveCommandToFront(argv);
   if (first === undefined) return { text: formatProgramHelp(), code: 0 };
   if (/^(--?version|-v|version)$/i.test(first)) {
     return { text: `${packageName} ${readPackageVersion()}\n`, code: 0 };
   }
-  if (isHelp(first)) return answerTo(args.every(isHelp) ? [] : [...args, "--help"], context);
+  if (isHelp(first)) return dispatch(args.every(isHelp) ? [] : [...args, "--help"], context);
   if (first.startsWith("-")) {
     throw new UsageError(
       "MissingCommand",
@@ -58,7 +65,7 @@ export async function answerTo(argv: readonly string[], context: Tools): Promise
     first,
     suggestion && `Did you mean ${suggestion}?`,
   );
-  const handler = await verbs[name]?.load();
+  const handler = await commandRegistry[name]?.load();
   if (handler === undefined) throw new Error(`The command ${name} is not registered.`);
   // `pulumi help` is forwarded to Pulumi.
   const wantsHelp = args.length === 1 && args.every(isHelp) && name !== "pulumi";
@@ -71,7 +78,7 @@ function buildProgram(): Command {
     .usage("<command> [options]")
     .description("Run the OpenNebula front-end on Kubernetes.")
     .option("-v, --version", "print the version");
-  for (const [name, { description, aliases = [] }] of Object.entries(verbs)) {
+  for (const [name, { description, aliases = [] }] of Object.entries(commandRegistry)) {
     program.command(name).description(description).aliases(aliases);
   }
   return program;
@@ -98,7 +105,10 @@ function isHelp(arg: string): boolean {
 function moveCommandToFront(args: readonly string[]): readonly string[] {
   const [first = ""] = args;
   if (!first.startsWith("-") || isHelp(first)) return args;
-  const names = Object.entries(verbs).flatMap(([name, { aliases = [] }]) => [name, ...aliases]);
+  const names = Object.entries(commandRegistry).flatMap(([name, { aliases = [] }]) => [
+    name,
+    ...aliases,
+  ]);
   const position = args.findIndex(
     (arg, index) => names.includes(arg) && !/^(--stack|-s|--cwd)$/.test(args[index - 1] ?? ""),
   );

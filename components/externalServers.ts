@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
-import { repositoryServers } from "./backup";
-import { externalDatabase } from "./database";
-import { masterServer } from "./federation";
-import { powerServers, usualSshPort } from "./hypervisors";
-import { ldapServers } from "./login";
-import { type Server, serverAt } from "./network";
+import { listRepositoryServers } from "./backup";
+import { getExternalDatabase } from "./database";
+import { listMasterServers } from "./federation";
+import { listFencingServers, defaultSshPort } from "./hypervisors";
+import { listLdapServers } from "./login";
+import { type EgressServer, resolveServerUrl } from "./network";
 import type { Settings } from "./resolve";
 import { concatInputs, mapInput } from "./validation";
 
 /** Lists the external servers that the pods connect to, such as the database, backup repositories and LDAP. */
-export function externalServers({
+export function listExternalServers({
   database,
   backup,
   vmBackup,
@@ -19,8 +19,8 @@ export function externalServers({
   recovery,
   internetProxy,
   hypervisors = [],
-}: Settings): pulumi.Input<pulumi.Input<Server>[]> {
-  const connection = externalDatabase(database);
+}: Settings): pulumi.Input<pulumi.Input<EgressServer>[]> {
+  const connection = getExternalDatabase(database);
   const services = [
     ...(connection ? [pulumi.output({ host: connection.host, port: connection.port })] : []),
     ...[
@@ -29,19 +29,19 @@ export function externalServers({
       backup?.copy,
       vmBackup?.copy,
       restore?.repository,
-    ].flatMap(repositoryServers),
-    ...ldapServers(login?.ldap),
-    ...masterServer(federation),
-    ...(internetProxy ? [serverAt(internetProxy.url)] : []),
+    ].flatMap(listRepositoryServers),
+    ...listLdapServers(login?.ldap),
+    ...listMasterServers(federation),
+    ...(internetProxy ? [resolveServerUrl(internetProxy.url)] : []),
   ];
   const sshServers = mapInput(hypervisors, (hosts) =>
     hosts.flatMap(({ name, address = name, sshPort }) =>
-      sshPort === usualSshPort ? [] : [pulumi.output({ host: address, port: sshPort })],
+      sshPort === defaultSshPort ? [] : [pulumi.output({ host: address, port: sshPort })],
     ),
   );
-  return concatInputs<pulumi.Input<Server>>(
+  return concatInputs<pulumi.Input<EgressServer>>(
     services,
     sshServers,
-    powerServers({ recovery, hypervisors }),
+    listFencingServers({ recovery, hypervisors }),
   );
 }

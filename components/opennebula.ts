@@ -15,10 +15,10 @@ import {
 } from "./phases";
 import { showProgress } from "./progress";
 import { resolveSettings } from "./resolve";
-import { secretArgs } from "./secretArgs";
+import { markSecretArgs } from "./secretArgs";
 import { Guards } from "./updateGuards";
 import { componentType } from "./util";
-import { warningsFor } from "./warnings";
+import { collectWarnings } from "./warnings";
 
 /** Deploys an OpenNebula front-end on Kubernetes, to manage KVM hosts outside the cluster. */
 export class OpenNebula extends pulumi.ComponentResource {
@@ -74,8 +74,8 @@ export class OpenNebula extends pulumi.ComponentResource {
   constructor(name: string, args: OpenNebulaArgs, opts?: pulumi.ComponentResourceOptions) {
     const settings = resolveSettings(name, args);
     const guards = new Guards(settings);
-    super(componentType, name, secretArgs(args), guards.addToOptions(opts));
-    for (const warning of warningsFor(settings)) void pulumi.log.warn(warning, this);
+    super(componentType, name, markSecretArgs(args), guards.addToOptions(opts));
+    for (const warning of collectWarnings(settings)) void pulumi.log.warn(warning, this);
     showProgress(this);
 
     const { base, preflight } = createBase(this, settings, guards, args);

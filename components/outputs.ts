@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { enrolCommand, hostScript, prepareCommand } from "./hypervisors";
+import { buildEnrollCommand, buildHostSetupScript, buildPrepareCommand } from "./hypervisors";
 import type { BaseContext, DeployedFrontEnd } from "./phases";
 
 /** Builds the outputs of the component. */
@@ -11,7 +11,7 @@ export function buildOutputs(
   const { endpoints } = network;
   const { oneadminPassword } = credentials;
   const { version, enrolment, recovery: { lease = false } = {} } = settings;
-  const script = hostScript({ version, ...enrolment, lease }, network, credentials);
+  const script = buildHostSetupScript({ version, ...enrolment, lease }, network, credentials);
   // Depending on these IDs makes Pulumi create the provider's resources after the front-end, and delete them before it.
   const dependencyIds = [start, ...network.services].map(({ id }) => id);
   const providerConfig = pulumi
@@ -28,15 +28,15 @@ export function buildOutputs(
     endpoints,
     sshPublicKey: credentials.ssh.inUse.publicKey,
     sshHostKey: credentials.host.inUse.publicKey,
-    enrolCommand: enrolCommand(network, credentials),
-    prepareCommand: prepareCommand(script),
+    enrolCommand: buildEnrollCommand(network, credentials),
+    prepareCommand: buildPrepareCommand(script),
     hostScript: script,
     hypervisorStates,
     lastBackup: backups.last,
     backupPassword,
     oneadminPassword,
     providerConfig,
-    caCertificate: tls.authority,
+    caCertificate: tls.caCertificate,
     imageReference: runtime.image,
     // The URN is known in a preview, yet makes resources that use the namespace wait until the front-end is ready.
     namespace: pulumi.all([scope.namespace, start.urn]).apply(([namespace]) => namespace),

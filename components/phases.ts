@@ -8,33 +8,33 @@ import type { OpenNebulaArgs } from "./args";
 import {
   createBackupResult,
   createBackups,
-  createMachinesPassword,
-  createPasswords,
+  createVmBackupPassword,
+  createBackupPasswords,
   createRestore,
-  keptPasswords,
-  withPodAccount,
+  buildRetainedPasswordsVolumes,
+  withPodServiceAccount,
 } from "./backup";
-import { createCopyResult } from "./backupReplication";
+import { createReplicationResult } from "./backupReplication";
 import { createConfiguration } from "./configuration";
 import { createCredentials } from "./credentials";
 import { createDatabase, createDatabaseCheck, reportMigration } from "./database";
-import { externalServers } from "./externalServers";
+import { listExternalServers } from "./externalServers";
 import { createFederation } from "./federation";
-import { createRecovery, enrolHypervisors, powerRoles } from "./hypervisors";
+import { createRecovery, enrollHypervisors, listFencingRoles } from "./hypervisors";
 import { createRuntime, type Runtime } from "./image";
 import { createInternetProxy } from "./internetProxy";
-import { after, createScope, labelNamespace, type Scope } from "./kubernetes";
+import { withDependencies, createScope, labelNamespace, type Scope } from "./kubernetes";
 import { createLogin } from "./login";
 import { createMetrics } from "./metrics";
 import { createNetwork } from "./network";
-import { createStartJob, createStatefulSet, timeZonePart } from "./pod";
-import { createTestPod } from "./preflight";
+import { createStartJob, createStatefulSet, buildTimeZonePart } from "./pod";
+import { createPreflight } from "./preflight";
 import { createRemotes } from "./remotes";
 import { createReplicas } from "./replicas";
 import type { Settings } from "./resolve";
-import { costChanges, createShowback } from "./showback";
-import { createVolumes, startedMarkerPart } from "./storage";
-import { createSunstone } from "./sunstone";
+import { buildCostChanges, createShowback } from "./showback";
+import { createVolumes, buildStartedMarkerPart } from "./storage";
+import { createSunstoneRouting } from "./sunstone";
 import { createTls } from "./tls";
 import type { Guards } from "./updateGuards";
 import { createVmBackup, createVmBackupVolume } from "./vmBackup";
@@ -77,8 +77,8 @@ export function createBase(
   args: OpenNebulaArgs,
 ): { base: BaseContext; preflight: PreflightContext } {
   const scope = guards.attach(component, createScope(component, settings, guards.cluster));
-  const runtime = createRuntime(scope, settings, powerRoles(settings));
-  const afterPreflight = createTestPod(scope, runtime, settings, args);
+  const runtime = createRuntime(scope, settings, listFencingRoles(settings));
+  const afterPreflight = createPreflight(scope, runtime, settings, args);
   const context = { settings, guards, runtime, volumes: createVolumes(scope, settings) };
   return { base: { ...context, scope }, preflight: { ...context, afterPreflight } };
 }
@@ -86,7 +86,7 @@ export function createBase(
 /** Creates the database and the Services. */
 export function createCore({ afterPreflight, settings, runtime, volumes }: PreflightContext) {
   const database = createDatabase(afterPreflight, runtime, settings);
-  const network = createNetwork(afterPreflight, runtime, settings, externalServers(settings));
+  const network = createNetwork(afterPreflight, runtime, settings, listExternalServers(settings));
   return { runtime, volumes, database, network };
 }
 
@@ -94,9 +94,9 @@ export function createCore({ afterPreflight, settings, runtime, volumes }: Prefl
 export function createIdentity({ scope, settings, runtime, volumes }: BaseContext, core: Core) {
   return {
     ...core,
-    replicas: createReplicas(scope, runtime, volumes, withPodAccount(settings)),
-    backupPasswords: createPasswords(scope, settings.backup, settings.keyRotation),
-    machinesPassword: createMachinesPassword(scope, settings.vmBackup),
+    replicas: createReplicas(scope, runtime, volumes, withPodServiceAccount(settings)),
+    backupPasswords: createBackupPasswords(scope, settings.backup, settings.keyRotation),
+    machinesPassword: createVmBackupPassword(scope, settings.vmBackup),
   };
 }
 
@@ -111,12 +111,12 @@ export function createFeatures(context: BaseContext, identity: Identity, restore
   const { network, replicas } = identity;
   const credentials = createCredentials(scope, settings, restore.credentials);
   const login = createLogin(scope, settings.login);
-  const changes = [...login.changes, ...costChanges(settings.showback.costs)];
+  const changes = [...login.changes, ...buildCostChanges(settings.showback.costs)];
   const configuration = createConfiguration(scope, settings, credentials, changes);
   const remotes = createRemotes(scope, settings.remotes);
   const tls = createTls(scope, runtime, settings, network);
   const backupResult = createBackupResult(scope, settings.backup);
-  const copyResult = createCopyResult(scope, settings);
+  const copyResult = createReplicationResult(scope, settings);
   // This order determines the order of containers and volumes, so changing it restarts the pods.
   const podParts = [
     tls,
@@ -128,10 +128,10 @@ export function createFeatures(context: BaseContext, identity: Identity, restore
     createMetrics(scope, runtime, settings, { volumes, tls, backupResult, copyResult }),
     login,
     createVmBackupVolume(scope, settings),
-    timeZonePart(settings),
-    startedMarkerPart(settings),
+    buildTimeZonePart(settings),
+    buildStartedMarkerPart(settings),
   ];
-  createSunstone(scope, settings);
+  createSunstoneRouting(scope, settings);
   const prerequisites = [
     labelNamespace(scope, settings, network.headlessService),
     tls.certificate,
@@ -146,7 +146,7 @@ export function createWorkload(preflight: PreflightContext, features: Features) 
   const { afterPreflight, ...context } = preflight;
   const { settings, guards, runtime } = context;
   const databaseCheck = createDatabaseCheck(afterPreflight, runtime, settings, features.database);
-  const afterChecks = after(afterPreflight, ...features.prerequisites, databaseCheck);
+  const afterChecks = withDependencies(afterPreflight, ...features.prerequisites, databaseCheck);
   const pods = createStatefulSet(
     guards.guardStatefulSet(afterChecks, features.network.headlessService),
     features,
@@ -154,7 +154,7 @@ export function createWorkload(preflight: PreflightContext, features: Features) 
     features.podParts,
   );
   const start = createStartJob(afterChecks, runtime, pods, settings.startTimeoutSeconds);
-  const ready: ReadyContext = { ...context, afterStart: after(afterPreflight, start) };
+  const ready: ReadyContext = { ...context, afterStart: withDependencies(afterPreflight, start) };
   return { ready, workload: { ...features, ...pods, start } };
 }
 
@@ -162,13 +162,13 @@ export function createWorkload(preflight: PreflightContext, features: Features) 
 export function createMaintenanceJobs(context: ReadyContext, workload: Workload) {
   const { afterStart, settings, runtime } = context;
   reportMigration(afterStart, settings.database, workload.statefulSet);
-  const hypervisorStates = enrolHypervisors(afterStart, runtime, settings, workload);
+  const hypervisorStates = enrollHypervisors(afterStart, runtime, settings, workload);
   createRecovery(afterStart, runtime, settings, workload);
   const backups = createBackups(afterStart, runtime, settings.backup, workload);
   const backupPassword = createVmBackup(afterStart, runtime, settings, {
     ...workload,
     backups,
-    keptPasswords: keptPasswords(afterStart),
+    keptPasswords: buildRetainedPasswordsVolumes(afterStart),
   });
   createShowback(afterStart, runtime, settings.showback, workload);
   return { ...workload, hypervisorStates, backups, backupPassword };

@@ -14,7 +14,7 @@ export interface JobProgress {
 }
 
 /** Formats a message as a line of the progress file. */
-export function progressLine({ urn, parent, text }: JobProgress): string {
+export function formatProgressLine({ urn, parent, text }: JobProgress): string {
   return `${[urn, parent, text].join("\t")}\n`;
 }
 

@@ -1,23 +1,23 @@
 import type { OpenNebulaArgs } from "./args";
-import { checkPodAccount, resolveBackup, resolveRestore } from "./backup";
-import { checkCopies } from "./backupReplication";
-import { checkLogLevels, declaredDrivers, resolveSettingList } from "./configuration";
+import { checkPodServiceAccount, resolveBackup, resolveRestore } from "./backup";
+import { checkReplicationIsolation } from "./backupReplication";
+import { checkLogLevels, findDeclaredDrivers, resolveSettingList } from "./configuration";
 import { resolveCredentials, resolveKeyRotation } from "./credentials";
-import { checkVersions, resolveDaemons, daemonSettings } from "./daemons";
+import { checkDaemonVersions, resolveDaemons, getDaemonSettings } from "./daemons";
 import { resolveDatabase } from "./database";
 import { checkFederation, resolveFederation } from "./federation";
-import { resolveEnrolment, resolveHypervisors, resolveRecovery } from "./hypervisors";
+import { resolveEnrollment, resolveHypervisors, resolveRecovery } from "./hypervisors";
 import { resolveContainerLimits, resolveImage, resolveScheduling, versionRule } from "./image";
 import { resolveInternetProxy } from "./internetProxy";
-import { checkAnnotations, checkLabels, namespaceRule } from "./kubernetes";
+import { checkAnnotations, checkLabels, createNamespaceRule } from "./kubernetes";
 import { checkLogin, resolveLogin } from "./login";
 import { resolveMetrics } from "./metrics";
 import {
   checkProxiedDaemons,
   checkProxyTarget,
   checkTrustedProxy,
-  hasOwnProxy,
-  onegateEndpointRule,
+  hasIngressOrGateway,
+  createOnegateEndpointRule,
   resolveAccess,
   resolveExpose,
   resolveMonitorPort,
@@ -28,13 +28,13 @@ import {
 import { resolveStartTimeout } from "./pod";
 import { resolveRemotes } from "./remotes";
 import { checkReplicas, resolveRaft, resolveReplicas } from "./replicas";
-import { checkCosts, resolveShowback } from "./showback";
+import { checkShowbackCosts, resolveShowback } from "./showback";
 import { resolveStorage } from "./storage";
 import { resolvePublicUrl } from "./sunstone";
 import { checkPublicNames, resolveTls } from "./tls";
 import * as rules from "./validation";
-import { checkShape, checkInput, Problems } from "./validation";
-import { certificateFile, resolveVmBackup } from "./vmBackup";
+import { validateSchema, checkInput, Problems } from "./validation";
+import { buildVmBackupCaFiles, resolveVmBackup } from "./vmBackup";
 
 /** The component's name and validated inputs, with defaults applied. */
 export type Settings = ReturnType<typeof resolveArguments>;
@@ -42,7 +42,7 @@ export type Settings = ReturnType<typeof resolveArguments>;
 /** Validates the inputs and applies defaults. Throws a `ValidationError` that lists all problems. */
 export function resolveSettings(name: string, rawArgs: OpenNebulaArgs): Settings {
   const problems = new Problems();
-  const args = checkShape(problems, rawArgs);
+  const args = validateSchema(problems, rawArgs);
   problems.throwIfAny(name, args);
 
   problems.check("name", name, rules.componentNameRule);
@@ -55,13 +55,13 @@ export function resolveSettings(name: string, rawArgs: OpenNebulaArgs): Settings
   checkTrustedProxy(problems, settings);
   checkPublicNames(problems, settings);
   checkReplicas(problems, settings);
-  checkPodAccount(problems, settings);
-  checkCopies(problems, args);
+  checkPodServiceAccount(problems, settings);
+  checkReplicationIsolation(problems, args);
   checkFederation(problems, settings);
   checkLogLevels(problems, settings);
-  checkVersions(problems, settings);
+  checkDaemonVersions(problems, settings);
   checkLogin(problems, settings);
-  checkCosts(problems, settings);
+  checkShowbackCosts(problems, settings);
   problems.throwIfAny(name, args);
   return settings;
 }
@@ -84,9 +84,9 @@ function resolveArguments(problems: Problems, name: string, args: OpenNebulaArgs
     credentials: resolveCredentials(problems, args.credentials),
     keyRotation: resolveKeyRotation(problems, args.keyRotation, args),
     configurationChanges: resolveSettingList(problems, args.settings, hasReplicas),
-    remotes: [...resolveRemotes(problems, args.remotes), ...certificateFile(vmBackup)],
-    hypervisors: resolveHypervisors(problems, args.hypervisors, declaredDrivers(args.settings)),
-    enrolment: resolveEnrolment(problems, args.enrolment, args.image?.build),
+    remotes: [...resolveRemotes(problems, args.remotes), ...buildVmBackupCaFiles(vmBackup)],
+    hypervisors: resolveHypervisors(problems, args.hypervisors, findDeclaredDrivers(args.settings)),
+    enrolment: resolveEnrollment(problems, args.enrolment, args.image?.build),
     recovery: resolveRecovery(problems, args.recovery),
     encryptMonitoring: args.encryptMonitoring ?? false,
     login: resolveLogin(problems, args.login, args),
@@ -119,7 +119,7 @@ function resolveNetwork(problems: Problems, args: OpenNebulaArgs) {
   const tproxy = resolveTransparentProxy(problems, args.tproxy, args.services);
   const { publicUrl, ingress, gateway } = resolvePublicUrl(problems, args);
   return {
-    expose: withSourceRanges(expose, access, hasOwnProxy({ ingress, gateway })),
+    expose: withSourceRanges(expose, access, hasIngressOrGateway({ ingress, gateway })),
     access,
     tproxy,
     tls: resolveTls(problems, args.tls),
@@ -135,7 +135,7 @@ function resolveNamespace(
   name: string,
   { namespace, createNamespace = true }: OpenNebulaArgs,
 ) {
-  const rule = namespaceRule(createNamespace);
+  const rule = createNamespaceRule(createNamespace);
   if (namespace !== undefined) {
     return { createNamespace, namespace: checkInput(problems, "namespace", namespace, rule) };
   }
@@ -157,7 +157,7 @@ function resolveAddressing(
     {
       hostname: { ...address, rule: rules.hostnameRule },
       monitorAddress: { ...address, rule: rules.monitorAddressRule },
-      onegateEndpoint: { mayBeEmpty: true, rule: onegateEndpointRule(tproxy) },
+      onegateEndpoint: { mayBeEmpty: true, rule: createOnegateEndpointRule(tproxy) },
     },
   );
 }
@@ -171,7 +171,7 @@ function checkNames(problems: Problems, settings: Settings): void {
 }
 
 function checkSunstone(problems: Problems, { publicUrl, services }: Settings): void {
-  if (publicUrl === undefined || daemonSettings(services, "fireedge").enabled) return;
+  if (publicUrl === undefined || getDaemonSettings(services, "fireedge").enabled) return;
   const violation =
     "disables Sunstone, which `publicUrl` points to. Enable FireEdge or remove `publicUrl`.";
   problems.add("services.fireedge.enabled", false, violation, "Conflict");

@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { OpenNebulaArgs } from "./args";
 import type { Hypervisor } from "./hypervisors";
-import { checkShape, isDeferred, mapInput, Problems, secretArguments } from "./validation";
+import { validateSchema, isDeferred, mapInput, Problems, secretInputPaths } from "./validation";
 
 /**
  * Returns the inputs to store in the Pulumi state, with sensitive values marked as secret even if passed in plain text.
  */
-export function secretArgs(rawArgs: OpenNebulaArgs): OpenNebulaArgs {
-  const paths = secretArguments.map((property) => property.split("."));
-  const args = paths.reduce(withSecret, checkShape(new Problems(), rawArgs));
+export function markSecretArgs(rawArgs: OpenNebulaArgs): OpenNebulaArgs {
+  const paths = secretInputPaths.map((property) => property.split("."));
+  const args = paths.reduce(withSecret, validateSchema(new Problems(), rawArgs));
   const { settings, remotes, login, hypervisors } = args;
   return {
     ...args,

@@ -1,58 +1,58 @@
-import { exposedBackups } from "./backupReplication";
-import { unknownSettings } from "./configuration";
-import { daemonSettings, enabledDaemons } from "./daemons";
-import { recoveryWarnings } from "./hypervisors";
-import { nameAndTag, warnAboutUntestedVersion } from "./image";
-import { repeatedIssuers } from "./login";
+import { getExposedBackupsWarning } from "./backupReplication";
+import { warnAboutUnknownSettings } from "./configuration";
+import { getDaemonSettings, listEnabledDaemons } from "./daemons";
+import { getRecoveryWarnings } from "./hypervisors";
+import { splitNameAndTag, warnAboutUntestedVersion } from "./image";
+import { getDuplicateIssuerWarnings } from "./login";
 import {
-  hasOwnAddress,
-  hasOwnProxy,
+  hasExternalAddress,
+  hasIngressOrGateway,
   isExternal,
   ServiceType,
-  unnamedCertificate,
-  unreadAddress,
+  listCertificateNameWarnings,
+  listGkeAddressWarnings,
 } from "./network";
-import { unknownPlaces } from "./remotes";
+import { getUnknownRemotesWarnings } from "./remotes";
 import type { Settings } from "./resolve";
-import { auto, errorMessage, getIfKnown } from "./validation";
+import { auto, formatViolation, getIfKnown } from "./validation";
 
 /** Returns warnings about settings that are valid but probably unintended. */
-export function warningsFor(settings: Settings): string[] {
+export function collectWarnings(settings: Settings): string[] {
   return [
     checkInternalHostname(settings),
     checkSshNodePort(settings),
-    unreadAddress(settings.expose),
+    listGkeAddressWarnings(settings.expose),
     checkOnegateScheme(settings),
     checkHostNetworkHostname(settings),
-    unknownSettings(settings.version, settings.configurationChanges, settings),
+    warnAboutUnknownSettings(settings.version, settings.configurationChanges, settings),
     checkFrontEndReachable(settings),
     checkAcmeIssuer(settings),
-    unnamedCertificate(settings),
+    listCertificateNameWarnings(settings),
     checkIngressControllerAccess(settings),
     checkPublicUrlPort(settings),
-    unknownPlaces(settings.remotes),
+    getUnknownRemotesWarnings(settings.remotes),
     checkSshAgentResources(settings),
     checkRestoreVolume(settings),
-    exposedBackups(settings),
+    getExposedBackupsWarning(settings),
     listDaemonWarnings(settings),
-    recoveryWarnings(settings),
+    getRecoveryWarnings(settings),
     checkPackageKeyUrls(settings),
     checkImageTagVersion(settings),
     warnAboutUntestedVersion(settings.version),
-    repeatedIssuers(settings.login?.saml),
+    getDuplicateIssuerWarnings(settings.login?.saml),
   ].flatMap((warnings) => warnings ?? []);
 }
 
 // `version` controls database upgrades, so it must match the version in the image.
 function checkImageTagVersion({ version, image }: Settings): string | undefined {
   const { tag = "" } =
-    typeof image.reference === "string" ? nameAndTag(image.reference.split("@")[0] ?? "") : {};
+    typeof image.reference === "string" ? splitNameAndTag(image.reference.split("@")[0] ?? "") : {};
   const [, tagVersion = ""] = /^v?((?:[7-9]|\d{2})\.\d+(?:\.\d+)?)(?![\d.])/.exec(tag) ?? [];
   const isSame =
     `${version}.`.startsWith(`${tagVersion}.`) || `${tagVersion}.`.startsWith(`${version}.`);
   return tagVersion === "" || isSame
     ? undefined
-    : errorMessage(
+    : formatViolation(
         "version",
         version,
         `doesn't match the tag of image.reference, "${tag}". Set it to the OpenNebula version in the image.`,
@@ -66,7 +66,7 @@ function checkPackageKeyUrls({ image, enrolment }: Settings): string[] {
   const urls = { "image.build.packageKey": imageKey, "enrolment.packageKey": hostsKey };
   return Object.entries(urls).flatMap(([property, url]) =>
     url !== undefined && /^http:\/\/(?!localhost\b|127\.)/i.test(url)
-      ? errorMessage(
+      ? formatViolation(
           property,
           url,
           "is downloaded unencrypted, so an attacker could replace the signing key and the packages. Use an https URL.",
@@ -85,7 +85,7 @@ function hasInternalHostname({ hostname, clusterDomain }: Settings): boolean {
 
 function checkInternalHostname(settings: Settings): string | undefined {
   if (!isExternal(settings.expose) || !hasInternalHostname(settings)) return undefined;
-  return errorMessage(
+  return formatViolation(
     "hostname",
     settings.hostname,
     "is an in-cluster DNS name, which external hypervisors can't resolve to copy images. Use a name that they can resolve, or omit it if there is a load balancer.",
@@ -94,9 +94,10 @@ function checkInternalHostname(settings: Settings): string | undefined {
 
 function checkSshNodePort({ expose, hostname }: Settings): string | undefined {
   const onPort22 = expose.hostNetwork || expose.nodePorts["ssh"] === 22;
-  if (expose.type !== ServiceType.NodePort || hasOwnAddress(expose) || onPort22) return undefined;
+  if (expose.type !== ServiceType.NodePort || hasExternalAddress(expose) || onPort22)
+    return undefined;
   const unset = hostname === undefined;
-  return errorMessage(
+  return formatViolation(
     "expose.type",
     expose.type,
     `exposes SSH on a high port, but hypervisors copy images from port 22 of \`hostname\`${unset ? ", which is unset and defaults to an in-cluster DNS name" : ""}. Forward port 22 of that name to the "ssh" node port, or use "LoadBalancer".`,
@@ -104,8 +105,8 @@ function checkSshNodePort({ expose, hostname }: Settings): string | undefined {
 }
 
 function checkHostNetworkHostname({ expose, hostname }: Settings): string | undefined {
-  if (!expose.hostNetwork || hasOwnAddress(expose) || hostname !== undefined) return undefined;
-  return errorMessage(
+  if (!expose.hostNetwork || hasExternalAddress(expose) || hostname !== undefined) return undefined;
+  return formatViolation(
     "expose.hostNetwork",
     true,
     "makes hypervisors connect to the node, but `hostname` is unset and defaults to an in-cluster DNS name. Set `hostname` to a name or address of the node.",
@@ -121,8 +122,8 @@ function checkOnegateScheme({
 }: Settings): string | undefined {
   const isHttp = typeof onegateEndpoint === "string" && onegateEndpoint.startsWith("http:");
   if (!isHttp || tls === undefined || tproxy.enabled) return undefined;
-  if (!daemonSettings(services, "onegate").enabled) return undefined;
-  return errorMessage(
+  if (!getDaemonSettings(services, "onegate").enabled) return undefined;
+  return formatViolation(
     "onegateEndpoint",
     onegateEndpoint,
     "makes VMs use HTTP, but with `tls` OneGate accepts only TLS. Use an https URL and make the VMs trust the certificate, or use `tproxy`.",
@@ -146,7 +147,7 @@ function checkFrontEndReachable(settings: Settings): string | undefined {
   ) {
     return undefined;
   }
-  return errorMessage(
+  return formatViolation(
     "hypervisors",
     hypervisors.map(({ name }) => name),
     `can't reach the front-end: monitorAddress is ${formatAddress(monitorAddress)} and hostname is ${formatAddress(hostname)}. Omit both if the hypervisors are Kubernetes nodes, use expose.type "LoadBalancer", or set both if there is another route to the pod.`,
@@ -158,7 +159,7 @@ function checkAcmeIssuer({ tls }: Settings): string | undefined {
   const name = getIfKnown(tls?.issuer?.name);
   if (name === undefined || tls?.publicNames === true) return undefined;
   if (!/lets-?encrypt|acme|zerossl/i.test(name)) return undefined;
-  return errorMessage(
+  return formatViolation(
     "tls.issuer.name",
     name,
     "looks like a public CA (ACME), which doesn't sign in-cluster DNS names. Set `tls.publicNames: true`.",
@@ -170,7 +171,7 @@ function checkIngressControllerAccess(settings: Settings): string | undefined {
   const { access, tls } = settings;
   if (access?.networkPolicy !== true || access.proxies !== undefined) return undefined;
   const isRestricted = access.clientRanges !== undefined || tls !== undefined;
-  if (!hasOwnProxy(settings) || !isRestricted) return undefined;
+  if (!hasIngressOrGateway(settings) || !isRestricted) return undefined;
   return 'access.proxies is unset, so the `ingress` or `gateway` controller can\'t reach Sunstone if it uses hostNetwork. List the controller, as in [{ namespace: "ingress-nginx" }], or as [{ range: … }] with the CIDR range of the nodes.';
 }
 
@@ -180,9 +181,9 @@ function checkPublicUrlPort(settings: Settings): string | undefined {
   const publicUrl = getIfKnown(settings.publicUrl);
   if (publicUrl === undefined || ingress !== undefined || gateway !== undefined) return undefined;
   const { port, origin } = new URL(publicUrl);
-  if (port !== "" || !hasOwnAddress(expose)) return undefined;
+  if (port !== "" || !hasExternalAddress(expose)) return undefined;
   const scheme = tls === undefined ? "http" : "https";
-  return errorMessage(
+  return formatViolation(
     "publicUrl",
     publicUrl,
     `points to a port on which the front-end doesn't listen. Use "${origin.replace(/^https?/, scheme)}:2616" or add \`ingress\`, unless your own proxy forwards that port.`,
@@ -204,8 +205,8 @@ function checkRestoreVolume({ replicas, restore }: Settings): string | undefined
 // Applies only to images built by this package, since a custom image may contain what is missing.
 function listDaemonWarnings({ image, services }: Settings): string[] {
   if (image.build === undefined) return [];
-  return enabledDaemons({ services }).flatMap(({ key, warning }) =>
-    warning === undefined ? [] : [errorMessage(`services.${key}.enabled`, true, warning)],
+  return listEnabledDaemons({ services }).flatMap(({ key, warning }) =>
+    warning === undefined ? [] : [formatViolation(`services.${key}.enabled`, true, warning)],
   );
 }
 

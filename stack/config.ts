@@ -1,22 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Image, publishedImage } from "../components/image";
-import { unreadSettings } from "../components/util";
-import { argsSpec, referredType, typeAt, type TypeSpec } from "../components/validation";
+import { type Image, findPublishedImage } from "../components/image";
+import { findUnknownConfigKeys } from "../components/util";
+import { getArgsSpec, resolveTypeRef, getInputType, type TypeSpec } from "../components/validation";
 import type { OpenNebulaArgs } from "../index";
-import { warnOfReadable } from "./readable";
+import { warnAboutPlaintextSecrets } from "./readable";
 
 /** The component's name and arguments, read from the stack configuration. */
-export interface StackConfig {
+export interface ComponentConfig {
   readonly name: string;
   readonly args: OpenNebulaArgs;
 }
 
 /** Reads one configuration key per component argument. The component itself validates names, types and values. */
-export function readStackConfig(): StackConfig {
+export function readComponentConfig(): ComponentConfig {
   const config = new pulumi.Config();
   checkPrefixes(config.name);
   const version = config.require("version");
-  const given = Object.entries(argsSpec().properties ?? {}).map(
+  const given = Object.entries(getArgsSpec().properties ?? {}).map(
     ([key, type]) => [key, readValue(config, key, type)] as const,
   );
   const others = readUnknownKeys(config);
@@ -24,21 +24,24 @@ export function readStackConfig(): StackConfig {
   // belong.
   const defaults = Object.keys(others).length > 0 ? {} : { image: getDefaultImage(version) };
   const args: OpenNebulaArgs = { ...defaults, version, ...omitEmpty(given), ...others };
-  warnOfReadable(config.name, args);
+  warnAboutPlaintextSecrets(config.name, args);
   return { name: config.require("name"), args };
 }
 
 function checkPrefixes(prefix: string): void {
-  const settings = ["name", ...Object.keys(argsSpec().properties ?? {})];
+  const settings = ["name", ...Object.keys(getArgsSpec().properties ?? {})];
   const keys = Object.keys(pulumi.runtime.allConfig());
-  const ignored = [...unreadSettings(keys, { prefix, settings }), ...keys.flatMap(checkSplitKey)];
+  const ignored = [
+    ...findUnknownConfigKeys(keys, { prefix, settings }),
+    ...keys.flatMap(checkSplitKey),
+  ];
   if (ignored.length > 0) throw new pulumi.RunError(ignored.join("\n"));
 }
 
 /** Reports a key such as `storage:size`, which Pulumi reads as a setting of a nonexistent provider called storage. */
 function checkSplitKey(key: string): string[] {
   const [group = "", member = "", ...others] = key.split(":");
-  const isArgument = others.length === 0 && typeAt(`${group}.${member}`) !== undefined;
+  const isArgument = others.length === 0 && getInputType(`${group}.${member}`) !== undefined;
   return isArgument
     ? [`${key}: this setting is ignored. Write \`${group}: { ${member}: … }\` instead.`]
     : [];
@@ -46,14 +49,14 @@ function checkSplitKey(key: string): string[] {
 
 /** Defaults to the published image. If this release has none, the dev stack builds an image for a local cluster. */
 function getDefaultImage(version: string): Image {
-  if (pulumi.getStack() !== "dev" || publishedImage(version) !== undefined) return {};
+  if (pulumi.getStack() !== "dev" || findPublishedImage(version) !== undefined) return {};
   const architecture = process.arch === "arm64" ? "arm64" : "amd64";
   return { build: { skipPush: true, platform: `linux/${architecture}` } };
 }
 
 // Unknown keys are passed on, so that the component rejects them with a suggestion.
 function readUnknownKeys({ name }: pulumi.Config): Readonly<Record<string, unknown>> {
-  const known = ["name", ...Object.keys(argsSpec().properties ?? {})];
+  const known = ["name", ...Object.keys(getArgsSpec().properties ?? {})];
   const given = Object.entries(pulumi.runtime.allConfig())
     .filter(([key]) => key.startsWith(`${name}:`))
     .map(([key, text]) => [key.slice(name.length + 1), parseValue(text)] as const);
@@ -79,7 +82,7 @@ function omitEmpty(entries: readonly (readonly [string, unknown])[]): Partial<Op
  * Keys for which `{}` enables a feature with all defaults, such as backups, metrics or an Ingress. Pulumi.yaml declares
  * none of them: a declared key needs a default value, which couldn't be told from a value that the stack sets.
  */
-export const emptyCounts = [
+export const keysEnabledWhenEmpty = [
   "access",
   "backup",
   "ingress",
@@ -96,7 +99,7 @@ function readValue({ name }: pulumi.Config, key: string, spec: TypeSpec): unknow
   const value = parseValue(text);
   const empty = findEmptyKey(value === "" ? null : value, spec, key);
   if (empty !== undefined) throw new pulumi.RunError(`${name}:${empty}`);
-  return text === "{}" && !emptyCounts.includes(key) ? undefined : value;
+  return text === "{}" && !keysEnabledWhenEmpty.includes(key) ? undefined : value;
 }
 
 /** The engine passes strings verbatim and all other values as JSON. */
@@ -113,11 +116,12 @@ function parseValue(text: string): unknown {
  * out.
  */
 function findEmptyKey(value: unknown, spec: TypeSpec, path: string): string | undefined {
-  const { properties, required = [] } = referredType(spec.$ref ?? "") ?? {};
+  const { properties, required = [] } = resolveTypeRef(spec.$ref ?? "") ?? {};
   const isList = spec.type === "array";
   if (value === null && (properties !== undefined || isList)) {
     const isInner = path.includes(".") && !isList && required.length === 0;
-    const orDefaults = emptyCounts.includes(path) || isInner ? " or `{}` for all defaults" : "";
+    const orDefaults =
+      keysEnabledWhenEmpty.includes(path) || isInner ? " or `{}` for all defaults" : "";
     return `${path}: has nothing below it. Write its content${orDefaults}, or remove the line.`;
   }
   if (typeof value !== "object" || value === null) return undefined;

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { OpenNebula } from "../index";
-import { readStackConfig } from "./config";
+import { readComponentConfig } from "./config";
 
 // Pulumi prints an error with its stack trace and all fields, but only the message of a RunError.
 function deploy(): OpenNebula {
-  const { name, args } = readStackConfig();
+  const { name, args } = readComponentConfig();
   try {
     return new OpenNebula(name, args);
   } catch (error) {

@@ -5,7 +5,7 @@ const secretName =
   /^(password|oneadminPassword|sshPrivateKey|privateKey|secretAccessKey|formerBackupPassword)$/;
 
 /** Warns about plaintext passwords and keys in the stack configuration file, which is usually committed to Git. */
-export function warnOfReadable(prefix: string, args: object): void {
+export function warnAboutPlaintextSecrets(prefix: string, args: object): void {
   const plaintext = Object.entries(args).flatMap(([key, value]: [string, unknown]) =>
     isEncrypted(`${prefix}:${key}`) ? [] : findSecretPaths(value, key),
   );

@@ -1,4 +1,4 @@
-import type { Command } from "../lib/pulumi/commandContext";
+import type { CommandHandler } from "../lib/pulumi/commandContext";
 
 interface RegisteredCommand {
   /** One line for the command list in `--help`. */
@@ -6,11 +6,11 @@ interface RegisteredCommand {
   /** Legacy names, which still work but are hidden from the help. */
   readonly aliases?: readonly string[];
   /** Imports the implementation on demand, which keeps startup fast. */
-  readonly load: () => Promise<Command>;
+  readonly load: () => Promise<CommandHandler>;
 }
 
 /** All commands, in the order in which a new user needs them. */
-export const verbs: Readonly<Record<string, RegisteredCommand>> = {
+export const commandRegistry: Readonly<Record<string, RegisteredCommand>> = {
   demo: {
     description: "Deploy a demo with simulated hypervisors to the current cluster",
     load: async () => (await import("./demo/command.js")).demo,
@@ -34,15 +34,15 @@ export const verbs: Readonly<Record<string, RegisteredCommand>> = {
   },
   login: {
     description: "Print the Sunstone URL, user name and password",
-    load: async () => (await import("./login/command.js")).login,
+    load: async () => (await import("./login/command.js")).runLogin,
   },
   status: {
     description: "Show the status of the front-end, hypervisors and backups",
-    load: async () => (await import("./status/command.js")).status,
+    load: async () => (await import("./status/command.js")).runStatus,
   },
   check: {
     description: "Check that OpenNebula is consistent with its hypervisors, and repair it",
-    load: async () => (await import("./check/command.js")).check,
+    load: async () => (await import("./check/command.js")).runConsistencyCheck,
   },
   one: {
     description: "Run an OpenNebula command, such as `one onehost list`",
@@ -50,19 +50,19 @@ export const verbs: Readonly<Record<string, RegisteredCommand>> = {
   },
   hypervisors: {
     description: "Drain, patch and resume hypervisors",
-    load: async () => (await import("./hypervisors/command.js")).hypervisors,
+    load: async () => (await import("./hypervisors/command.js")).runHypervisors,
   },
   undo: {
     description: "List and restore deleted or changed OpenNebula objects",
-    load: async () => (await import("./undo/command.js")).undo,
+    load: async () => (await import("./undo/command.js")).runUndo,
   },
   backup: {
     description: "Back up the front-end now",
-    load: async () => (await import("./backup/command.js")).backup,
+    load: async () => (await import("./backup/command.js")).runBackup,
   },
   "vm-backup": {
     description: "Restore VMs from backups, or export them to plain libvirt",
-    load: async () => (await import("./vmBackup/command.js")).vmBackup,
+    load: async () => (await import("./vmBackup/command.js")).runVmBackup,
   },
   preview: {
     description: "Show what `up` would change",
@@ -74,7 +74,7 @@ export const verbs: Readonly<Record<string, RegisteredCommand>> = {
   },
   twin: {
     description: "Test an upgrade on a clone of the front-end with simulated hypervisors",
-    load: async () => (await import("./twin/command.js")).twin,
+    load: async () => (await import("./twin/command.js")).runTwin,
   },
   refresh: {
     description: "Refresh the Pulumi state from the cluster",
@@ -86,7 +86,7 @@ export const verbs: Readonly<Record<string, RegisteredCommand>> = {
   },
   pulumi: {
     description: "Run a Pulumi command with this project's backend and passphrase",
-    load: async () => (await import("./up/pulumiPassthrough.js")).pulumiItself,
+    load: async () => (await import("./up/pulumiPassthrough.js")).runPulumiPassthrough,
   },
   bundle: {
     description: "Create a bundle for an air-gapped installation",

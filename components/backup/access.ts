@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { storeAt } from "../backupReplication";
+import { getTargetStore } from "../backupReplication";
 import type { JobArgs } from "../image";
-import { claimVolume, createSecret, type Scope, secretVolume } from "../kubernetes";
-import { repositoryFolder, type RepositorySettings, resticRepository } from "./repository";
+import { buildClaimVolume, createSecret, type Scope, buildSecretVolume } from "../kubernetes";
+import { repositoryMountPath, type RepositorySettings, getResticLocation } from "./repository";
 
 /** A restic repository and the credentials that open it. */
-export interface OpenedRepository {
+export interface RepositoryAccess {
   readonly repository: RepositorySettings;
   /** The restic host name of this front-end's snapshots. */
   readonly host: pulumi.Output<string>;
@@ -16,7 +16,7 @@ export interface OpenedRepository {
 }
 
 /** Returns the restic host name of a front-end's snapshots. */
-export function snapshotHost(
+export function getSnapshotHost(
   { name, namespace }: Pick<Scope, "name" | "namespace">,
   { host }: { readonly host?: string },
 ): pulumi.Output<string> {
@@ -24,29 +24,29 @@ export function snapshotHost(
 }
 
 /** Stores a repository's credentials in a Secret. Returns the environment and volumes that a container needs. */
-export function createAccess(
+export function createRepositoryAccess(
   scope: Scope,
   resource: string,
   component: string,
-  { repository, host, passwords: [password, previous], claim }: OpenedRepository,
+  { repository, host, passwords: [password, previous], claim }: RepositoryAccess,
 ): Pick<JobArgs, "env" | "volumes" | "volumeMounts"> {
-  const store = storeAt(repository);
+  const store = getTargetStore(repository);
   const secrets = listDefinedEntries({ password, "former-password": previous, ...store?.secrets });
   const secret = createSecret(scope, resource, Object.fromEntries(secrets), component);
   const [dataVolume, secretsVolume] = ["repository", "repository-secrets"];
   return {
     env: [
-      { name: "OPENNEBULA_BACKUP_REPOSITORY", value: resticRepository(repository) },
+      { name: "OPENNEBULA_BACKUP_REPOSITORY", value: getResticLocation(repository) },
       { name: "OPENNEBULA_BACKUP_HOST", value: host },
       ...listDefinedEntries(store?.variables ?? {}).map(([name, value]) => ({ name, value })),
     ],
     volumes: [
-      secretVolume(secretsVolume, secret),
-      ...(claim === undefined ? [] : [claimVolume(dataVolume, claim)]),
+      buildSecretVolume(secretsVolume, secret),
+      ...(claim === undefined ? [] : [buildClaimVolume(dataVolume, claim)]),
     ],
     volumeMounts: [
       { name: secretsVolume, mountPath: "/etc/opennebula/repository", readOnly: true },
-      ...(claim === undefined ? [] : [{ name: dataVolume, mountPath: repositoryFolder }]),
+      ...(claim === undefined ? [] : [{ name: dataVolume, mountPath: repositoryMountPath }]),
     ],
   };
 }

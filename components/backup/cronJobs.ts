@@ -1,38 +1,38 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type CopiedFrontEnd, createCopy } from "../backupReplication";
-import { currentGeneration } from "../credentials";
+import { type ReplicationDependencies, createReplicationJobs } from "../backupReplication";
+import { getCurrentGeneration } from "../credentials";
 import {
-  cronJobName,
-  cronJobSpec,
-  frontEndAffinity,
+  getCronJobName,
+  buildCronJobSpec,
+  buildFrontEndAffinity,
   type JobArgs,
-  jobSpec,
+  buildJobSpec,
   type Runtime,
 } from "../image";
 import {
-  autonamedMetadata,
-  claimVolume,
-  createResultAccount,
-  lookupOptions,
+  buildAutonamedMetadata,
+  buildClaimVolume,
+  createResultServiceAccount,
+  getLookupOptions,
   type Scope,
-  spread,
+  spreadSchedule,
 } from "../kubernetes";
 import type { Network } from "../network";
-import { type FrontEnd, sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
-import { createAccess, type OpenedRepository, snapshotHost } from "./access";
-import { type LastBackup, lastBackupOf } from "./lastBackup";
-import { keptPasswordsMount, keptPasswordsVolume } from "./passwords";
-import { createRepositoryClaim, repositoryFolder } from "./repository";
-import { retentionOptions } from "./retention";
+import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
+import { createRepositoryAccess, type RepositoryAccess, getSnapshotHost } from "./access";
+import { type LastBackup, parseLastBackup } from "./lastBackup";
+import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./passwords";
+import { createRepositoryClaim, repositoryMountPath } from "./repository";
+import { formatRetentionFlags } from "./retention";
 import { type BackupSettings, datastores } from "./settings";
-import { createWatchdog } from "./watchdog";
+import { createBackupWatchdog } from "./watchdog";
 
 /** Component label of the backup resources. The label keeps Job pods out of the Services. */
 const component = "backup";
 
 /** The backup passwords and the result of the last backup. */
-export interface Backups {
+export interface BackupOutputs {
   /** Repository password. Empty if backups are disabled. */
   readonly password: pulumi.Output<string>;
   /** Previous repository password, during a rotation. */
@@ -46,12 +46,12 @@ export function createBackupResult(
   backup: BackupSettings | undefined,
 ): k8s.core.v1.ConfigMap | undefined {
   if (backup === undefined) return undefined;
-  const metadata = autonamedMetadata(scope, component);
+  const metadata = buildAutonamedMetadata(scope, component);
   return new k8s.core.v1.ConfigMap(`${scope.name}-backup-result`, { metadata }, scope.opts);
 }
 
 /** Resources that the backup Jobs depend on. */
-interface BackupDependencies extends Pick<FrontEnd, "statefulSet">, CopiedFrontEnd {
+interface BackupDependencies extends Pick<FrontEnd, "statefulSet">, ReplicationDependencies {
   readonly network: Network;
   /** Repository passwords, the current one first. */
   readonly backupPasswords: readonly pulumi.Output<string>[];
@@ -64,7 +64,7 @@ export function createBackups(
   runtime: Runtime,
   backup: BackupSettings | undefined,
   frontEnd: BackupDependencies,
-): Backups {
+): BackupOutputs {
   const { backupResult, statefulSet, configuration, network, backupPasswords } = frontEnd;
   if (backup === undefined || backupResult === undefined) {
     return { password: pulumi.output(""), last: pulumi.output({}) };
@@ -72,39 +72,43 @@ export function createBackups(
   const { repository } = backup;
   const resource = `${scope.name}-backup`;
   const claim = repository.volume && createRepositoryClaim(scope, repository.volume);
-  const host = snapshotHost(scope, backup);
+  const host = getSnapshotHost(scope, backup);
   const repositoryAccess = { repository, passwords: backupPasswords, claim, host };
-  const access = createAccess(scope, resource, component, repositoryAccess);
+  const access = createRepositoryAccess(scope, resource, component, repositoryAccess);
   const result = backupResult.metadata.name;
   createCronJobs(scope, runtime, backup, {
     component,
-    account: createResultAccount(
+    account: createResultServiceAccount(
       scope,
       resource,
-      autonamedMetadata(scope, component),
+      buildAutonamedMetadata(scope, component),
       result,
       statefulSet.metadata.name,
       repository.s3?.existingServiceAccount,
     ),
-    ...(claim === undefined ? {} : { affinity: frontEndAffinity(scope, runtime) }),
+    ...(claim === undefined ? {} : { affinity: buildFrontEndAffinity(scope, runtime) }),
     env: [
-      ...sshClientEnvironment(scope, network, result),
-      { name: "OPENNEBULA_BACKUP_RETENTION", value: retentionOptions(backup.retention) },
+      ...buildSshClientEnv(scope, network, result),
+      { name: "OPENNEBULA_BACKUP_RETENTION", value: formatRetentionFlags(backup.retention) },
       ...access.env,
     ],
     requests: { cpu: "50m", memory: "128Mi" },
-    volumes: [...sshClientVolumes(configuration), ...access.volumes, keptPasswordsVolume(scope)],
-    volumeMounts: [...sshClientMounts, ...access.volumeMounts, keptPasswordsMount],
+    volumes: [
+      ...buildSshClientVolumes(configuration),
+      ...access.volumes,
+      buildRetainedPasswordsVolume(scope),
+    ],
+    volumeMounts: [...sshClientMounts, ...access.volumeMounts, retainedPasswordsMount],
   });
-  createWatchdog(scope, runtime, spread(backup.schedule, host), result);
+  createBackupWatchdog(scope, runtime, spreadSchedule(backup.schedule, host), result);
   replicateBackups(scope, runtime, backup, frontEnd, repositoryAccess);
   // Read the live ConfigMap, because the managed resource's outputs lack the data that Jobs write later.
   const last = `${scope.name}-last-backup`;
-  const { data } = k8s.core.v1.ConfigMap.get(last, backupResult.id, lookupOptions(scope));
+  const { data } = k8s.core.v1.ConfigMap.get(last, backupResult.id, getLookupOptions(scope));
   return {
-    password: currentGeneration(backupPasswords),
+    password: getCurrentGeneration(backupPasswords),
     previousPassword: backupPasswords[1],
-    last: data.apply(lastBackupOf),
+    last: data.apply(parseLastBackup),
   };
 }
 
@@ -128,13 +132,21 @@ function createCronJobs(
     { role: "backup-verify", cron: verify.schedule, hours: 6, extra: verification },
     ...(include.includes(datastores) ? [images] : []),
   ]) {
-    const job = jobSpec(scope, runtime, { ...common, ...extra, role, deadline: hours * 3600 });
-    const spec = cronJobSpec(scope, spread(cron, snapshotHost(scope, backup)), job, {
-      // After a cluster outage, run only the backup that is due now and skip the missed ones.
-      startingDeadlineSeconds: 200,
-    });
+    const job = buildJobSpec(scope, runtime, { ...common, ...extra, role, deadline: hours * 3600 });
+    const spec = buildCronJobSpec(
+      scope,
+      spreadSchedule(cron, getSnapshotHost(scope, backup)),
+      job,
+      {
+        // After a cluster outage, run only the backup that is due now and skip the missed ones.
+        startingDeadlineSeconds: 200,
+      },
+    );
     // A fixed name lets users run `kubectl create job --from=cronjob/...`.
-    const metadata = { ...autonamedMetadata(scope, component), name: cronJobName(scope, role) };
+    const metadata = {
+      ...buildAutonamedMetadata(scope, component),
+      name: getCronJobName(scope, role),
+    };
     new k8s.batch.v1.CronJob(`${scope.name}-${role}`, { metadata, spec }, scope.opts);
   }
 }
@@ -144,22 +156,22 @@ function replicateBackups(
   scope: Scope,
   runtime: Runtime,
   { copy }: BackupSettings,
-  frontEnd: CopiedFrontEnd,
-  { repository, passwords, claim, host }: OpenedRepository,
+  frontEnd: ReplicationDependencies,
+  { repository, passwords, claim, host }: RepositoryAccess,
 ): void {
-  const mount = { name: "repository", mountPath: repositoryFolder, readOnly: true };
-  createCopy(scope, runtime, copy, frontEnd, {
+  const mount = { name: "repository", mountPath: repositoryMountPath, readOnly: true };
+  createReplicationJobs(scope, runtime, copy, frontEnd, {
     role: "backup-copy",
     passwords,
-    primary: claim === undefined ? repository : { folder: repositoryFolder },
+    primary: claim === undefined ? repository : { folder: repositoryMountPath },
     host,
     account: repository.s3?.existingServiceAccount,
     // The front-end pod keeps the volume mounted, so the Job must run on the same node.
-    ...(claim !== undefined && { affinity: frontEndAffinity(scope, runtime) }),
+    ...(claim !== undefined && { affinity: buildFrontEndAffinity(scope, runtime) }),
     volumes: [
-      ...(claim === undefined ? [] : [claimVolume("repository", claim)]),
-      keptPasswordsVolume(scope),
+      ...(claim === undefined ? [] : [buildClaimVolume("repository", claim)]),
+      buildRetainedPasswordsVolume(scope),
     ],
-    volumeMounts: [...(claim === undefined ? [] : [mount]), keptPasswordsMount],
+    volumeMounts: [...(claim === undefined ? [] : [mount]), retainedPasswordsMount],
   });
 }

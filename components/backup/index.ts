@@ -7,14 +7,14 @@ export {
   type BackupVerification,
   resolveBackup,
 } from "./settings";
-export { type Backups, createBackupResult, createBackups } from "./cronJobs";
-export { type LastBackup, lastBackupOf, type LastDatastores } from "./lastBackup";
+export { type BackupOutputs, createBackupResult, createBackups } from "./cronJobs";
+export { type LastBackup, parseLastBackup, type LastDatastores } from "./lastBackup";
 export {
-  createMachinesPassword,
-  createPasswords,
-  keptPasswords,
-  keptPasswordsName,
+  createVmBackupPassword,
+  createBackupPasswords,
+  buildRetainedPasswordsVolumes,
+  getRetainedPasswordsName,
 } from "./passwords";
-export { type Repository, repositoryServers, type RepositoryVolume } from "./repository";
-export { checkPodAccount, withPodAccount } from "./podAccount";
+export { type Repository, listRepositoryServers, type RepositoryVolume } from "./repository";
+export { checkPodServiceAccount, withPodServiceAccount } from "./podAccount";
 export type { Retention } from "./retention";

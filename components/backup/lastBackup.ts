@@ -41,7 +41,7 @@ export interface LastDatastores {
 }
 
 /** Parses the data of the result ConfigMap. Returns an empty object before the first backup. */
-export function lastBackupOf(data: Readonly<Record<string, string>> | undefined): LastBackup {
+export function parseLastBackup(data: Readonly<Record<string, string>> | undefined): LastBackup {
   const images = data?.["datastores"];
   return {
     ...parseFields(data?.["backup"], backupFields),

@@ -2,34 +2,34 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  generationName,
+  getGenerationName,
   type KeyRotationSettings,
-  keptGenerations,
-  randomPassword,
+  listRetainedGenerations,
+  createRandomPassword,
 } from "../credentials";
 import type { JobArgs } from "../image";
-import { autonamedMetadata, type Scope } from "../kubernetes";
+import { buildAutonamedMetadata, type Scope } from "../kubernetes";
 import type { BackupSettings } from "./settings";
 
 // A rotated or disabled password may still be the only one that opens a repository, if no backup has run since or
 // backups now go elsewhere. Generated passwords therefore stay in the state, and in a Secret that survives `destroy`.
 
 /** Returns the user-supplied or generated repository passwords, the current one first. */
-export function createPasswords(
+export function createBackupPasswords(
   scope: Scope,
   backup: BackupSettings | undefined,
   { backupPasswordGenerations, formerBackupPassword: previous }: KeyRotationSettings,
 ): pulumi.Output<string>[] {
   // Generated even if backups are disabled, because they may have been enabled earlier.
   const generated = new Map(
-    keptGenerations(backupPasswordGenerations).map((generation) => {
-      const resource = generationName(`${scope.name}-backup-password`, generation);
-      return [generation, randomPassword(resource, 40, scope.opts)] as const;
+    listRetainedGenerations(backupPasswordGenerations).map((generation) => {
+      const resource = getGenerationName(`${scope.name}-backup-password`, generation);
+      return [generation, createRandomPassword(resource, 40, scope.opts)] as const;
     }),
   );
   if (backup === undefined) return [];
   for (const [generation, password] of generated) {
-    retainPassword(scope, generationName(keptPasswordsName(scope), generation), password);
+    retainPassword(scope, getGenerationName(getRetainedPasswordsName(scope), generation), password);
   }
   if (backup.password !== undefined) {
     const supplied = [backup.password, ...(previous === undefined ? [] : [previous])];
@@ -42,51 +42,57 @@ export function createPasswords(
  * Generates the VM backup password that is used while front-end backups are disabled. Enabling front-end backups
  * supersedes this password, but existing immutable copies still need it.
  */
-export function createMachinesPassword(
+export function createVmBackupPassword(
   scope: Scope,
   vmBackup: object | undefined,
 ): pulumi.Output<string> | undefined {
   if (vmBackup === undefined) return undefined;
   const resource = `${scope.name}-vm-backup-password`;
-  const password = randomPassword(resource, 40, scope.opts);
+  const password = createRandomPassword(resource, 40, scope.opts);
   retainPassword(scope, `${resource}s`, password);
   return password;
 }
 
 /** Mounts all generated passwords, as fallbacks for a repository that the configured password does not open. */
-export const keptPasswordsMount = {
+export const retainedPasswordsMount = {
   name: "kept-passwords",
   mountPath: "/etc/opennebula/kept-passwords",
   readOnly: true,
 };
 
 /** Builds the volume and the mount for the retained passwords. */
-export function keptPasswords(
+export function buildRetainedPasswordsVolumes(
   scope: Pick<Scope, "name">,
 ): Required<Pick<JobArgs, "volumes" | "volumeMounts">> {
-  return { volumes: [keptPasswordsVolume(scope)], volumeMounts: [keptPasswordsMount] };
+  return { volumes: [buildRetainedPasswordsVolume(scope)], volumeMounts: [retainedPasswordsMount] };
 }
 
 /** Builds the volume for `retainedPasswordsMount`. */
-export function keptPasswordsVolume(scope: Pick<Scope, "name">): k8s.types.input.core.v1.Volume {
-  const secret = { secretName: keptPasswordsName(scope), defaultMode: 0o440, optional: true };
-  return { name: keptPasswordsMount.name, secret };
+export function buildRetainedPasswordsVolume(
+  scope: Pick<Scope, "name">,
+): k8s.types.input.core.v1.Volume {
+  const secret = {
+    secretName: getRetainedPasswordsName(scope),
+    defaultMode: 0o440,
+    optional: true,
+  };
+  return { name: retainedPasswordsMount.name, secret };
 }
 
 /** Returns the name of the Secret that holds all generated passwords and survives `destroy`. */
-export function keptPasswordsName({ name }: Pick<Scope, "name">): string {
+export function getRetainedPasswordsName({ name }: Pick<Scope, "name">): string {
   return `${name}-backup-passwords`;
 }
 
 /** Adds a password to the retained Secret. A patch preserves the entries of earlier stacks. */
 function retainPassword(scope: Scope, resource: string, password: pulumi.Output<string>): void {
-  const name = keptPasswordsName(scope);
+  const name = getRetainedPasswordsName(scope);
   const data = password.apply((text) => ({
     // Keyed by hash, because a stack that is recreated after `destroy` reuses the generation numbers.
     [createHash("sha256").update(text).digest("hex").slice(0, 16)]:
       Buffer.from(text).toString("base64"),
   }));
-  const metadata = { ...autonamedMetadata(scope, "backup"), name };
+  const metadata = { ...buildAutonamedMetadata(scope, "backup"), name };
   const opts = { ...scope.opts, retainOnDelete: true };
   new k8s.core.v1.SecretPatch(resource, { metadata, data }, opts);
 }

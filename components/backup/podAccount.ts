@@ -19,14 +19,14 @@ function listRequiredServiceAccounts({ backup, restore }: PodRepositories): pulu
 }
 
 /** Adds `account`, the pod's user-supplied ServiceAccount. It is undefined if no bucket requires one. */
-export function withPodAccount<T extends PodRepositories>(
+export function withPodServiceAccount<T extends PodRepositories>(
   settings: T,
 ): T & { readonly account: pulumi.Input<string> | undefined } {
   return { ...settings, account: listRequiredServiceAccounts(settings)[0] };
 }
 
 /** Checks that restores and datastore backups use the same ServiceAccount, because a pod has only one. */
-export function checkPodAccount(problems: Problems, settings: PodRepositories): void {
+export function checkPodServiceAccount(problems: Problems, settings: PodRepositories): void {
   const [account, other = account] = listRequiredServiceAccounts(settings);
   if (typeof account !== "string" || typeof other !== "string" || account === other) return;
   const violation = `differs from the ServiceAccount of \`backup\`. The front-end pod runs both restores and datastore backups, and has only one ServiceAccount. Use "${other}", and grant it read access to this bucket.`;

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { resolvePlace, storeAt } from "../backupReplication";
-import { objectMetadata, type Scope } from "../kubernetes";
-import type { S3Bucket, Server, SftpFolder } from "../network";
+import { resolveBackupTarget, getTargetStore } from "../backupReplication";
+import { buildObjectMetadata, type Scope } from "../kubernetes";
+import type { S3Bucket, EgressServer, SftpFolder } from "../network";
 import { type AccessMode, createClaim, resolveVolume, type VolumeSettings } from "../storage";
 import type { Problems, Rule } from "../validation";
 
@@ -20,7 +20,7 @@ export interface RepositorySettings extends Repository {
 }
 
 /** Mount path of a repository volume. */
-export const repositoryFolder = "/repository";
+export const repositoryMountPath = "/repository";
 
 /** Validates a repository and applies its defaults. */
 export function resolveRepository(
@@ -30,24 +30,24 @@ export function resolveRepository(
 ): RepositorySettings {
   return {
     volume: volume && resolveVolume(problems, `${path}.volume`, volume),
-    ...resolvePlace(problems, path, { volume, s3, sftp }),
+    ...resolveBackupTarget(problems, path, { volume, s3, sftp }),
   };
 }
 
 /** Returns the repository location in restic's syntax. The location contains no secrets. */
-export function resticRepository(repository: Repository): pulumi.Output<string> {
-  return storeAt(repository)?.location ?? pulumi.output(repositoryFolder);
+export function getResticLocation(repository: Repository): pulumi.Output<string> {
+  return getTargetStore(repository)?.location ?? pulumi.output(repositoryMountPath);
 }
 
 /** Lists the external servers that a repository uses. A volume uses none. */
-export function repositoryServers(
+export function listRepositoryServers(
   repository: Repository | undefined,
-): readonly pulumi.Input<Server>[] {
-  return (repository && storeAt(repository)?.servers) ?? [];
+): readonly pulumi.Input<EgressServer>[] {
+  return (repository && getTargetStore(repository)?.servers) ?? [];
 }
 
 /** Validates a repository password. */
-export const passwordRule: Rule<string> = (value) =>
+export const repositoryPasswordRule: Rule<string> = (value) =>
   /^[\x21-\x7e]{12,256}$/.test(value)
     ? undefined
     : "is not a valid repository password. Use 12 to 256 printable ASCII characters without spaces.";
@@ -68,14 +68,14 @@ export interface RepositoryVolume {
 }
 
 /** Returns the name of the backup PVC that the component creates. */
-export function repositoryClaimName(name: string): string {
+export function getRepositoryClaimName(name: string): string {
   return `${name}-backup`;
 }
 
 /** Creates the backup PVC unless the user supplies one, and returns its name. The PVC survives `destroy`. */
 export function createRepositoryClaim(scope: Scope, volume: VolumeSettings): pulumi.Output<string> {
-  const resource = repositoryClaimName(scope.name);
+  const resource = getRepositoryClaimName(scope.name);
   const property = "backup.repository.volume.size";
   const claim = { volume, property, retain: true };
-  return createClaim(scope, resource, objectMetadata(resource, scope), claim);
+  return createClaim(scope, resource, buildObjectMetadata(resource, scope), claim);
 }

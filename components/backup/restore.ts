@@ -1,23 +1,33 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { credentialsMount } from "../configuration";
-import { type Credentials, type RestoredCredentials, restoredCredentials } from "../credentials";
-import type { DatabaseAccess } from "../database";
-import { containerSpec, createJob, frontEndAffinity, type JobArgs, type Runtime } from "../image";
 import {
-  autonamedMetadata,
-  createAccount,
-  lookupOptions,
-  memoryVolume,
+  type Credentials,
+  type RestoredCredentials,
+  readRestoredCredentials,
+} from "../credentials";
+import type { DatabaseAccess } from "../database";
+import {
+  buildContainerSpec,
+  createJob,
+  buildFrontEndAffinity,
+  type JobArgs,
+  type Runtime,
+} from "../image";
+import {
+  buildAutonamedMetadata,
+  createServiceAccount,
+  getLookupOptions,
+  buildMemoryVolume,
   runMount,
   type Scope,
   tmpMount,
 } from "../kubernetes";
 import { type PodPart, podNameVariable } from "../pod";
 import type { PodVolumes } from "../storage";
-import { createAccess, snapshotHost } from "./access";
-import { keptPasswordsMount, keptPasswordsVolume } from "./passwords";
-import { restoreRequest, type RestoreSettings } from "./restoreSettings";
+import { createRepositoryAccess, getSnapshotHost } from "./access";
+import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./passwords";
+import { formatRestoreRequest, type RestoreSettings } from "./restoreSettings";
 
 // A restore has two steps. A Job copies the backup's credentials into a Secret, because other Pulumi resources need
 // them. An init container then restores the database and files before any other container uses the volume.
@@ -56,10 +66,10 @@ export function createRestore(
 ): RestorePart {
   if (restore === undefined) return {};
   const { name, opts } = scope;
-  const metadata = autonamedMetadata(scope, restoreComponent);
+  const metadata = buildAutonamedMetadata(scope, restoreComponent);
   const secret = new k8s.core.v1.Secret(`${name}-restored`, { metadata }, opts);
-  const host = snapshotHost(scope, restore);
-  const request = restoreRequest(restore, host);
+  const host = getSnapshotHost(scope, restore);
+  const request = formatRestoreRequest(restore, host);
   const { asOf } = restore;
   const access = createSourceAccess(scope, restore, host, dependencies.backupPasswords);
   const source = {
@@ -74,10 +84,14 @@ export function createRestore(
   const job = createRestoreJob(scope, runtime, restore, source);
   // Depending on the Job's UID defers the read until the Job has finished. A preview with an unknown UID reads nothing.
   const id = pulumi.all([secret.id, job.metadata.uid]).apply(([secretId]) => secretId);
-  const { data } = k8s.core.v1.Secret.get(`${name}-restored-credentials`, id, lookupOptions(scope));
+  const { data } = k8s.core.v1.Secret.get(
+    `${name}-restored-credentials`,
+    id,
+    getLookupOptions(scope),
+  );
   pulumi.all([data, request]).apply(reportRestore);
   return {
-    credentials: restoredCredentials(credentials, data),
+    credentials: readRestoredCredentials(credentials, data),
     volumes: source.volumes,
     initContainers: [buildRestoreContainer(runtime, restore, source, dependencies)],
   };
@@ -89,8 +103,8 @@ function createSourceAccess(
   { repository, password }: RestoreSettings,
   host: pulumi.Output<string>,
   backupPasswords: readonly pulumi.Output<string>[],
-): ReturnType<typeof createAccess> {
-  const access = createAccess(scope, `${scope.name}-restore`, restoreComponent, {
+): ReturnType<typeof createRepositoryAccess> {
+  const access = createRepositoryAccess(scope, `${scope.name}-restore`, restoreComponent, {
     repository,
     host,
     passwords: password === undefined ? backupPasswords : [pulumi.output(password)],
@@ -99,8 +113,8 @@ function createSourceAccess(
   if (password !== undefined) return access;
   return {
     env: access.env,
-    volumes: [...access.volumes, keptPasswordsVolume(scope)],
-    volumeMounts: [...access.volumeMounts, keptPasswordsMount],
+    volumes: [...access.volumes, buildRetainedPasswordsVolume(scope)],
+    volumeMounts: [...access.volumeMounts, retainedPasswordsMount],
   };
 }
 
@@ -132,15 +146,15 @@ function createRestoreJob(
     resourceNames: [secretName],
     verbs: ["get", "patch"],
   };
-  const metadata = autonamedMetadata(scope, restoreComponent);
+  const metadata = buildAutonamedMetadata(scope, restoreComponent);
   const existingAccount = repository.s3?.existingServiceAccount;
   return createJob(scope, resource, runtime, {
     role: "restore-credentials",
     component: restoreComponent,
     deadline: 570,
-    account: createAccount(scope, resource, metadata, [rule], existingAccount),
+    account: createServiceAccount(scope, resource, metadata, [rule], existingAccount),
     // The front-end pod keeps the volume mounted, so the Job must run on the same node.
-    ...(repository.volume === undefined ? {} : { affinity: frontEndAffinity(scope, runtime) }),
+    ...(repository.volume === undefined ? {} : { affinity: buildFrontEndAffinity(scope, runtime) }),
     env: [
       ...env,
       { name: "OPENNEBULA_RESTORE_SNAPSHOT", value: snapshot },
@@ -148,7 +162,7 @@ function createRestoreJob(
       { name: "OPENNEBULA_NAMESPACE", value: scope.namespace },
     ],
     requests: { cpu: "50m", memory: "128Mi" },
-    volumes: [memoryVolume(tmpMount.name), ...volumes],
+    volumes: [buildMemoryVolume(tmpMount.name), ...volumes],
     volumeMounts: [tmpMount, ...volumeMounts],
   });
 }
@@ -163,7 +177,7 @@ function buildRestoreContainer(
   const snapshot = { secretKeyRef: { name: secretName, key: "snapshot" } };
   const replicaEnv = replicas.prepare?.env ?? [];
   return {
-    ...containerSpec(restoreContainerName, runtime),
+    ...buildContainerSpec(restoreContainerName, runtime),
     env: [
       ...env,
       { name: "OPENNEBULA_RESTORE_SNAPSHOT", valueFrom: snapshot },
@@ -173,7 +187,7 @@ function buildRestoreContainer(
     ],
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
     volumeMounts: [
-      ...volumes.whole,
+      ...volumes.rootMounts,
       runMount,
       tmpMount,
       credentialsMount,

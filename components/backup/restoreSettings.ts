@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
 import {
-  passwordRule,
+  repositoryPasswordRule,
   type Repository,
-  repositoryClaimName,
+  getRepositoryClaimName,
   type RepositorySettings,
   resolveRepository,
-  resticRepository,
+  getResticLocation,
 } from "./repository";
-import { type Backup, hostRule } from "./settings";
+import { type Backup, snapshotHostRule } from "./settings";
 
 /**
  * Restores the front-end's database, one_key, credentials and SSH keys from a backup. The restore runs once. Keep this
@@ -89,7 +89,12 @@ export function resolveRestore(
   const host = restore.host ?? (isFromOwnBackups ? backup?.host : undefined);
   const settings = { snapshot: "latest", force: false, ...restore, password };
   const withHost = host === undefined ? settings : { ...settings, host };
-  const rules = { snapshot: snapshotRule, host: hostRule, password: passwordRule, asOf: asOfRule };
+  const rules = {
+    snapshot: snapshotRule,
+    host: snapshotHostRule,
+    password: repositoryPasswordRule,
+    asOf: asOfRule,
+  };
   return {
     ...checkFields(problems, "restore", withHost, rules),
     isFromOwnBackups,
@@ -102,7 +107,7 @@ function getBackupRepository({ repository = { volume: {} } }: Backup, name: stri
   const { volume } = repository;
   return volume === undefined
     ? repository
-    : { ...repository, volume: { existingClaim: repositoryClaimName(name), ...volume } };
+    : { ...repository, volume: { existingClaim: getRepositoryClaimName(name), ...volume } };
 }
 
 function checkSourceRepository(
@@ -123,11 +128,11 @@ function checkSourceRepository(
 }
 
 /** Formats the restore request as one line. The pod restores again only if this line changes. */
-export function restoreRequest(
+export function formatRestoreRequest(
   { repository, snapshot, asOf, isFromOwnBackups }: RestoreSettings,
   host: pulumi.Input<string>,
 ): pulumi.Output<string> {
   const suffix = asOf === undefined ? "" : ` as of ${asOf}`;
-  const location = isFromOwnBackups ? "its own backups" : resticRepository(repository);
+  const location = isFromOwnBackups ? "its own backups" : getResticLocation(repository);
   return pulumi.interpolate`${snapshot} of ${host} in ${location}${suffix}`;
 }

@@ -51,7 +51,7 @@ export function resolveRetention(problems: Problems, retention?: Retention): Ret
 }
 
 /** Formats the retention policy as `restic forget` flags. */
-export function retentionOptions(retention: Retention): string {
+export function formatRetentionFlags(retention: Retention): string {
   return resticFlags
     .flatMap(([key, flag]) => {
       const count = retention[key] ?? 0;

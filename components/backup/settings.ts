@@ -1,9 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type BackupCopy, type CopySettings, resolveCopy } from "../backupReplication";
+import {
+  type BackupCopy,
+  type ReplicationSettings,
+  resolveReplication,
+} from "../backupReplication";
 import { scheduleRule } from "../kubernetes";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
 import {
-  passwordRule,
+  repositoryPasswordRule,
   type Repository,
   type RepositorySettings,
   resolveRepository,
@@ -60,10 +64,10 @@ export interface BackupSettings extends WithDefaults<
 > {
   readonly verify: { readonly schedule: string };
   readonly repository: RepositorySettings;
-  readonly copy?: CopySettings;
+  readonly copy?: ReplicationSettings;
 }
 
-export const hostRule: Rule<string> = (value) =>
+export const snapshotHostRule: Rule<string> = (value) =>
   /^[A-Za-z0-9]([A-Za-z0-9._/-]{0,251}[A-Za-z0-9])?$/.test(value)
     ? undefined
     : 'is not a valid restic host name. Use letters, digits, "-", "_", "." and "/", and start and end with a letter or digit.';
@@ -86,15 +90,15 @@ export function resolveBackup(problems: Problems, backup?: Backup): BackupSettin
       schedule: scheduleRule,
       datastoresSchedule: scheduleRule,
       include: includeRule,
-      host: hostRule,
-      password: passwordRule,
+      host: snapshotHostRule,
+      password: repositoryPasswordRule,
     }),
     verify: {
       schedule: "H 3 * * *",
       ...checkFields(problems, "backup.verify", backup.verify ?? {}, { schedule: scheduleRule }),
     },
     repository: resolveRepository(problems, "backup.repository", backup.repository),
-    copy: resolveCopy(problems, "backup.copy", backup.copy),
+    copy: resolveReplication(problems, "backup.copy", backup.copy),
     retention: resolveRetention(problems, backup.retention),
   };
 }

@@ -1,10 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { cronJobName, cronJobSpec, jobSpec, type Runtime } from "../image";
+import { getCronJobName, buildCronJobSpec, buildJobSpec, type Runtime } from "../image";
 import {
-  autonamedMetadata,
-  createAccount,
-  memoryVolume,
+  buildAutonamedMetadata,
+  createServiceAccount,
+  buildMemoryVolume,
   type Scope,
   tmpMount,
 } from "../kubernetes";
@@ -19,21 +19,21 @@ echo "This image is of an earlier release, which doesn't detect backups that can
  * Creates the CronJob that fails backup Jobs whose pods can't run, and records the reason in the result ConfigMap. It has
  * no persistent volume, so it runs while the node of the backup volume is down.
  */
-export function createWatchdog(
+export function createBackupWatchdog(
   scope: Scope,
   runtime: Runtime,
   schedule: pulumi.Input<string>,
   result: pulumi.Input<string>,
 ): void {
   const resource = `${scope.name}-${role}`;
-  const metadata = autonamedMetadata(scope, role);
-  const job = jobSpec(scope, runtime, {
+  const metadata = buildAutonamedMetadata(scope, role);
+  const job = buildJobSpec(scope, runtime, {
     role,
     component: role,
     command: ["sh", "-c", script],
     deadline: 600,
     // Pod and Job names are generated, so `resourceNames` cannot restrict these rules.
-    account: createAccount(scope, resource, metadata, [
+    account: createServiceAccount(scope, resource, metadata, [
       { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
       { apiGroups: ["batch"], resources: ["jobs"], verbs: ["get", "patch", "delete"] },
       {
@@ -50,15 +50,15 @@ export function createWatchdog(
       { name: "OPENNEBULA_RESULT_CONFIGMAP", value: result },
     ],
     requests: { cpu: "10m", memory: "32Mi" },
-    volumes: [memoryVolume(tmpMount.name)],
+    volumes: [buildMemoryVolume(tmpMount.name)],
     volumeMounts: [tmpMount],
   });
-  const spec = cronJobSpec(scope, schedule, job, {
+  const spec = buildCronJobSpec(scope, schedule, job, {
     // A watchdog that is stuck on a failed node must not block the next one.
     concurrencyPolicy: "Replace",
     startingDeadlineSeconds: 200,
     failedJobsHistoryLimit: 1,
   });
-  const name = cronJobName(scope, role);
+  const name = getCronJobName(scope, role);
   new k8s.batch.v1.CronJob(resource, { metadata: { ...metadata, name }, spec }, scope.opts);
 }

@@ -12,20 +12,20 @@ function getObjectStoreId(endpoint: unknown = `https://s3.${amazonDomain}`): str
 }
 
 /** Returns "STORE/BUCKET", which identifies a bucket. Returns undefined if either part is an unresolved Output. */
-export function bucketOf({ endpoint, bucket }: S3Bucket): string | undefined {
+export function getBucketId({ endpoint, bucket }: S3Bucket): string | undefined {
   const store = getObjectStoreId(endpoint);
   return store !== undefined && typeof bucket === "string" ? `${store}/${bucket}` : undefined;
 }
 
 /** Returns true if both values are the same plain string. Unresolved Outputs count as different. */
-export function isSame(left: unknown, right: unknown): boolean {
+export function isSameKnownString(left: unknown, right: unknown): boolean {
   return typeof left === "string" && left === right;
 }
 
 /** Returns true if the locations share an access key or overlap, so that one key gives access to both. */
 function sharesAccess(left: S3Bucket, right: S3Bucket): boolean {
-  if (isSame(getObjectStoreId(left.endpoint), getObjectStoreId(right.endpoint))) {
-    if (isSame(left.accessKeyId, right.accessKeyId)) return true;
+  if (isSameKnownString(getObjectStoreId(left.endpoint), getObjectStoreId(right.endpoint))) {
+    if (isSameKnownString(left.accessKeyId, right.accessKeyId)) return true;
   }
   const [leftPath, rightPath] = [getPrefixPath(left), getPrefixPath(right)];
   if (leftPath === undefined || rightPath === undefined) return false;
@@ -34,13 +34,13 @@ function sharesAccess(left: S3Bucket, right: S3Bucket): boolean {
 
 function getPrefixPath(s3: S3Bucket): string | undefined {
   const { prefix = "" } = s3;
-  const bucket = bucketOf(s3);
+  const bucket = getBucketId(s3);
   if (bucket === undefined || typeof prefix !== "string") return undefined;
   return prefix === "" ? `${bucket}/` : `${bucket}/${prefix}/`;
 }
 
 /** The inputs that configure primary and secondary backup repositories. */
-export interface BackedUp {
+export interface BackupInputs {
   readonly backup?: BackupRepositories;
   readonly vmBackup?: BackupRepositories;
 }
@@ -51,7 +51,7 @@ interface BackupRepositories {
 }
 
 /** Returns a warning if hypervisors can read the front-end's backups. */
-export function exposedBackups({ backup, vmBackup }: BackedUp): string | undefined {
+export function getExposedBackupsWarning({ backup, vmBackup }: BackupInputs): string | undefined {
   const [frontEndS3, vmS3] = [backup?.repository?.s3, vmBackup?.repository?.s3];
   if (!frontEndS3 || !vmS3 || !sharesAccess(frontEndS3, vmS3)) return undefined;
   return "backup.repository.s3: is accessible with the `vmBackup` access key, which every hypervisor has. This exposes all passwords in the front-end's backups. Use a dedicated bucket and access key for `backup`, and delete its old backups from the shared bucket.";

@@ -1,5 +1,15 @@
 // Replication of backups to a secondary repository, where copies are immutable for a retention period.
-export { exposedBackups } from "./buckets";
-export { type BackupCopy, checkCopies, type CopySettings, resolveCopy } from "./settings";
-export { resolvePlace, storeAt } from "./target";
-export { type CopiedFrontEnd, type CopySource, createCopy, createCopyResult } from "./job";
+export { getExposedBackupsWarning } from "./buckets";
+export {
+  type BackupCopy,
+  checkReplicationIsolation,
+  type ReplicationSettings,
+  resolveReplication,
+} from "./settings";
+export { resolveBackupTarget, getTargetStore } from "./target";
+export {
+  type ReplicationDependencies,
+  type ReplicationSource,
+  createReplicationJobs,
+  createReplicationResult,
+} from "./job";

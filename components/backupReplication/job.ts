@@ -4,45 +4,45 @@ import type { Configuration } from "../configuration";
 import {
   createCronJob,
   createJob,
-  cronJobName,
-  cronJobSpec,
+  getCronJobName,
+  buildCronJobSpec,
   type JobArgs,
-  jobSpec,
+  buildJobSpec,
   type Runtime,
 } from "../image";
 import {
-  autonamedMetadata,
-  createResultAccount,
+  buildAutonamedMetadata,
+  createResultServiceAccount,
   createSecret,
   type Scope,
-  secretVolume,
-  spread,
+  buildSecretVolume,
+  spreadSchedule,
 } from "../kubernetes";
 import type { Network } from "../network";
-import { sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
-import type { BackedUp } from "./buckets";
-import type { CopySettings } from "./settings";
-import { folderAt } from "./target";
+import { buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
+import type { BackupInputs } from "./buckets";
+import type { ReplicationSettings } from "./settings";
+import { withSubdirectory } from "./target";
 
 /** Creates the ConfigMap that records replication results. Returns undefined if replication is disabled. */
-export function createCopyResult(
+export function createReplicationResult(
   scope: Scope,
-  { backup, vmBackup }: BackedUp,
+  { backup, vmBackup }: BackupInputs,
 ): k8s.core.v1.ConfigMap | undefined {
   if (backup?.copy === undefined && vmBackup?.copy === undefined) return undefined;
-  const metadata = autonamedMetadata(scope, "backup-copy");
+  const metadata = buildAutonamedMetadata(scope, "backup-copy");
   return new k8s.core.v1.ConfigMap(`${scope.name}-copy-result`, { metadata }, scope.opts);
 }
 
 /** Resources that the replication Jobs depend on. */
-export interface CopiedFrontEnd {
+export interface ReplicationDependencies {
   readonly configuration: Configuration;
   readonly network: Pick<Network, "pod">;
   readonly copyResult: k8s.core.v1.ConfigMap | undefined;
 }
 
 /** The primary repository, and what a replication Job needs to read it. */
-export interface CopySource extends Partial<Pick<JobArgs, "affinity">> {
+export interface ReplicationSource extends Partial<Pick<JobArgs, "affinity">> {
   /** Entrypoint command of the image. Also used as the component label and as the suffix of the CronJob's name. */
   readonly role: "backup-copy" | "vm-backup-copy";
   /** The password of both repositories, followed by the previous password during a rotation. */
@@ -63,28 +63,35 @@ export interface CopySource extends Partial<Pick<JobArgs, "affinity">> {
 const deadline = 7 * 24 * 3600;
 
 /** Creates a Job that tests access to the secondary repository, and the CronJob that replicates backups. */
-export function createCopy(
+export function createReplicationJobs(
   scope: Scope,
   runtime: Runtime,
-  copy: CopySettings | undefined,
-  { configuration, network, copyResult }: CopiedFrontEnd,
-  source: CopySource,
+  copy: ReplicationSettings | undefined,
+  { configuration, network, copyResult }: ReplicationDependencies,
+  source: ReplicationSource,
 ): void {
   if (copy === undefined || copyResult === undefined) return;
   const { role, volumes = [], volumeMounts = [], affinity } = source;
   const resource = `${scope.name}-${role}`;
-  const metadata = autonamedMetadata(scope, role);
+  const metadata = buildAutonamedMetadata(scope, role);
   const result = copyResult.metadata.name;
   const job: JobArgs = {
     role,
     component: role,
     deadline,
-    account: createResultAccount(scope, resource, metadata, result, scope.name, source.account),
-    env: sshClientEnvironment(scope, network, result),
+    account: createResultServiceAccount(
+      scope,
+      resource,
+      metadata,
+      result,
+      scope.name,
+      source.account,
+    ),
+    env: buildSshClientEnv(scope, network, result),
     requests: { cpu: "50m", memory: "256Mi" },
     volumes: [
-      ...sshClientVolumes(configuration),
-      secretVolume("copy", createSettingsSecret(scope, resource, copy, source)),
+      ...buildSshClientVolumes(configuration),
+      buildSecretVolume("copy", createSettingsSecret(scope, resource, copy, source)),
       ...volumes,
     ],
     volumeMounts: [
@@ -96,17 +103,20 @@ export function createCopy(
   };
   const check = { name: "OPENNEBULA_TASK", value: "check" };
   createJob(scope, resource, runtime, { ...job, deadline: 570, env: [...job.env, check] });
-  const schedule = spread(copy.schedule, pulumi.interpolate`${scope.namespace}/${resource}`);
-  const spec = cronJobSpec(scope, schedule, jobSpec(scope, runtime, job));
-  createCronJob(scope, cronJobName(scope, role), role, spec);
+  const schedule = spreadSchedule(
+    copy.schedule,
+    pulumi.interpolate`${scope.namespace}/${resource}`,
+  );
+  const spec = buildCronJobSpec(scope, schedule, buildJobSpec(scope, runtime, job));
+  createCronJob(scope, getCronJobName(scope, role), role, spec);
 }
 
 /** Creates the settings Secret, which is read by replication Jobs and by restores from the secondary repository. */
 function createSettingsSecret(
   scope: Scope,
   resource: string,
-  { days, locked, s3, sftp }: CopySettings,
-  { role, passwords: [password, previous], primary, subdirectory, host }: CopySource,
+  { days, locked, s3, sftp }: ReplicationSettings,
+  { role, passwords: [password, previous], primary, subdirectory, host }: ReplicationSource,
 ): pulumi.Output<string> {
   const settings = pulumi.jsonStringify({
     password,
@@ -115,7 +125,7 @@ function createSettingsSecret(
     locked,
     host,
     first: primary,
-    copy: folderAt({ s3, sftp }, subdirectory),
+    copy: withSubdirectory({ s3, sftp }, subdirectory),
   });
   return createSecret(scope, resource, { "settings.json": pulumi.secret(settings) }, role);
 }

@@ -1,8 +1,8 @@
 import { scheduleRule } from "../kubernetes";
 import type { S3Bucket, SftpFolder } from "../network";
 import { checkFields, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
-import { type BackedUp, bucketOf, isSame } from "./buckets";
-import { resolvePlace } from "./target";
+import { type BackupInputs, getBucketId, isSameKnownString } from "./buckets";
+import { resolveBackupTarget } from "./target";
 
 /** A secondary repository, with credentials that no hypervisor has. It uses the primary repository's password. */
 export interface BackupCopy {
@@ -24,14 +24,14 @@ export interface BackupCopy {
   schedule?: string;
 }
 
-export type CopySettings = WithDefaults<BackupCopy, "days" | "locked" | "schedule">;
+export type ReplicationSettings = WithDefaults<BackupCopy, "days" | "locked" | "schedule">;
 
 /** Validates a secondary repository and applies its defaults. */
-export function resolveCopy(
+export function resolveReplication(
   problems: Problems,
   path: string,
   copy: BackupCopy | undefined,
-): CopySettings | undefined {
+): ReplicationSettings | undefined {
   if (copy === undefined) return undefined;
   const { s3, sftp, locked = true } = copy;
   if (s3?.existingServiceAccount !== undefined) {
@@ -52,22 +52,25 @@ export function resolveCopy(
       schedule: scheduleRule,
     }),
     locked,
-    ...resolvePlace(problems, path, { s3, sftp }),
+    ...resolveBackupTarget(problems, path, { s3, sftp }),
   };
 }
 
 /** Checks that no secondary repository shares an access key or a bucket with a primary repository. */
-export function checkCopies(problems: Problems, { backup, vmBackup }: BackedUp): void {
+export function checkReplicationIsolation(
+  problems: Problems,
+  { backup, vmBackup }: BackupInputs,
+): void {
   const primaries = [backup, vmBackup].flatMap((settings) => settings?.repository?.s3 ?? []);
   for (const [name, settings] of Object.entries({ backup, vmBackup })) {
     const s3 = settings?.copy?.s3;
     if (s3 === undefined) continue;
-    if (primaries.some(({ accessKeyId }) => isSame(accessKeyId, s3.accessKeyId))) {
+    if (primaries.some(({ accessKeyId }) => isSameKnownString(accessKeyId, s3.accessKeyId))) {
       const violation =
         "is also the access key of a primary repository, which hypervisors may have. Create a key that is used only for the copies.";
       problems.addWithoutValue(`${name}.copy.s3.accessKeyId`, violation, "Conflict");
     }
-    if (primaries.some((primary) => isSame(bucketOf(primary), bucketOf(s3)))) {
+    if (primaries.some((primary) => isSameKnownString(getBucketId(primary), getBucketId(s3)))) {
       const violation =
         "also holds a primary repository, so both would be lost together. Use a different bucket.";
       problems.add(`${name}.copy.s3.bucket`, s3.bucket, violation, "Conflict");

@@ -3,10 +3,10 @@ import {
   resolveS3,
   resolveSftp,
   type S3Bucket,
-  s3Store,
+  toS3Store,
   type SftpFolder,
-  sftpStore,
-  type Store,
+  toSftpStore,
+  type RemoteStore,
 } from "../network";
 import type { Problems } from "../validation";
 
@@ -17,7 +17,7 @@ interface RemoteTarget {
 }
 
 /** Validates a backup location. `target` has one key for each allowed type, and exactly one of them must be set. */
-export function resolvePlace(
+export function resolveBackupTarget(
   problems: Problems,
   path: string,
   target: RemoteTarget & { readonly volume?: object },
@@ -39,12 +39,12 @@ export function resolvePlace(
 }
 
 /** Returns the connection details of a target, or undefined for a volume. */
-export function storeAt({ s3, sftp }: RemoteTarget): Store | undefined {
-  return (s3 && s3Store(s3)) ?? (sftp && sftpStore(sftp));
+export function getTargetStore({ s3, sftp }: RemoteTarget): RemoteStore | undefined {
+  return (s3 && toS3Store(s3)) ?? (sftp && toSftpStore(sftp));
 }
 
 /** Returns the target with `subdirectory` appended to its prefix or path. */
-export function folderAt({ s3, sftp }: RemoteTarget, subdirectory = ""): RemoteTarget {
+export function withSubdirectory({ s3, sftp }: RemoteTarget, subdirectory = ""): RemoteTarget {
   return {
     s3: s3 && { ...s3, prefix: joinPath(s3.prefix, subdirectory) },
     sftp: sftp && { ...sftp, path: joinPath(sftp.path, subdirectory) },

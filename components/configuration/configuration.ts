@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { KeyRotationSettings, Secrets } from "../credentials";
-import { autonamedMetadata, createSecret, type Scope, secretVolume } from "../kubernetes";
-import { type LogSettings, openSettings } from "./logLevels";
-import { inOrder, type ResolvedSetting, settingLines } from "./settings";
+import type { KeyRotationSettings, FrontEndSecrets } from "../credentials";
+import { buildAutonamedMetadata, createSecret, type Scope, buildSecretVolume } from "../kubernetes";
+import { type LogSettings, listPublicSettings } from "./logLevels";
+import { propagateSecrecy, type ResolvedSetting, formatSettings } from "./settings";
 
 type Data = Record<string, pulumi.Input<string>>;
 type EnvVar = k8s.types.input.core.v1.EnvVar;
@@ -44,7 +44,7 @@ export const hostKeyMount = { name: "host-key", mountPath: "/etc/opennebula/host
 export function createConfiguration(
   scope: Scope,
   settings: LogSettings & { readonly keyRotation: KeyRotationSettings },
-  { oneadminPassword, ssh, host, monitor }: Secrets,
+  { oneadminPassword, ssh, host, monitor }: FrontEndSecrets,
   changes: readonly ResolvedSetting[],
 ): Configuration {
   const credentials = createSecret(scope, `${scope.name}-credentials`, {
@@ -57,15 +57,15 @@ export function createConfiguration(
     ssh_host_key: host.inUse.privateKey,
     "ssh_host_key.pub": host.inUse.publicKey,
   });
-  const configurationChanges = inOrder([...changes, ...settings.configurationChanges]);
+  const configurationChanges = propagateSecrecy([...changes, ...settings.configurationChanges]);
   const optional = createOptionalVolumes(scope, { ...settings, configurationChanges }, monitor);
   return {
     credentials,
     hostKey,
     nextKeys: createNextKeys(scope, ssh, host),
     volumes: [
-      secretVolume(credentialsMount.name, credentials),
-      secretVolume(hostKeyMount.name, hostKey),
+      buildSecretVolume(credentialsMount.name, credentials),
+      buildSecretVolume(hostKeyMount.name, hostKey),
       ...optional.values(),
     ],
     volumeMounts: [
@@ -86,8 +86,8 @@ export function createConfiguration(
  */
 function createNextKeys(
   scope: Scope,
-  ssh: Secrets["ssh"],
-  host: Secrets["host"],
+  ssh: FrontEndSecrets["ssh"],
+  host: FrontEndSecrets["host"],
 ): pulumi.Output<string> | undefined {
   const [, ...hosts] = host.valid;
   const data = {
@@ -105,25 +105,25 @@ function createNextKeys(
 function createOptionalVolumes(
   scope: Scope,
   settings: LogSettings,
-  monitor: Secrets["monitor"],
+  monitor: FrontEndSecrets["monitor"],
 ): ReadonlyMap<string, Volume> {
   const volumes = new Map<string, Volume>();
   const addSecret = (name: string, data: Data): void => {
-    volumes.set(name, secretVolume(name, createSecret(scope, `${scope.name}-${name}`, data)));
+    volumes.set(name, buildSecretVolume(name, createSecret(scope, `${scope.name}-${name}`, data)));
   };
   if (monitor !== undefined) addSecret("monitor-key", { "private-key": monitor.privateKey });
-  const publicSettings = openSettings(settings);
+  const publicSettings = listPublicSettings(settings);
   if (publicSettings.length > 0) {
     const args = {
-      metadata: autonamedMetadata(scope),
-      data: { settings: settingLines(publicSettings) },
+      metadata: buildAutonamedMetadata(scope),
+      data: { settings: formatSettings(publicSettings) },
     };
     const { metadata } = new k8s.core.v1.ConfigMap(`${scope.name}-settings`, args, scope.opts);
     volumes.set("settings", { name: "settings", configMap: { name: metadata.name } });
   }
   const secretSettings = settings.configurationChanges.filter(({ secret }) => secret);
   if (secretSettings.length > 0) {
-    addSecret("secret-settings", { settings: settingLines(secretSettings) });
+    addSecret("secret-settings", { settings: formatSettings(secretSettings) });
   }
   return volumes;
 }

@@ -1,13 +1,13 @@
 // Changes to OpenNebula's configuration files, and the Secrets and ConfigMap that deliver them.
 export * from "./configuration";
-export { isWithin } from "./key";
+export { isKeyWithin } from "./key";
 export { checkLogLevels } from "./logLevels";
 export {
-  declaredDrivers,
-  refuseSecondSource,
+  findDeclaredDrivers,
+  rejectConflictingSettings,
   type ResolvedSetting,
   resolveSettingList,
   type Setting,
   SettingAction,
-  unknownSettings,
+  warnAboutUnknownSettings,
 } from "./settings";

@@ -1,27 +1,27 @@
 import type { Rule } from "../validation";
 
 /** A key in a configuration file, as `onecfg patch` addresses it. */
-export interface Key {
+export interface OnecfgKey {
   /** Names from the outermost block to the key itself. */
   readonly levels: readonly string[];
   /** The key as a token in an `onecfg patch` line, quoted if necessary. */
-  readonly word: string;
+  readonly token: string;
 }
 
 /** Parses a key path: levels separated by "/", optionally enclosed in double quotes. */
-export function keyOf(path: string): Key {
+export function parseOnecfgKey(path: string): OnecfgKey {
   const plain = unquote(path);
   const levels = plain.split("/").filter((level) => level !== "");
-  return { levels, word: needsQuotes(plain) ? `"${plain.replaceAll('"', '\\"')}"` : plain };
+  return { levels, token: needsQuotes(plain) ? `"${plain.replaceAll('"', '\\"')}"` : plain };
 }
 
 /** Returns the rule for a key path. Only files in oned.conf syntax have quoted names, as in 'IM_MAD/"kvm"/THREADS'. */
-export function keyRule(hasQuotedNames: boolean): Rule<string> {
+export function onecfgKeyRule(hasQuotedNames: boolean): Rule<string> {
   return (path) => {
     const plain = unquote(path);
     const [, name] = /^([\w/":]+?)\s*=/.exec(plain) ?? [];
     if (name !== undefined) return `must be only a key, without "=". Use ${JSON.stringify(name)}.`;
-    if (plain.length > 256 || plain.trim() !== plain || keyOf(path).levels.length === 0) {
+    if (plain.length > 256 || plain.trim() !== plain || parseOnecfgKey(path).levels.length === 0) {
       return invalidKey;
     }
     // oxlint-disable-next-line no-control-regex -- rejects control characters
@@ -47,9 +47,11 @@ function needsQuotes(plain: string): boolean {
 }
 
 /** Returns true if a key equals `block` or is nested in it. Like oned, ignores case and quotes. */
-export function isWithin(block: string, path: string): boolean {
-  const levels = keyOf(path).levels.map(normalizeLevel);
-  return keyOf(block).levels.every((level, index) => normalizeLevel(level) === levels[index]);
+export function isKeyWithin(block: string, path: string): boolean {
+  const levels = parseOnecfgKey(path).levels.map(normalizeLevel);
+  return parseOnecfgKey(block).levels.every(
+    (level, index) => normalizeLevel(level) === levels[index],
+  );
 }
 
 function normalizeLevel(level: string): string {

@@ -1,6 +1,6 @@
-import { type DaemonSettings, enabledDaemons, daemonSettings } from "../daemons";
+import { type DaemonSettings, listEnabledDaemons, getDaemonSettings } from "../daemons";
 import type { Problems } from "../validation";
-import { isWithin } from "./key";
+import { isKeyWithin } from "./key";
 import { type ResolvedSetting, SettingAction } from "./settings";
 
 /** Settings that may set the daemons' log levels. */
@@ -9,14 +9,17 @@ export interface LogSettings extends DaemonSettings {
 }
 
 /** Lists the settings for the ConfigMap: the user's non-secret settings, followed by the daemons' log levels. */
-export function openSettings({ configurationChanges, ...daemons }: LogSettings): ResolvedSetting[] {
+export function listPublicSettings({
+  configurationChanges,
+  ...daemons
+}: LogSettings): ResolvedSetting[] {
   // The image reports a rejected setting by its line number, so the user's settings come first.
   return [...configurationChanges.filter(({ secret }) => !secret), ...listLogSettings(daemons)];
 }
 
 function listLogSettings(settings: DaemonSettings): ResolvedSetting[] {
-  return enabledDaemons(settings).flatMap(({ name, configuration }) => {
-    const { logLevel } = daemonSettings(settings.services, name);
+  return listEnabledDaemons(settings).flatMap(({ name, configuration }) => {
+    const { logLevel } = getDaemonSettings(settings.services, name);
     if (configuration?.log === undefined || logLevel === undefined) return [];
     const { file, log } = configuration;
     return [
@@ -30,12 +33,12 @@ export function checkLogLevels(
   problems: Problems,
   { configurationChanges, ...daemons }: LogSettings,
 ): void {
-  for (const { name, key, configuration } of enabledDaemons(daemons)) {
-    const { logLevel } = daemonSettings(daemons.services, name);
+  for (const { name, key, configuration } of listEnabledDaemons(daemons)) {
+    const { logLevel } = getDaemonSettings(daemons.services, name);
     const { file, log } = configuration ?? {};
     if (log === undefined || logLevel === undefined) continue;
     const index = configurationChanges.findIndex(
-      (setting) => setting.file === file && isWithin(log.path, setting.path),
+      (setting) => setting.file === file && isKeyWithin(log.path, setting.path),
     );
     if (index < 0) continue;
     const violation = `is also set by \`settings[${index}]\`. Remove one of the two.`;

@@ -1,6 +1,6 @@
 import { type Daemon, daemons, type FixedKey } from "../daemons";
 import type { Violation } from "../validation";
-import { isWithin } from "./key";
+import { isKeyWithin } from "./key";
 
 const oned = "/etc/one/oned.conf";
 const monitord = "/etc/one/monitord.conf";
@@ -56,15 +56,15 @@ const raftKeys: readonly ReservedKey[] = [
 ].flat();
 
 /** Returns a violation if the key, or a key nested in it, is reserved by the component. */
-export function packageKeyViolation(
+export function checkReservedKey(
   file: string,
   path: string,
   hasReplicas = false,
 ): Violation | undefined {
   const keys = hasReplicas ? [...reservedKeys, ...raftKeys] : reservedKeys;
   for (const key of keys.filter((reserved) => reserved.file === file)) {
-    if (isWithin(key.path, path)) return `in ${file} ${key.reason}`;
-    if (isWithin(path, key.path)) {
+    if (isKeyWithin(key.path, path)) return `in ${file} ${key.reason}`;
+    if (isKeyWithin(path, key.path)) {
       return `in ${file} is an entire block. Set its keys individually. Its key ${key.path} ${key.reason}`;
     }
   }

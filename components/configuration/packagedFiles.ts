@@ -1,7 +1,7 @@
 import { daemons } from "../daemons";
-import { nearestName } from "../util";
+import { findNearestName } from "../util";
 import { isAtLeast, packagedDrivers, type Violation } from "../validation";
-import { keyOf } from "./key";
+import { parseOnecfgKey } from "./key";
 
 // Files that the packages of 7.0 to 7.4 install, according to their sources.
 
@@ -74,7 +74,7 @@ export const knownKeys: ReadonlyMap<string, ReadonlySet<string>> = new Map(
 /**
  * Lists the configuration files of a version, except those in `variableDirectories`. Undefined for an unknown version.
  */
-export function packagedFiles(version: string): readonly string[] | undefined {
+export function listPackagedFiles(version: string): readonly string[] | undefined {
   if (!isAtLeast(version, "7.0") || isAtLeast(version, "7.5")) return undefined;
   return [
     ...etc.split(" ").map((name) => `/etc/one/${name}`),
@@ -93,28 +93,32 @@ const legacyFiles: Readonly<Record<string, string>> = {
 };
 
 /** Suggests the full path for a bare or legacy file name. */
-export function wholePath(file: string): string {
+export function suggestFullPath(file: string): string {
   const name = file.split("/").at(-1) ?? "";
-  const found = packagedFiles("7.4")?.find((path) => path.endsWith(`/${name}`));
+  const found = listPackagedFiles("7.4")?.find((path) => path.endsWith(`/${name}`));
   return legacyFiles[name] ?? found ?? `/etc/one/${name}`;
 }
 
 /** Returns a violation if the file is neither in this version's packages nor in `additionalFiles`. */
-export function unknownFile(
+export function checkPackagedFile(
   version: string,
   file: string,
   additionalFiles: readonly string[] = [],
 ): Violation | undefined {
-  const files = packagedFiles(version)?.concat(additionalFiles);
+  const files = listPackagedFiles(version)?.concat(additionalFiles);
   return files === undefined || files.includes(file) || variableDirectories.test(file)
     ? undefined
-    : `is not a file of OpenNebula ${version}, and a missing file stops the pod from starting. ${wholePath(file) === file ? "Check the name" : `Use "${wholePath(file)}"`}.`;
+    : `is not a file of OpenNebula ${version}, and a missing file stops the pod from starting. ${suggestFullPath(file) === file ? "Check the name" : `Use "${suggestFullPath(file)}"`}.`;
 }
 
 /** Returns a violation if the packaged file doesn't mention the key. OpenNebula silently ignores unknown keys. */
-export function unknownKey(version: string, file: string, path: string): Violation | undefined {
-  const known = packagedFiles(version) === undefined ? undefined : knownKeys.get(file);
-  const level = keyOf(path).levels.find(
+export function checkPackagedKey(
+  version: string,
+  file: string,
+  path: string,
+): Violation | undefined {
+  const known = listPackagedFiles(version) === undefined ? undefined : knownKeys.get(file);
+  const level = parseOnecfgKey(path).levels.find(
     (name) => known?.has(name) === false && !name.includes('"'),
   );
   if (level === undefined) return undefined;
@@ -127,6 +131,6 @@ export function unknownKey(version: string, file: string, path: string): Violati
 function suggestKey(path: string, level: string, known: readonly string[]): string | undefined {
   if (level.includes(".")) return `"${path.replaceAll(".", "/")}"`;
   if (packagedDrivers.includes(level)) return `'${path.replace(level, `"${level}"`)}'`;
-  const nearest = nearestName(level, known);
+  const nearest = findNearestName(level, known);
   return nearest && `"${path.replace(level, nearest)}"`;
 }

@@ -1,17 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
-import { addedDaemons, type DaemonSettings } from "../daemons";
+import { listOptInDaemons, type DaemonSettings } from "../daemons";
 import { CodedError } from "../util";
 import {
-  secretErrorMessage,
+  formatSecretViolation,
   isDeferred,
   packagedDrivers,
   type Problems,
   type Rule,
-  errorMessage,
+  formatViolation,
 } from "../validation";
-import { isWithin, keyOf, keyRule } from "./key";
-import { unknownFile, unknownKey, wholePath } from "./packagedFiles";
-import { packageKeyViolation } from "./packageKeys";
+import { isKeyWithin, parseOnecfgKey, onecfgKeyRule } from "./key";
+import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./packagedFiles";
+import { checkReservedKey } from "./packageKeys";
 
 /** Actions of `onecfg patch` on a key. */
 export const SettingAction = {
@@ -54,7 +54,7 @@ const fileRule: Rule<string> = (value) =>
   !/\/\.{1,2}(\/|$)/.test(value)
     ? undefined
     : /^[\w.-]+\.(conf|yaml)$/.test(value)
-      ? `is not an OpenNebula configuration file. Use the full path, "${wholePath(value)}".`
+      ? `is not an OpenNebula configuration file. Use the full path, "${suggestFullPath(value)}".`
       : "is not an OpenNebula configuration file. Use a path under /etc/one or /var/lib/one/remotes/etc.";
 
 /** Validates the `settings` input and applies defaults. */
@@ -73,19 +73,20 @@ export function resolveSettingList(
     }
     return { ...setting, action, secret };
   });
-  return inOrder(resolved);
+  return propagateSecrecy(resolved);
 }
 
 /**
  * Marks a setting as secret if it follows a secret setting of the same key. The pod applies the ConfigMap before the
  * Secret, so this keeps the two in order.
  */
-export function inOrder(settings: readonly ResolvedSetting[]): ResolvedSetting[] {
+export function propagateSecrecy(settings: readonly ResolvedSetting[]): ResolvedSetting[] {
   const secretSettings: ResolvedSetting[] = [];
   return settings.map((setting) => {
     const { file, path } = setting;
     const followsSecret = secretSettings.some(
-      (other) => other.file === file && (isWithin(other.path, path) || isWithin(path, other.path)),
+      (other) =>
+        other.file === file && (isKeyWithin(other.path, path) || isKeyWithin(path, other.path)),
     );
     if (!setting.secret && !followsSecret) return setting;
     const secretSetting = { ...setting, secret: true };
@@ -95,25 +96,28 @@ export function inOrder(settings: readonly ResolvedSetting[]): ResolvedSetting[]
 }
 
 /** Returns warnings about files and keys that this OpenNebula version probably doesn't have. */
-export function unknownSettings(
+export function warnAboutUnknownSettings(
   version: string,
   settings: readonly ResolvedSetting[],
   daemons: DaemonSettings,
 ): readonly string[] {
-  const additionalFiles = addedDaemons(daemons).flatMap(
+  const additionalFiles = listOptInDaemons(daemons).flatMap(
     ({ configuration }) => configuration?.file ?? [],
   );
   return settings.flatMap(({ file, path }, index) => {
     const property = `settings[${index}]`;
-    const fileViolation = unknownFile(version, file, additionalFiles);
-    if (fileViolation !== undefined) return [errorMessage(`${property}.file`, file, fileViolation)];
-    const keyViolation = unknownKey(version, file, path);
-    return keyViolation === undefined ? [] : [errorMessage(`${property}.path`, path, keyViolation)];
+    const fileViolation = checkPackagedFile(version, file, additionalFiles);
+    if (fileViolation !== undefined)
+      return [formatViolation(`${property}.file`, file, fileViolation)];
+    const keyViolation = checkPackagedKey(version, file, path);
+    return keyViolation === undefined
+      ? []
+      : [formatViolation(`${property}.path`, path, keyViolation)];
   });
 }
 
 /** Returns which kinds of custom drivers the user's settings declare. */
-export function declaredDrivers(settings: readonly Setting[] = []): DeclaredDrivers {
+export function findDeclaredDrivers(settings: readonly Setting[] = []): DeclaredDrivers {
   const packaged = packagedDrivers.join("|");
   const declares = (file: string, block: string): boolean =>
     settings.some(
@@ -145,7 +149,7 @@ export interface ArgumentKey {
 }
 
 /** Rejects a key in `settings` that an input also sets, because one value would silently override the other. */
-export function refuseSecondSource(
+export function rejectConflictingSettings(
   problems: Problems,
   settings: readonly ResolvedSetting[],
   keys: readonly ArgumentKey[],
@@ -153,7 +157,8 @@ export function refuseSecondSource(
   for (const { file, path, argument } of keys) {
     const index = settings.findIndex(
       (setting) =>
-        setting.file === file && (isWithin(path, setting.path) || isWithin(setting.path, path)),
+        setting.file === file &&
+        (isKeyWithin(path, setting.path) || isKeyWithin(setting.path, path)),
     );
     if (index < 0) continue;
     const violation = `is also set by \`${argument}\`. Remove one of the two.`;
@@ -162,17 +167,17 @@ export function refuseSecondSource(
 }
 
 /** Formats the input for `onecfg patch`. The result is secret if any setting is. */
-export function settingLines(settings: readonly ResolvedSetting[]): pulumi.Output<string> {
+export function formatSettings(settings: readonly ResolvedSetting[]): pulumi.Output<string> {
   const lines = settings.map((setting) =>
-    resolveValue(setting).apply((value) => settingLine(setting, value)),
+    resolveValue(setting).apply((value) => formatSetting(setting, value)),
   );
   return pulumi.all(lines).apply((all) => all.map((line) => `${line}\n`).join(""));
 }
 
 /** Formats one setting in the line format of `onecfg patch`. */
-export function settingLine(setting: ResolvedSetting, value: string | undefined): string {
+export function formatSetting(setting: ResolvedSetting, value: string | undefined): string {
   const { file, action, path } = setting;
-  const line = `${file} ${action} ${keyOf(path).word}`;
+  const line = `${file} ${action} ${parseOnecfgKey(path).token}`;
   return value === undefined ? line : `${line} ${formatValue(file, value)}`;
 }
 
@@ -183,8 +188,8 @@ function checkKey(
   hasReplicas: boolean,
 ): void {
   problems.check(`${property}.file`, file, fileRule);
-  problems.check(`${property}.path`, path, keyRule(quotedFiles.test(file)));
-  problems.check(`${property}.path`, path, (key) => packageKeyViolation(file, key, hasReplicas));
+  problems.check(`${property}.path`, path, onecfgKeyRule(quotedFiles.test(file)));
+  problems.check(`${property}.path`, path, (key) => checkReservedKey(file, key, hasReplicas));
 }
 
 // More users can read a ConfigMap than a Secret, so reject a secret value unless the setting is marked `secret`.
@@ -203,7 +208,7 @@ function resolveValue({
       "is a Pulumi secret and would be stored in a ConfigMap. Set `secret: true` on the setting.";
     throw new CodedError(
       "InvalidInput",
-      secretErrorMessage(`settings: ${file} ${path}`, violation),
+      formatSecretViolation(`settings: ${file} ${path}`, violation),
     );
   });
 }

@@ -24,7 +24,7 @@ export interface Credentials {
 /** Validates `credentials`. */
 export function resolveCredentials(problems: Problems, credentials: Credentials = {}): Credentials {
   return checkFields(problems, "credentials", credentials, {
-    oneadminPassword: passwordRule,
+    oneadminPassword: oneadminPasswordRule,
     sshPrivateKey: privateKeyInput,
     sshHostKey: privateKeyInput,
   });
@@ -52,7 +52,7 @@ const commonPasswords = [
 const supportedCharacters = /^(?!.*[\p{C}\p{Z}\u{10000}-\u{10ffff}]).+$/su;
 
 /** Validates oneadmin's password. The violation never contains the password. */
-export const passwordRule: Rule<string> = (value) => {
+export const oneadminPasswordRule: Rule<string> = (value) => {
   if (!supportedCharacters.test(value)) {
     return "is not a valid OpenNebula password. Use printable characters without whitespace or emoji.";
   }

@@ -2,6 +2,11 @@
 export { type Credentials, resolveCredentials } from "./credentials";
 export { privateKeyInput, publicKeyRule } from "./sshKeys";
 export * from "./keyRotation";
-export { publicKeyOf } from "./publicKey";
-export { createCredentials, randomPassword, randomPasswords, type Secrets } from "./secrets";
-export { type RestoredCredentials, restoredCredentials } from "./restored";
+export { derivePublicKey } from "./publicKey";
+export {
+  createCredentials,
+  createRandomPassword,
+  createRandomPasswords,
+  type FrontEndSecrets,
+} from "./secrets";
+export { type RestoredCredentials, readRestoredCredentials } from "./restored";

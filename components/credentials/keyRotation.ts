@@ -107,7 +107,7 @@ const listKeys = [
 ] as const;
 
 /** Returns true if hypervisors need any key other than the first generation of each key. */
-export function rotates(rotation: KeyRotationSettings): boolean {
+export function isRotatingKeys(rotation: KeyRotationSettings): boolean {
   const { sshKeyGenerations, hostKeyGenerations, monitorKeyGeneration } = rotation;
   const additionalKeys = [...rotation.furtherSshPublicKeys, ...rotation.furtherHostPublicKeys];
   const generations = [...sshKeyGenerations, ...hostKeyGenerations, monitorKeyGeneration];
@@ -175,12 +175,12 @@ const generationsRule: Rule<number[]> = (value) => {
 };
 
 /** Returns the resource name for a generation. Generation 1 has no suffix. */
-export function generationName(name: string, generation: number): string {
+export function getGenerationName(name: string, generation: number): string {
   return generation === 1 ? name : `${name}-${generation}`;
 }
 
 /** Lists the generations to keep in the state: each valid one, and 9 predecessors that old backups may use. */
-export function keptGenerations(valid: readonly number[]): number[] {
+export function listRetainedGenerations(valid: readonly number[]): number[] {
   const all = valid.flatMap((last) =>
     Array.from({ length: Math.min(last, 10) }, (_, age) => last - age),
   );
@@ -188,7 +188,7 @@ export function keptGenerations(valid: readonly number[]): number[] {
 }
 
 /** Returns the generation in use, which is the first in the list. */
-export function currentGeneration<T>(generations: readonly T[]): T {
+export function getCurrentGeneration<T>(generations: readonly T[]): T {
   const [first] = generations;
   if (first === undefined) throw new Error("keyRotation: A list of generations is empty.");
   return first;

@@ -3,7 +3,7 @@ import { createPublicKey, type JsonWebKey } from "node:crypto";
 // Implemented here because the SSH library that the CLI uses takes 0.5 seconds to load.
 
 /** Derives the public key, as "TYPE BASE64", from a private key. Returns undefined if the key cannot be parsed. */
-export function publicKeyOf(privateKey: string): string | undefined {
+export function derivePublicKey(privateKey: string): string | undefined {
   try {
     const blob = privateKey.includes("BEGIN OPENSSH")
       ? readOpensshBlob(privateKey)

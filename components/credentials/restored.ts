@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CodedError, GuardError } from "../util";
-import { secretErrorMessage } from "../validation";
+import { formatSecretViolation } from "../validation";
 import type { Credentials } from "./credentials";
 
 /** Credentials read from a backup. */
@@ -22,7 +22,7 @@ type CredentialName = keyof typeof secretKeys;
 type SecretData = Readonly<Record<string, string>> | undefined;
 
 /** Reads the credentials from the restore Secret's data. Fails if user-supplied credentials differ from them. */
-export function restoredCredentials(
+export function readRestoredCredentials(
   credentials: Credentials,
   data: pulumi.Output<SecretData>,
 ): RestoredCredentials {
@@ -48,7 +48,7 @@ function readEntry(name: CredentialName, data: SecretData, supplied?: string): s
   if (supplied === undefined || supplied.trim() === value.trim()) return value;
   const violation =
     "differs from the value in the backup that `restore` selects, which takes precedence. Remove it, or set it to the backup's value.";
-  const message = secretErrorMessage(`credentials.${name}`, violation);
+  const message = formatSecretViolation(`credentials.${name}`, violation);
   throw new GuardError("RestoredCredentialMismatch", message);
 }
 

@@ -4,7 +4,7 @@ import * as tls from "@pulumi/tls";
 import type { Scope } from "../kubernetes";
 import { CodedError } from "../util";
 import type { Credentials } from "./credentials";
-import { currentGeneration, generationName, type KeyRotationSettings } from "./keyRotation";
+import { getCurrentGeneration, getGenerationName, type KeyRotationSettings } from "./keyRotation";
 import type { RestoredCredentials } from "./restored";
 
 /** A key pair in OpenSSH format. */
@@ -14,7 +14,7 @@ export interface KeyPair {
 }
 
 /** The active key pair for one purpose, and the other keys that are valid during a rotation. */
-export interface Keys {
+export interface KeySet {
   readonly inUse: KeyPair;
   /** Valid public keys, the active key first. */
   readonly valid: pulumi.Output<string>[];
@@ -23,12 +23,12 @@ export interface Keys {
 }
 
 /** The password and keys that the front-end runs with. */
-export interface Secrets {
+export interface FrontEndSecrets {
   readonly oneadminPassword: pulumi.Output<string>;
-  readonly ssh: Keys;
+  readonly ssh: KeySet;
   /** After a restore, the stack's generated keys, which hypervisors may trust instead of the restored key. */
   readonly previousSshKeys: readonly pulumi.Output<string>[];
-  readonly host: Keys;
+  readonly host: KeySet;
   /** RSA key for encrypted monitoring, in PEM format. Undefined if `encryptMonitoring` is false. */
   readonly monitor?: KeyPair;
 }
@@ -45,7 +45,7 @@ export function createCredentials(
   scope: Scope,
   { credentials: supplied, keyRotation, encryptMonitoring }: SecretsSettings,
   restored?: RestoredCredentials,
-): Secrets {
+): FrontEndSecrets {
   const credentials = restored ?? supplied;
   const { name, opts } = scope;
   const { oneadminPasswordGeneration, sshKeyGenerations, hostKeyGenerations } = keyRotation;
@@ -56,7 +56,7 @@ export function createCredentials(
     algorithm: tls.PrivateKeyArgs,
   ): KeyPair[] =>
     generations.map((generation) => {
-      const resource = generationName(`${name}-${kind}`, generation);
+      const resource = getGenerationName(`${name}-${kind}`, generation);
       return createKeyPair(resource, property, credentials[property], algorithm, opts);
     });
   const sshKeys = createPairs("ssh-key", sshKeyGenerations, "sshPrivateKey", rsa);
@@ -65,13 +65,15 @@ export function createCredentials(
   });
   // A later generation also replaces a password from a backup.
   const password = oneadminPasswordGeneration === 1 ? credentials.oneadminPassword : undefined;
-  const passwordResource = generationName(`${name}-password`, oneadminPasswordGeneration);
+  const passwordResource = getGenerationName(`${name}-password`, oneadminPasswordGeneration);
   return {
     monitor: encryptMonitoring
       ? createMonitorKey(scope, keyRotation, restored?.monitorKey)
       : undefined,
     oneadminPassword:
-      password === undefined ? randomPassword(passwordResource, 32, opts) : pulumi.output(password),
+      password === undefined
+        ? createRandomPassword(passwordResource, 32, opts)
+        : pulumi.output(password),
     ssh: toKeySet(sshKeys, keyRotation.furtherSshPublicKeys),
     previousSshKeys:
       restored === undefined || supplied.sshPrivateKey !== undefined
@@ -90,15 +92,15 @@ function retainGeneratedSshKeys(
 ): pulumi.Output<string>[] {
   return generations.map(
     (generation) =>
-      new tls.PrivateKey(generationName(`${name}-ssh-key`, generation), rsa, opts)
+      new tls.PrivateKey(getGenerationName(`${name}-ssh-key`, generation), rsa, opts)
         .privateKeyOpenssh,
   );
 }
 
-function toKeySet(pairs: readonly KeyPair[], additional: readonly pulumi.Input<string>[]): Keys {
+function toKeySet(pairs: readonly KeyPair[], additional: readonly pulumi.Input<string>[]): KeySet {
   const valid = pairs.map(({ publicKey }) => publicKey);
   return {
-    inUse: currentGeneration(pairs),
+    inUse: getCurrentGeneration(pairs),
     valid: [...valid, ...additional.map(stripComment)],
     next: pairs.slice(1).map(({ privateKey }) => privateKey),
   };
@@ -130,7 +132,7 @@ function createMonitorKey(
   { monitorKeyGeneration }: KeyRotationSettings,
   restored?: pulumi.Output<string>,
 ): KeyPair {
-  const resource = generationName(`${name}-monitor-key`, monitorKeyGeneration);
+  const resource = getGenerationName(`${name}-monitor-key`, monitorKeyGeneration);
   const generated = new tls.PrivateKey(resource, { algorithm: "RSA", rsaBits: 2048 }, opts);
   const generatedPair = { privateKey: generated.privateKeyPem, publicKey: generated.publicKeyPem };
   if (restored === undefined || monitorKeyGeneration !== 1) return generatedPair;
@@ -166,7 +168,7 @@ function importKeyPair(
 }
 
 /** Generates an alphanumeric password once and keeps it in the state. */
-export function randomPassword(
+export function createRandomPassword(
   resource: string,
   length: number,
   opts: pulumi.CustomResourceOptions,
@@ -177,12 +179,12 @@ export function randomPassword(
 }
 
 /** Generates one password for each generation. */
-export function randomPasswords(
+export function createRandomPasswords(
   resource: string,
   generations: readonly number[],
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Output<string>[] {
   return generations.map((generation) =>
-    randomPassword(generationName(resource, generation), 40, opts),
+    createRandomPassword(getGenerationName(resource, generation), 40, opts),
   );
 }

@@ -1,4 +1,4 @@
-import { type InputRule, pemText, type Rule } from "../validation";
+import { type InputRule, normalizePem, type Rule } from "../validation";
 
 const privateKeyPattern =
   /^-----BEGIN ((?:OPENSSH |RSA |EC )?PRIVATE KEY)-----\r?\n([\s\S]+)-----END \1-----$/;
@@ -27,7 +27,7 @@ export const privateKeyRule: Rule<string> = (value) => {
 /** Validates a user-supplied private key and normalizes its line endings for OpenSSH. */
 export const privateKeyInput: InputRule = {
   rule: privateKeyRule,
-  written: (key) => `${restoreLineBreaks(trimKey(key)).replaceAll("\r\n", "\n")}\n`,
+  normalize: (key) => `${restoreLineBreaks(trimKey(key)).replaceAll("\r\n", "\n")}\n`,
 };
 
 // Windows editors may prepend a byte order mark.
@@ -37,7 +37,7 @@ function trimKey(text: string): string {
 
 // Restores the line breaks of a key that was pasted as one line.
 function restoreLineBreaks(text: string): string {
-  return privateKeyPattern.test(text) ? text : pemText(text).trim();
+  return privateKeyPattern.test(text) ? text : normalizePem(text).trim();
 }
 
 const magic = "openssh-key-v1\0";

@@ -1,5 +1,5 @@
 import type { Daemon, DaemonPort } from "./daemon";
-import { answers, healthProbe, patient } from "./probes";
+import { buildPortProbes, buildHealthProbe, startupTiming } from "./probes";
 
 // The daemons that can't be disabled, and the TLS proxy.
 
@@ -7,7 +7,7 @@ import { answers, healthProbe, patient } from "./probes";
 export const defaultMonitorPort = 4124;
 
 /** Allows six hours, because the oned container first upgrades the database schema, which must not be interrupted. */
-const schemaUpgradeTiming = { ...patient, failureThreshold: 6 * 3600 };
+const schemaUpgradeTiming = { ...startupTiming, failureThreshold: 6 * 3600 };
 
 export const oned = {
   name: "oned",
@@ -52,11 +52,11 @@ export const oned = {
     },
   ],
   probes: {
-    startupProbe: healthProbe("oned", schemaUpgradeTiming),
+    startupProbe: buildHealthProbe("oned", schemaUpgradeTiming),
     // Without its database, oned keeps running but stops responding. This detects it within 30 seconds.
-    readinessProbe: healthProbe("oned", { periodSeconds: 10, failureThreshold: 2 }),
+    readinessProbe: buildHealthProbe("oned", { periodSeconds: 10, failureThreshold: 2 }),
     // A hung oned ignores SIGTERM, so keep the grace period short.
-    livenessProbe: healthProbe("oned-lives", {
+    livenessProbe: buildHealthProbe("oned-lives", {
       ...{ periodSeconds: 20, failureThreshold: 6 },
       terminationGracePeriodSeconds: 20,
     }),
@@ -70,7 +70,7 @@ export const tls = {
   runsWith: "tls",
   requests: { cpu: "25m", memory: "64Mi" },
   ports: [],
-  probes: answers("tls", 20),
+  probes: buildPortProbes("tls", 20),
 } as const satisfies Daemon;
 
 /** Shares the sshd container, because init containers and sidecars start sequentially and each adds about a second. */
@@ -107,7 +107,7 @@ export const sshd = {
 } as const satisfies Daemon;
 
 /** Returns the TLS port in front of a plain port, or an empty list if the port has no TLS variant. */
-export function tlsPorts({ name, number, tls, audience, since }: DaemonPort): DaemonPort[] {
+export function getTlsPorts({ name, number, tls, audience, since }: DaemonPort): DaemonPort[] {
   if (tls === undefined) return [];
   const usedBy = `the clients of ${name}, with \`tls\``;
   const port = { name: `${name}-tls`, number: number + 10_000, usedBy, audience, since };

@@ -4,6 +4,6 @@ export { defaultMonitorPort } from "./core";
 export type * from "./daemon";
 export * from "./interfaces";
 export * from "./ports";
-export { healthProbe, probesFor } from "./probes";
+export { buildHealthProbe, getDaemonProbes } from "./probes";
 export * from "./resources";
 export * from "./registry";

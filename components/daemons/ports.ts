@@ -1,7 +1,7 @@
 import { isAtLeast } from "../validation";
 import type { Audience, DaemonPort, Protocol } from "./daemon";
 import { type DaemonName, daemons } from "./registry";
-import { type DaemonSettings, enabledDaemons } from "./settings";
+import { type DaemonSettings, listEnabledDaemons } from "./settings";
 
 /** A port of the front-end, with defaults applied. */
 export interface Port extends DaemonPort {
@@ -30,8 +30,8 @@ export interface PortSettings extends DaemonSettings {
 }
 
 /** Lists the ports that the front-end listens on with these settings. */
-export function listeningPorts({ version, monitorPort, ...settings }: PortSettings): Port[] {
-  const running = enabledDaemons(settings).map(({ name }) => name);
+export function getListeningPorts({ version, monitorPort, ...settings }: PortSettings): Port[] {
+  const running = listEnabledDaemons(settings).map(({ name }) => name);
   const ports = portTable.filter(
     ({ daemon, since = version }) => running.includes(daemon) && isAtLeast(version, since),
   );
@@ -49,7 +49,7 @@ function withMonitorPort(port: Port, number: number): Port {
 }
 
 /** Returns the number of a port that isn't configurable. */
-export function portNumber(name: string): number {
+export function getPortNumber(name: string): number {
   const port = portTable.find((candidate) => candidate.name === name);
   if (port === undefined) throw new Error(`Unknown port "${name}".`);
   return port.number;

@@ -9,18 +9,18 @@ type Probe = k8s.types.input.core.v1.Probe;
  * kubelet can't reach ports bound to the pod's loopback interface, and the API server rejects a preview that changes a
  * probe's type.
  */
-export function healthProbe(check: string, timing: Probe): Probe {
+export function buildHealthProbe(check: string, timing: Probe): Probe {
   return { timeoutSeconds: 10, ...timing, exec: { command: ["/usr/local/bin/healthy", check] } };
 }
 
 /** Probes every second for ten minutes, which tolerates a slow volume without delaying a normal start. */
-export const patient = { periodSeconds: 1, failureThreshold: 600, timeoutSeconds: 5 };
+export const startupTiming = { periodSeconds: 1, failureThreshold: 600, timeoutSeconds: 5 };
 
 /** Builds the startup and readiness probes of a daemon that listens on a port. */
-export function answers(daemon: string, periodSeconds: number): Probes {
+export function buildPortProbes(daemon: string, periodSeconds: number): Probes {
   return {
-    startupProbe: healthProbe(daemon, patient),
-    readinessProbe: healthProbe(daemon, { periodSeconds }),
+    startupProbe: buildHealthProbe(daemon, startupTiming),
+    readinessProbe: buildHealthProbe(daemon, { periodSeconds }),
   };
 }
 
@@ -28,9 +28,11 @@ export function answers(daemon: string, periodSeconds: number): Probes {
 const maxFailureThreshold = 2 ** 31 - 1;
 
 /** Returns the probes of a daemon's container. With the "warn" policy, they don't affect the pod's readiness. */
-export function probesFor({ name, probes }: Daemon, onFailure: FailurePolicy): Probes {
+export function getDaemonProbes({ name, probes }: Daemon, onFailure: FailurePolicy): Probes {
   if (onFailure === FailurePolicy.Fail) return probes;
   // Until it reaches its threshold, a failing liveness probe only emits events.
   const timing = { initialDelaySeconds: 30, periodSeconds: 30, timeoutSeconds: 15 };
-  return { livenessProbe: healthProbe(name, { ...timing, failureThreshold: maxFailureThreshold }) };
+  return {
+    livenessProbe: buildHealthProbe(name, { ...timing, failureThreshold: maxFailureThreshold }),
+  };
 }

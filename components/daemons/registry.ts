@@ -1,6 +1,6 @@
-import { oned, sshAgent, sshd, tls, tlsPorts } from "./core";
+import { oned, sshAgent, sshd, tls, getTlsPorts } from "./core";
 import type { Daemon, DaemonConfiguration, DaemonPort } from "./daemon";
-import { answers } from "./probes";
+import { buildPortProbes } from "./probes";
 
 /** Path of Sunstone in FireEdge. */
 export const sunstonePath = "/fireedge/sunstone";
@@ -22,7 +22,7 @@ function defineApiServer<Name extends "oneflow" | "onegate" | "oneform" | "oneks
       keys,
     },
     ports: [{ name, tls: {}, endpoint: { key: name }, ...port }],
-    probes: answers(name, 20),
+    probes: buildPortProbes(name, 20),
   } as const;
 }
 
@@ -78,7 +78,7 @@ const daemonTable = [
         },
       },
     ],
-    probes: answers("fireedge", 30),
+    probes: buildPortProbes("fireedge", 30),
   },
   {
     name: "guacd",
@@ -167,5 +167,5 @@ export type DaemonName = (typeof daemonTable)[number]["name"];
 /** All daemons, in container order. The TLS proxy gets a port for each port that declares `tls`. */
 export const daemons: readonly Daemon<DaemonName>[] = daemonTable.map(
   (daemon: Daemon<DaemonName>) =>
-    daemon.name === "tls" ? { ...daemon, ports: plainPorts.flatMap(tlsPorts) } : daemon,
+    daemon.name === "tls" ? { ...daemon, ports: plainPorts.flatMap(getTlsPorts) } : daemon,
 );

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import {
-  amountOf,
+  parseQuantity,
   labelKeyRule,
   type Problems,
   resourceRule,
@@ -66,11 +66,11 @@ function checkRequestAgainstLimit(
 ): Violation | undefined {
   if (
     !overcommittable.includes(name) &&
-    (limit === undefined || amountOf(amount) !== amountOf(limit))
+    (limit === undefined || parseQuantity(amount) !== parseQuantity(limit))
   ) {
     return "must equal the limit, because this resource can't be overcommitted. Set both to the same amount.";
   }
-  return limit !== undefined && amountOf(amount) > amountOf(limit)
+  return limit !== undefined && parseQuantity(amount) > parseQuantity(limit)
     ? `exceeds the limit of ${limit}. Lower the request or raise the limit.`
     : undefined;
 }
@@ -82,14 +82,14 @@ function checkAmounts(problems: Problems, property: string, amounts: Amounts): v
     problems.check(
       `${property}.${name}`,
       amount,
-      (value) => resourceRule(name)(value) ?? checkWholeUnits(name, amountOf(value)),
+      (value) => resourceRule(name)(value) ?? checkWholeUnits(name, parseQuantity(value)),
     );
   }
 }
 
 const nameRule: Rule<string> = (name) =>
   overcommittable.includes(name) ||
-  (name.startsWith(hugePages) && amountOf(name.slice(hugePages.length)) > 0) ||
+  (name.startsWith(hugePages) && parseQuantity(name.slice(hugePages.length)) > 0) ||
   (name.includes("/") && !name.startsWith("requests.") && labelKeyRule(name) === undefined)
     ? undefined
     : 'is not a container resource. Use "cpu", "memory", "ephemeral-storage", or an extended resource such as "example.net/gpu".';
@@ -97,7 +97,7 @@ const nameRule: Rule<string> = (name) =>
 // Devices and huge pages can only be allocated in whole units.
 function checkWholeUnits(name: string, amount: number): Violation | undefined {
   if (overcommittable.includes(name)) return undefined;
-  const unit = name.startsWith(hugePages) ? amountOf(name.slice(hugePages.length)) : 1;
+  const unit = name.startsWith(hugePages) ? parseQuantity(name.slice(hugePages.length)) : 1;
   return amount % unit === 0 ? undefined : `must be a multiple of ${unit}.`;
 }
 

@@ -19,15 +19,15 @@ export function resolveDaemons(problems: Problems, services: Services = {}): Ser
 }
 
 /** Returns the definition of a daemon. */
-export function daemonNamed(name: DaemonName): Daemon<DaemonName> {
+export function getDaemon(name: DaemonName): Daemon<DaemonName> {
   const daemon = daemons.find((candidate) => candidate.name === name);
   if (daemon === undefined) throw new Error(`Unknown daemon "${name}".`);
   return daemon;
 }
 
 /** Returns the inputs of a daemon, with defaults applied. */
-export function daemonSettings(services: Services, name: DaemonName): ResolvedDaemonArgs {
-  return applyDefaults(daemonNamed(name), services);
+export function getDaemonSettings(services: Services, name: DaemonName): ResolvedDaemonArgs {
+  return applyDefaults(getDaemon(name), services);
 }
 
 /** The settings that determine which daemons run. */
@@ -37,7 +37,10 @@ export interface DaemonSettings {
 }
 
 /** Lists the enabled daemons, in container order. */
-export function enabledDaemons({ services, tls }: DaemonSettings): readonly Daemon<DaemonName>[] {
+export function listEnabledDaemons({
+  services,
+  tls,
+}: DaemonSettings): readonly Daemon<DaemonName>[] {
   return daemons.filter(
     (daemon) =>
       applyDefaults(daemon, services).enabled &&
@@ -46,16 +49,16 @@ export function enabledDaemons({ services, tls }: DaemonSettings): readonly Daem
 }
 
 /** Lists the enabled opt-in daemons, whose packages the image must include. */
-export function addedDaemons(settings: DaemonSettings): readonly Daemon<DaemonName>[] {
-  return enabledDaemons(settings).filter(({ optIn }) => optIn === true);
+export function listOptInDaemons(settings: DaemonSettings): readonly Daemon<DaemonName>[] {
+  return listEnabledDaemons(settings).filter(({ optIn }) => optIn === true);
 }
 
 /** Rejects enabled daemons that this OpenNebula version doesn't include. */
-export function checkVersions(
+export function checkDaemonVersions(
   problems: Problems,
   { version, ...settings }: DaemonSettings & { readonly version: string },
 ): void {
-  for (const { key, since } of addedDaemons(settings)) {
+  for (const { key, since } of listOptInDaemons(settings)) {
     if (since === undefined || isAtLeast(version, since)) continue;
     const violation = `requires OpenNebula ${since} or later, but \`version\` is ${version}. Upgrade or disable the service.`;
     problems.add(`services.${key}.enabled`, true, violation, "NotSupported");

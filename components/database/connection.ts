@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { createJob, type Runtime } from "../image";
-import { memoryVolume, type Scope, secretVolume, tmpMount } from "../kubernetes";
-import { mapInput, nameOfAtMost } from "../validation";
+import { buildMemoryVolume, type Scope, buildSecretVolume, tmpMount } from "../kubernetes";
+import { mapInput, buildTruncatedName } from "../validation";
 import type { DatabaseConnection } from "./settings";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
@@ -29,10 +29,10 @@ const credentialsMount = {
 };
 
 /** Builds container access to a database server, or to SQLite if `connection` is undefined. */
-export function connectionTo(connection: DatabaseConnection | undefined): DatabaseAccess {
+export function buildDatabaseAccess(connection: DatabaseConnection | undefined): DatabaseAccess {
   const env = buildDatabaseEnv(connection);
   if (connection === undefined) return { env, volumes: [], volumeMounts: [] };
-  const volume = secretVolume(credentialsMount.name, connection.existingSecret);
+  const volume = buildSecretVolume(credentialsMount.name, connection.existingSecret);
   return { env, volumes: [volume], volumeMounts: [credentialsMount] };
 }
 
@@ -69,7 +69,7 @@ export function createDatabaseCheck(
   // Optional, so that the Job reports a missing Secret instead of leaving its pod pending.
   const secret = { secretName, defaultMode: 0o440, optional: true };
   const role = "database-check";
-  return createJob(scope, nameOfAtMost(maxJobNameLength, scope.name, role), runtime, {
+  return createJob(scope, buildTruncatedName(maxJobNameLength, scope.name, role), runtime, {
     role,
     component: role,
     deadline: 120,
@@ -80,7 +80,7 @@ export function createDatabaseCheck(
       { name: "OPENNEBULA_DB_SECRET", value: secretName },
     ],
     requests: { cpu: "25m", memory: "32Mi" },
-    volumes: [memoryVolume(tmpMount.name), { name: credentialsMount.name, secret }],
+    volumes: [buildMemoryVolume(tmpMount.name), { name: credentialsMount.name, secret }],
     volumeMounts: [tmpMount, credentialsMount],
   });
 }

@@ -1,13 +1,13 @@
 // The front-end's database: an external server, a bundled MariaDB server, or SQLite on the data volume.
 export {
   type BundledDatabase,
-  bundledReference,
+  defaultMariadbImage,
   type Database,
   type DatabaseSettings,
-  externalDatabase,
+  getExternalDatabase,
   resolveDatabase,
 } from "./settings";
-export { startStatements } from "./login";
+export { buildDatabaseInitSql } from "./login";
 export { createDatabaseCheck, type DatabaseAccess } from "./connection";
 export { reportMigration } from "./migration";
 export { createDatabase } from "./server";

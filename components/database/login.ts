@@ -1,5 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { currentGeneration, type KeyRotationSettings, randomPasswords } from "../credentials";
+import {
+  getCurrentGeneration,
+  type KeyRotationSettings,
+  createRandomPasswords,
+} from "../credentials";
 import { createSecret, type Scope } from "../kubernetes";
 import { databaseDefaults } from "./settings";
 
@@ -7,27 +11,31 @@ import { databaseDefaults } from "./settings";
 export const databaseUser = "oneadmin";
 
 /** Names of the Secrets with the front-end's database credentials and the server's initialization data. */
-export interface DatabaseLogin {
+export interface DatabaseSecretNames {
   readonly frontEnd: pulumi.Output<string>;
   readonly server: pulumi.Output<string>;
 }
 
 /** Generates a password for each generation, and creates the Secrets for the front-end and the server. */
-export function createLogin(
+export function createDatabaseCredentials(
   scope: Scope,
   component: string,
   { databasePasswordGenerations }: KeyRotationSettings,
-): DatabaseLogin {
+): DatabaseSecretNames {
   const { name, opts } = scope;
-  const passwords = randomPasswords(`${name}-database-password`, databasePasswordGenerations, opts);
-  const password = currentGeneration(passwords);
+  const passwords = createRandomPasswords(
+    `${name}-database-password`,
+    databasePasswordGenerations,
+    opts,
+  );
+  const password = getCurrentGeneration(passwords);
   const storeSecret = (suffix: string, stringData: Record<string, pulumi.Input<string>>) =>
     createSecret(scope, `${name}-${suffix}`, stringData, component);
   return {
     frontEnd: storeSecret("database-login", { username: databaseUser, password }),
     server: storeSecret("database-server", {
       password,
-      "start.sql": pulumi.all(passwords).apply(startStatements),
+      "start.sql": pulumi.all(passwords).apply(buildDatabaseInitSql),
     }),
   };
 }
@@ -36,7 +44,7 @@ export function createLogin(
  * Builds the SQL that the server runs at every start, because a volume from an earlier stack has a different password.
  * The wildcard grant covers the databases of additional replicas and of upgrades.
  */
-export function startStatements(passwords: readonly string[]): string {
+export function buildDatabaseInitSql(passwords: readonly string[]): string {
   const { name } = databaseDefaults;
   const user = `'${databaseUser}'@'%'`;
   const authMethods = passwords.map(

@@ -13,7 +13,7 @@ export function reportMigration(
   if (database?.migrateFrom === undefined) return;
   const live = k8s.apps.v1.StatefulSet.get(`${name}-live`, statefulSet.id, opts);
   pulumi.all([live.spec, live.status]).apply(([spec, status]) => {
-    if (!isMoved(spec, status)) return;
+    if (!isMigrationComplete(spec, status)) return;
     void pulumi.log.info(
       "database.migrateFrom: The migration from SQLite is complete, so this setting has no further effect.",
       statefulSet,
@@ -22,7 +22,7 @@ export function reportMigration(
 }
 
 /** Returns true if the StatefulSet requests the migration and its pod is ready, which requires a finished migration. */
-export function isMoved(spec: unknown, status: unknown): boolean {
+export function isMigrationComplete(spec: unknown, status: unknown): boolean {
   const template = JSON.stringify(valueAt(spec, ["template"]) ?? null);
   const ready = valueAt(status, ["readyReplicas"]);
   return (

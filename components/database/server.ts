@@ -2,20 +2,20 @@ import * as k8s from "@pulumi/kubernetes";
 import type { KeyRotationSettings } from "../credentials";
 import type { Runtime } from "../image";
 import {
-  annotationsOf,
-  autonamedMetadata,
-  commonLabels,
+  getUserAnnotations,
+  buildAutonamedMetadata,
+  getCommonLabels,
   createSecret,
   type Scope,
-  selectorLabels,
+  getSelectorLabels,
 } from "../kubernetes";
 import { createClaim } from "../storage";
-import { connectionTo, type DeployedDatabase } from "./connection";
-import { createLogin } from "./login";
-import { serverPodSpec, type ServerParts } from "./serverPod";
+import { buildDatabaseAccess, type DeployedDatabase } from "./connection";
+import { createDatabaseCredentials } from "./login";
+import { buildDatabasePodSpec, type DatabasePodVolumes } from "./serverPod";
 import {
   type BundledServer,
-  type BundledSettings,
+  type BundledDatabaseSettings,
   type DatabaseConnection,
   databaseDefaults,
   type DatabaseSettings,
@@ -40,10 +40,11 @@ export function createDatabase(
   settings: ServerSettings,
 ): DeployedDatabase {
   const { database } = settings;
-  if (database === undefined) return connectionTo(undefined);
-  if ("bundled" in database) return connectionTo(createServer(scope, runtime, database, settings));
+  if (database === undefined) return buildDatabaseAccess(undefined);
+  if ("bundled" in database)
+    return buildDatabaseAccess(createServer(scope, runtime, database, settings));
   const external = "existingSecret" in database ? database : storeCredentials(scope, database);
-  return { ...connectionTo(external), external };
+  return { ...buildDatabaseAccess(external), external };
 }
 
 function storeCredentials(
@@ -63,8 +64,8 @@ function createServer(
 ): DatabaseConnection {
   const { name, opts } = scope;
   const resource = `${name}-database`;
-  const metadata = { ...autonamedMetadata(scope, databaseComponent), name: resource };
-  const secretNames = createLogin(scope, databaseComponent, settings.keyRotation);
+  const metadata = { ...buildAutonamedMetadata(scope, databaseComponent), name: resource };
+  const secretNames = createDatabaseCredentials(scope, databaseComponent, settings.keyRotation);
   const claim = createClaim(
     scope,
     resource,
@@ -75,10 +76,10 @@ function createServer(
       retain: settings.storage.retain,
     },
   );
-  new k8s.core.v1.Service(resource, { metadata, spec: serviceSpec(scope) }, opts);
+  new k8s.core.v1.Service(resource, { metadata, spec: buildDatabaseServiceSpec(scope) }, opts);
   // A pod on the host network has its node's IP address, which no pod selector matches.
   if (!settings.expose.hostNetwork) {
-    const policy = { metadata, spec: networkPolicySpec(scope) };
+    const policy = { metadata, spec: buildDatabaseNetworkPolicySpec(scope) };
     new k8s.networking.v1.NetworkPolicy(resource, policy, opts);
   }
   const spec = buildServerSpec(scope, runtime, bundled, { claim, secret: secretNames.server });
@@ -91,13 +92,15 @@ function createServer(
 }
 
 function getServerLabels(scope: Pick<Scope, "name">): Record<string, string> {
-  return { ...selectorLabels(scope), "app.kubernetes.io/component": databaseComponent };
+  return { ...getSelectorLabels(scope), "app.kubernetes.io/component": databaseComponent };
 }
 
 const port = { name: "mariadb", port: databaseDefaults.port, protocol: "TCP" };
 
 /** Builds the headless Service that gives the server its DNS name. */
-export function serviceSpec(scope: Pick<Scope, "name">): k8s.types.input.core.v1.ServiceSpec {
+export function buildDatabaseServiceSpec(
+  scope: Pick<Scope, "name">,
+): k8s.types.input.core.v1.ServiceSpec {
   return {
     clusterIP: "None",
     selector: getServerLabels(scope),
@@ -106,7 +109,7 @@ export function serviceSpec(scope: Pick<Scope, "name">): k8s.types.input.core.v1
 }
 
 /** Builds a policy that admits only this front-end's pods. Jobs connect through the front-end. */
-export function networkPolicySpec(
+export function buildDatabaseNetworkPolicySpec(
   scope: Pick<Scope, "name">,
 ): k8s.types.input.networking.v1.NetworkPolicySpec {
   return {
@@ -114,7 +117,7 @@ export function networkPolicySpec(
     policyTypes: ["Ingress"],
     ingress: [
       {
-        from: [{ podSelector: { matchLabels: selectorLabels(scope) } }],
+        from: [{ podSelector: { matchLabels: getSelectorLabels(scope) } }],
         ports: [{ port: port.name, protocol: port.protocol }],
       },
     ],
@@ -124,11 +127,11 @@ export function networkPolicySpec(
 function buildServerSpec(
   scope: Scope,
   runtime: Runtime,
-  bundled: BundledSettings,
-  parts: ServerParts,
+  bundled: BundledDatabaseSettings,
+  parts: DatabasePodVolumes,
 ): k8s.types.input.apps.v1.StatefulSetSpec {
   // Omit the version label, so that an OpenNebula upgrade does not restart the server.
-  const { "app.kubernetes.io/version": _, ...labels } = commonLabels(scope, databaseComponent);
+  const { "app.kubernetes.io/version": _, ...labels } = getCommonLabels(scope, databaseComponent);
   return {
     replicas: 1,
     serviceName: `${scope.name}-database`,
@@ -136,8 +139,8 @@ function buildServerSpec(
     podManagementPolicy: "Parallel",
     selector: { matchLabels: getServerLabels(scope) },
     template: {
-      metadata: { labels, ...annotationsOf(scope) },
-      spec: serverPodSpec(runtime, bundled, parts),
+      metadata: { labels, ...getUserAnnotations(scope) },
+      spec: buildDatabasePodSpec(runtime, bundled, parts),
     },
   };
 }

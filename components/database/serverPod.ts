@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { basePodSpec, containerSpec, limited, type Runtime } from "../image";
-import { claimVolume, secretVolume } from "../kubernetes";
-import { type BundledSettings, databaseDefaults } from "./settings";
+import { buildBasePodSpec, buildContainerSpec, applyContainerLimits, type Runtime } from "../image";
+import { buildClaimVolume, buildSecretVolume } from "../kubernetes";
+import { type BundledDatabaseSettings, databaseDefaults } from "./settings";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -11,7 +11,7 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
 const mysqlId = 999;
 
 /** The PVC and the Secret that the pod mounts. */
-export interface ServerParts {
+export interface DatabasePodVolumes {
   readonly claim: pulumi.Input<string>;
   /** Secret with the password and the SQL that runs at every start. */
   readonly secret: pulumi.Input<string>;
@@ -40,13 +40,13 @@ const connected = { exec: { command: ["healthcheck.sh", "--connect"] } };
 const initialized = { exec: { command: [...connected.exec.command, "--innodb_initialized"] } };
 
 /** Builds the server's pod, which complies with the "restricted" Pod Security Standard. */
-export function serverPodSpec(
+export function buildDatabasePodSpec(
   runtime: Runtime,
-  bundled: BundledSettings,
-  { claim, secret }: ServerParts,
+  bundled: BundledDatabaseSettings,
+  { claim, secret }: DatabasePodVolumes,
 ): PodSpec {
   // The MariaDB image is multi-architecture.
-  const base = basePodSpec({ ...runtime, architecture: undefined });
+  const base = buildBasePodSpec({ ...runtime, architecture: undefined });
   const ids = { runAsUser: mysqlId, runAsGroup: mysqlId, fsGroup: mysqlId };
   return {
     ...base,
@@ -54,24 +54,24 @@ export function serverPodSpec(
     automountServiceAccountToken: false,
     // Gives InnoDB time to flush its buffers.
     terminationGracePeriodSeconds: 120,
-    containers: limited(runtime, [buildServerContainer(runtime, bundled)]),
+    containers: applyContainerLimits(runtime, [buildServerContainer(runtime, bundled)]),
     volumes: [
-      claimVolume("data", claim),
+      buildClaimVolume("data", claim),
       { name: "run", emptyDir: {} },
       { name: "tmp", emptyDir: {} },
-      secretVolume("start", secret),
+      buildSecretVolume("start", secret),
     ],
   };
 }
 
 function buildServerContainer(
   { pullPolicy }: Runtime,
-  { reference, resources }: BundledSettings,
+  { reference, resources }: BundledDatabaseSettings,
 ): Container {
   return {
     // Do not rename to "mariadb". Earlier releases used that name with a different probe type, and the API server would
     // merge the two probes and reject the result.
-    ...containerSpec("server", { image: reference, pullPolicy }),
+    ...buildContainerSpec("server", { image: reference, pullPolicy }),
     args: serverArgs,
     env: environment,
     ports: [{ name: "mariadb", containerPort: databaseDefaults.port, protocol: "TCP" }],

@@ -64,7 +64,7 @@ export type ExternalServer =
 
 /** A database server that the component deploys. */
 export interface BundledServer {
-  readonly bundled: BundledSettings;
+  readonly bundled: BundledDatabaseSettings;
   readonly migrateFrom?: string;
 }
 
@@ -72,7 +72,7 @@ export interface BundledServer {
 export type DatabaseSettings = ExternalServer | BundledServer;
 
 /** Returns the external server's settings, or undefined for a bundled server and for SQLite. */
-export function externalDatabase(
+export function getExternalDatabase(
   database: DatabaseSettings | undefined,
 ): ExternalServer | undefined {
   return database === undefined || "bundled" in database ? undefined : database;
@@ -110,7 +110,7 @@ export function resolveDatabase(
       "applies only to an external server and conflicts with `database.bundled`. Remove one of the two.";
     problems.addWithoutValue(`database.${key}`, violation, "Conflict");
   }
-  return { bundled: resolveBundled(problems, bundled), migrateFrom };
+  return { bundled: resolveBundledDatabase(problems, bundled), migrateFrom };
 }
 
 const requiredHints: Readonly<Record<string, string>> = {
@@ -188,15 +188,21 @@ export interface BundledDatabase {
   resources?: k8s.types.input.core.v1.ResourceRequirements;
 }
 
-export type BundledSettings = WithDefaults<BundledDatabase, "reference" | "size" | "resources">;
+export type BundledDatabaseSettings = WithDefaults<
+  BundledDatabase,
+  "reference" | "size" | "resources"
+>;
 
 /** Default container image of the bundled server. */
-export const bundledReference = "docker.io/library/mariadb:11.4";
+export const defaultMariadbImage = "docker.io/library/mariadb:11.4";
 
 /** Validates `database.bundled` and applies its defaults. */
-export function resolveBundled(problems: Problems, bundled: BundledDatabase): BundledSettings {
+export function resolveBundledDatabase(
+  problems: Problems,
+  bundled: BundledDatabase,
+): BundledDatabaseSettings {
   const settings = {
-    reference: bundledReference,
+    reference: defaultMariadbImage,
     size: "10Gi",
     resources: { requests: { cpu: "100m", memory: "256Mi" } },
     ...bundled,

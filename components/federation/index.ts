@@ -3,7 +3,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ResolvedSetting } from "../configuration";
 import type { Credentials, KeyRotationSettings } from "../credentials";
-import { type Network, type Server, serverAt } from "../network";
+import { type Network, type EgressServer, resolveServerUrl } from "../network";
 import type { PodPart } from "../pod";
 import { GuardError } from "../util";
 import { checkFields, type Problems, type Rule, urlRule, type WithDefaults } from "../validation";
@@ -175,6 +175,8 @@ function requireSameBackend(
 }
 
 /** Lists the master's XML-RPC server, to which a slave zone connects. */
-export function masterServer(federation: Federation | undefined): pulumi.Output<Server>[] {
-  return federation?.master === undefined ? [] : [serverAt(federation.master)];
+export function listMasterServers(
+  federation: Federation | undefined,
+): pulumi.Output<EgressServer>[] {
+  return federation?.master === undefined ? [] : [resolveServerUrl(federation.master)];
 }

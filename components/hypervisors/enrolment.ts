@@ -1,31 +1,31 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type KeyRotationSettings, rotates } from "../credentials";
+import { type KeyRotationSettings, isRotatingKeys } from "../credentials";
 import type { Runtime } from "../image";
-import { autonamedMetadata, lookupOptions, type Scope } from "../kubernetes";
+import { buildAutonamedMetadata, getLookupOptions, type Scope } from "../kubernetes";
 import { type ExposeSettings, isExternal } from "../network";
 import { auto, isDeferred, mapInput } from "../validation";
 import {
-  createEnrolmentJob,
-  type EnrolledFrontEnd,
-  type EnrolledSettings,
-  enrolmentComponent,
-  enrolmentPlan,
+  createEnrollmentJob,
+  type EnrollmentDependencies,
+  type EnrollmentJobSettings,
+  enrollmentComponent,
+  buildEnrollmentPlan,
 } from "./enrolmentJob";
-import { type RecoverySettings, recoveryWarnings } from "./fencing/settings";
-import { createFormerKeysVolume, createLoginVolume, createPatchCronJob } from "./hostLogin";
-import { enrolCommand } from "./hostScript";
+import { type RecoverySettings, getRecoveryWarnings } from "./fencing/settings";
+import { createPreviousKeysVolume, createLoginVolume, createPatchCronJob } from "./hostLogin";
+import { buildEnrollCommand } from "./hostScript";
 import type { HypervisorSettings } from "./hypervisors";
 import {
-  attemptOf,
-  hostsThat,
+  getEnrollmentAttempt,
+  listHostsByStatus,
   type HypervisorState,
-  type Result,
-  statesOf,
+  type EnrollmentResult,
+  parseHypervisorStates,
 } from "./hypervisorStates";
 
 /** Settings that determine whether hypervisors need configuration from the front-end. */
-interface HostConfigSettings extends EnrolledSettings {
+interface HostConfigSettings extends EnrollmentJobSettings {
   readonly expose: ExposeSettings;
   readonly monitorAddress?: pulumi.Input<string>;
   readonly encryptMonitoring: boolean;
@@ -47,49 +47,51 @@ function needsEnrollment(settings: HostConfigSettings): boolean {
     tproxy.enabled ||
     settings.encryptMonitoring ||
     settings.remotes.length > 0 ||
-    rotates(settings.keyRotation)
+    isRotatingKeys(settings.keyRotation)
   );
 }
 
 /** Enrolls the hypervisors with a Job, and returns their host states in OpenNebula. */
-export function enrolHypervisors(
+export function enrollHypervisors(
   scope: Scope,
   runtime: Runtime,
   settings: HostConfigSettings,
-  frontEnd: EnrolledFrontEnd,
+  frontEnd: EnrollmentDependencies,
 ): pulumi.Output<HypervisorState[]> {
   if (!needsEnrollment(settings)) return pulumi.output([]);
   warnAboutDeferredHosts(settings);
   const { name, opts } = scope;
-  const metadata = autonamedMetadata(scope, enrolmentComponent);
-  const data = { "hypervisors.json": enrolmentPlan(settings, frontEnd) };
+  const metadata = buildAutonamedMetadata(scope, enrollmentComponent);
+  const data = { "hypervisors.json": buildEnrollmentPlan(settings, frontEnd) };
   const plan = new k8s.core.v1.ConfigMap(`${name}-hypervisors`, { metadata, data }, opts);
   const result = new k8s.core.v1.ConfigMap(`${name}-hypervisors-result`, { metadata }, opts);
   const { login } = settings.enrolment;
-  const volume = login && createLoginVolume(scope, enrolmentComponent, login);
+  const volume = login && createLoginVolume(scope, enrollmentComponent, login);
   const previousKeys = frontEnd.credentials.previousSshKeys;
   const keys = [
     ...(volume ? [volume] : []),
     ...(previousKeys.length > 0
-      ? [createFormerKeysVolume(scope, enrolmentComponent, previousKeys)]
+      ? [createPreviousKeysVolume(scope, enrollmentComponent, previousKeys)]
       : []),
   ];
   const objects = { plan, result, attempt: readLastAttempt(scope, result), keys };
-  const job = createEnrolmentJob(scope, runtime, settings, frontEnd, objects);
+  const job = createEnrollmentJob(scope, runtime, settings, frontEnd, objects);
   if (login && volume) {
-    createPatchCronJob(scope, runtime, frontEnd, enrolmentComponent, { user: login.user, volume });
+    createPatchCronJob(scope, runtime, frontEnd, enrollmentComponent, { user: login.user, volume });
   }
   const resultData = readResult(scope, result, job);
-  const command = enrolCommand(frontEnd.network, frontEnd.credentials);
+  const command = buildEnrollCommand(frontEnd.network, frontEnd.credentials);
   warnAboutUnavailableHosts(pulumi.all([resultData, command]));
-  return settings.hypervisors === undefined ? pulumi.output([]) : resultData.apply(statesOf);
+  return settings.hypervisors === undefined
+    ? pulumi.output([])
+    : resultData.apply(parseHypervisorStates);
 }
 
 // The component's constructor can warn only about a plain list, not about an Output.
 function warnAboutDeferredHosts({ recovery, hypervisors }: HostConfigSettings): void {
   if (hypervisors === undefined || !isDeferred(hypervisors)) return;
   mapInput<readonly HypervisorSettings[], undefined>(hypervisors, (hosts) => {
-    const warnings = recoveryWarnings({ recovery, hypervisors: hosts });
+    const warnings = getRecoveryWarnings({ recovery, hypervisors: hosts });
     for (const warning of warnings) void pulumi.log.warn(warning);
   });
 }
@@ -97,19 +99,23 @@ function warnAboutDeferredHosts({ recovery, hypervisors }: HostConfigSettings): 
 // Reads the attempt count of the last `up`. While hosts are waiting or out of date, each `up` starts a new Job.
 function readLastAttempt(scope: Scope, result: k8s.core.v1.ConfigMap): pulumi.Output<number> {
   const name = `${scope.name}-hypervisors-last`;
-  return k8s.core.v1.ConfigMap.get(name, result.id, lookupOptions(scope)).data.apply(attemptOf);
+  return k8s.core.v1.ConfigMap.get(name, result.id, getLookupOptions(scope)).data.apply(
+    getEnrollmentAttempt,
+  );
 }
 
-function warnAboutUnavailableHosts(outcome: pulumi.Output<[Result, string]>): void {
+function warnAboutUnavailableHosts(outcome: pulumi.Output<[EnrollmentResult, string]>): void {
   outcome.apply(([data, command]) => {
     if (pulumi.runtime.isDryRun()) return;
-    const waiting = hostsThat(data, "waiting").map(({ name }) => name);
+    const waiting = listHostsByStatus(data, "waiting").map(({ name }) => name);
     if (waiting.length > 0) {
       void pulumi.log.warn(
         `${waiting.join(", ")}: Waiting to be enrolled. Run the \`prepareCommand\` output on each host as root to install the missing packages, then run \`up\` again. If opennebula-node-kvm is already installed, this command is enough:\n${command}`,
       );
     }
-    const missed = hostsThat(data, "missed").map(({ name, error = "" }) => `${name}: ${error}`);
+    const missed = listHostsByStatus(data, "missed").map(
+      ({ name, error = "" }) => `${name}: ${error}`,
+    );
     if (missed.length > 0) {
       void pulumi.log.warn(
         `${missed.join("\n")}\nThese hosts receive the missed changes within minutes of becoming reachable, and a new version with the next \`up\`.`,
@@ -123,8 +129,8 @@ function readResult(
   scope: Scope,
   result: k8s.core.v1.ConfigMap,
   job: k8s.batch.v1.Job,
-): pulumi.Output<Result> {
+): pulumi.Output<EnrollmentResult> {
   const id = pulumi.all([result.id, job.metadata.uid]).apply(([resultId]) => resultId);
-  return k8s.core.v1.ConfigMap.get(`${scope.name}-hypervisor-states`, id, lookupOptions(scope))
+  return k8s.core.v1.ConfigMap.get(`${scope.name}-hypervisor-states`, id, getLookupOptions(scope))
     .data;
 }

@@ -2,50 +2,50 @@ import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Configuration } from "../configuration";
-import type { Secrets } from "../credentials";
+import type { FrontEndSecrets } from "../credentials";
 import { createJob, type Runtime } from "../image";
-import { autonamedMetadata, createResultAccount, type Scope } from "../kubernetes";
+import { buildAutonamedMetadata, createResultServiceAccount, type Scope } from "../kubernetes";
 import {
-  emptyIfAuto,
+  omitAutoAddress,
   type Network,
   onegateServicePort,
-  proxyEnvironment,
+  serializeProxyEntries,
   type TransparentProxySettings,
 } from "../network";
-import { type FrontEnd, sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../pod";
+import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
 import { getIfKnown, mapInput } from "../validation";
-import type { EnrolmentSettings } from "./enrolmentSettings";
+import type { EnrollmentSettings } from "./enrolmentSettings";
 import type { RecoverySettings } from "./fencing/settings";
-import { keysMount } from "./hostLogin";
-import { hostScript } from "./hostScript";
-import { type HypervisorSettings, usualSshPort } from "./hypervisors";
+import { buildKeysMount } from "./hostLogin";
+import { buildHostSetupScript } from "./hostScript";
+import { type HypervisorSettings, defaultSshPort } from "./hypervisors";
 
 /** Component label of the enrollment resources. The label keeps the Job's pod out of the Services. */
-export const enrolmentComponent = "enrolment";
+export const enrollmentComponent = "enrolment";
 
 /** Front-end resources that enrollment depends on. */
-export interface EnrolledFrontEnd extends Pick<FrontEnd, "statefulSet"> {
+export interface EnrollmentDependencies extends Pick<FrontEnd, "statefulSet"> {
   readonly network: Network;
   readonly configuration: Configuration;
   /** Names of the objects that hold the custom remote scripts. A name changes with its object's content. */
   readonly remotes: { readonly names: readonly pulumi.Input<string>[] };
-  readonly credentials: Secrets;
+  readonly credentials: FrontEndSecrets;
 }
 
 /** Settings that determine which hypervisors are enrolled and how they are configured. */
-export interface EnrolledSettings {
+export interface EnrollmentJobSettings {
   readonly version: string;
   readonly hypervisors?: pulumi.Input<readonly HypervisorSettings[]>;
-  readonly enrolment: EnrolmentSettings;
+  readonly enrolment: EnrollmentSettings;
   readonly recovery?: Pick<RecoverySettings, "lease">;
   readonly monitorPort: number;
   readonly tproxy: TransparentProxySettings;
 }
 
 /** Builds the JSON plan that docker/library/roles/enrol reads. */
-export function enrolmentPlan(
-  { version, hypervisors, enrolment, recovery, monitorPort }: Omit<EnrolledSettings, "tproxy">,
-  { network, credentials }: Pick<EnrolledFrontEnd, "network" | "credentials">,
+export function buildEnrollmentPlan(
+  { version, hypervisors, enrolment, recovery, monitorPort }: Omit<EnrollmentJobSettings, "tproxy">,
+  { network, credentials }: Pick<EnrollmentDependencies, "network" | "credentials">,
 ): pulumi.Output<string> {
   const { ssh, host } = credentials;
   const { onFailure, timeoutSeconds, preflight, updatesAtOnce, login } = enrolment;
@@ -65,13 +65,13 @@ export function enrolmentPlan(
         updatesAtOnce,
         version,
         ...(lease && { lease }),
-        script: hostScript({ version, ...enrolment, lease }, network, credentials),
+        script: buildHostSetupScript({ version, ...enrolment, lease }, network, credentials),
       },
     }),
-    hostname: emptyIfAuto(network.hostname),
+    hostname: omitAutoAddress(network.hostname),
     // The front-end reads the active keys itself, which also works if another tool wrote its Secrets.
     furtherKeys: { ssh: ssh.valid.slice(1), host: host.valid.slice(1) },
-    monitor: { address: emptyIfAuto(network.monitorAddress), port: monitorPort },
+    monitor: { address: omitAutoAddress(network.monitorAddress), port: monitorPort },
     onegate: { address: network.onegateRemoteAddr, port: onegateServicePort },
   });
 }
@@ -84,7 +84,7 @@ function toPlanHosts(hypervisors: readonly HypervisorSettings[]) {
       vmDriver,
       cluster,
       address,
-      ...(sshPort !== usualSshPort && { sshPort }),
+      ...(sshPort !== defaultSshPort && { sshPort }),
       sshHostKey,
     }),
   );
@@ -105,11 +105,11 @@ interface JobObjects {
 }
 
 /** Creates the Job that adds hypervisors to OpenNebula and configures them. */
-export function createEnrolmentJob(
+export function createEnrollmentJob(
   scope: Scope,
   runtime: Runtime,
-  settings: EnrolledSettings,
-  frontEnd: EnrolledFrontEnd,
+  settings: EnrollmentJobSettings,
+  frontEnd: EnrollmentDependencies,
   { plan, result, attempt, keys }: JobObjects,
 ): k8s.batch.v1.Job {
   const resource = `${scope.name}-hypervisors`;
@@ -122,33 +122,33 @@ export function createEnrolmentJob(
     .apply(([hostConfig, count]) => (count === 0 ? hostConfig : `${hostConfig}-${count}`));
   return createJob(scope, resource, runtime, {
     role: "hypervisors",
-    component: enrolmentComponent,
+    component: enrollmentComponent,
     deadline: getDeadlineSeconds(enrolment, getIfKnown(hypervisors)?.length ?? assumedHostCount),
-    waits: true,
-    account: createResultAccount(
+    isLongRunning: true,
+    account: createResultServiceAccount(
       scope,
       resource,
-      autonamedMetadata(scope, enrolmentComponent),
+      buildAutonamedMetadata(scope, enrollmentComponent),
       resultName,
       statefulSetName,
     ),
     env: [
-      ...sshClientEnvironment(scope, frontEnd.network, resultName),
+      ...buildSshClientEnv(scope, frontEnd.network, resultName),
       { name: "OPENNEBULA_SETTINGS_DIGEST", value: digest },
     ],
     requests: { cpu: "25m", memory: "32Mi" },
     volumes: [
-      ...sshClientVolumes(frontEnd.configuration),
+      ...buildSshClientVolumes(frontEnd.configuration),
       { name: planMount.name, configMap: { name: plan.metadata.name } },
       ...keys,
     ],
-    volumeMounts: [...sshClientMounts, planMount, ...keys.map(keysMount)],
+    volumeMounts: [...sshClientMounts, planMount, ...keys.map(buildKeysMount)],
   });
 }
 
 /** Returns the Job's deadline in seconds: the timeout, plus time for the front-end to start and for each host. */
 function getDeadlineSeconds(
-  { timeoutSeconds, login, updatesAtOnce }: EnrolmentSettings,
+  { timeoutSeconds, login, updatesAtOnce }: EnrollmentSettings,
   hostCount: number,
 ) {
   const base = timeoutSeconds + 300 + 10 * hostCount;
@@ -159,10 +159,10 @@ function getDeadlineSeconds(
 
 /** Returns a digest of the configuration that hypervisors receive. */
 function getHostConfigDigest(
-  settings: EnrolledSettings,
-  { network, credentials, remotes }: EnrolledFrontEnd,
+  settings: EnrollmentJobSettings,
+  { network, credentials, remotes }: EnrollmentDependencies,
 ): pulumi.Output<string> {
-  const proxy = proxyEnvironment(settings, network);
+  const proxy = serializeProxyEntries(settings, network);
   return pulumi
     .all([proxy, credentials.monitor?.publicKey ?? "", ...remotes.names])
     .apply((hostConfig) => createHash("sha256").update(JSON.stringify(hostConfig)).digest("hex"))

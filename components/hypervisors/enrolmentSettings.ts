@@ -46,7 +46,7 @@ export interface Enrolment {
   packageKey?: string;
 }
 
-export interface EnrolmentSettings extends WithDefaults<
+export interface EnrollmentSettings extends WithDefaults<
   Enrolment,
   "timeoutSeconds" | "preflight" | "updatesAtOnce" | "packageRepository" | "packageKey"
 > {
@@ -54,11 +54,11 @@ export interface EnrolmentSettings extends WithDefaults<
 }
 
 /** Validates `enrolment` and applies its defaults. `packages` is the package source of the image build. */
-export function resolveEnrolment(
+export function resolveEnrollment(
   problems: Problems,
   { login, ...enrollment }: Enrolment = {},
   packages: Pick<Enrolment, "packageRepository" | "packageKey"> = {},
-): EnrolmentSettings {
+): EnrollmentSettings {
   const { packageRepository, packageKey } = { ...officialPackages, ...packages };
   const defaults = { timeoutSeconds: 300, preflight: false, updatesAtOnce: 1 };
   const settings = { ...defaults, packageRepository, packageKey, ...enrollment };

@@ -1,16 +1,16 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Configuration } from "../configuration";
-import { createCronJob, jobSpec, type Runtime } from "../image";
-import { createSecret, type Scope, secretVolume } from "../kubernetes";
+import { createCronJob, buildJobSpec, type Runtime } from "../image";
+import { createSecret, type Scope, buildSecretVolume } from "../kubernetes";
 import type { Network } from "../network";
-import { sshClientMounts, sshClientVolumes } from "../pod";
+import { sshClientMounts, buildSshClientVolumes } from "../pod";
 import type { HostLogin } from "./enrolmentSettings";
 
 type Volume = k8s.types.input.core.v1.Volume;
 
 /** Builds the Job's mount for a volume with SSH keys. */
-export function keysMount({ name }: Volume): k8s.types.input.core.v1.VolumeMount {
+export function buildKeysMount({ name }: Volume): k8s.types.input.core.v1.VolumeMount {
   return { name, mountPath: pulumi.interpolate`/etc/opennebula/${name}` };
 }
 
@@ -22,11 +22,11 @@ export function createLoginVolume(
 ): Volume {
   const resource = `${scope.name}-hypervisors-login`;
   const secret = createSecret(scope, resource, { "private-key": privateKey }, component);
-  return secretVolume("login", secret, "private-key");
+  return buildSecretVolume("login", secret, "private-key");
 }
 
 /** Stores the keys that hypervisors may trust instead of a restored key, and returns a volume for their Secret. */
-export function createFormerKeysVolume(
+export function createPreviousKeysVolume(
   scope: Scope,
   component: string,
   keys: readonly pulumi.Output<string>[],
@@ -34,7 +34,7 @@ export function createFormerKeysVolume(
   const name = "former-keys";
   const resource = `${scope.name}-hypervisors-${name}`;
   const data = Object.fromEntries(keys.map((key, index) => [`key-${String(index + 1)}`, key]));
-  return secretVolume(name, createSecret(scope, resource, data, component));
+  return buildSecretVolume(name, createSecret(scope, resource, data, component));
 }
 
 const patchDeadlineSeconds = 14 * 24 * 3600;
@@ -47,7 +47,7 @@ export function createPatchCronJob(
   component: string,
   { user, volume }: { user: pulumi.Input<string>; volume: Volume },
 ): void {
-  const spec = jobSpec(scope, runtime, {
+  const spec = buildJobSpec(scope, runtime, {
     role: "patch",
     component,
     deadline: patchDeadlineSeconds,
@@ -57,8 +57,8 @@ export function createPatchCronJob(
       { name: "OPENNEBULA_HOSTS", value: "" },
     ],
     requests: { cpu: "10m", memory: "32Mi" },
-    volumes: [...sshClientVolumes(configuration), volume],
-    volumeMounts: [...sshClientMounts, keysMount(volume)],
+    volumes: [...buildSshClientVolumes(configuration), volume],
+    volumeMounts: [...sshClientMounts, buildKeysMount(volume)],
   });
   const schedule = { schedule: "0 0 1 1 *", suspend: true, concurrencyPolicy: "Forbid" };
   const cronJob = { ...schedule, jobTemplate: { spec } };

@@ -1,20 +1,20 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { Secrets } from "../credentials";
+import type { FrontEndSecrets } from "../credentials";
 import type { Addresses } from "../network";
 import { packageRoot } from "../util";
 import { auto } from "../validation";
 
 /** The OpenNebula version and package repository for a host. */
-export interface HostSource {
+export interface HostPackageSource {
   /** Same format as the `version` input. */
   readonly version: string;
   readonly packageRepository: string;
   readonly packageKey: string;
 }
 
-export interface HostPackages extends HostSource {
+export interface HostSetupOptions extends HostPackageSource {
   /** Time allowed for a service on the host to restart. */
   readonly timeoutSeconds: number;
   /** True if the host must hold a sanlock lease. See `recovery.lease`. */
@@ -24,7 +24,7 @@ export interface HostPackages extends HostSource {
 /** Returns the lines that these files in ~oneadmin/.ssh need on a host, for all valid keys. */
 function getTrustedLines(
   { hostname }: Pick<Addresses, "hostname">,
-  { ssh, host }: Secrets,
+  { ssh, host }: FrontEndSecrets,
 ): pulumi.Output<{ authorized_keys: string[]; known_hosts: string[] }> {
   return pulumi
     .all([pulumi.all(ssh.valid), pulumi.all(host.valid), hostname])
@@ -35,10 +35,10 @@ function getTrustedLines(
 }
 
 /** Builds an idempotent script, usable as cloud-init user data, that sets up packages, libvirt and keys on a host. */
-export function hostScript(
-  packages: HostPackages,
+export function buildHostSetupScript(
+  packages: HostSetupOptions,
   addresses: Pick<Addresses, "hostname">,
-  secrets: Secrets,
+  secrets: FrontEndSecrets,
 ): pulumi.Output<string> {
   const lease = packages.lease === true ? ["prepare-lease"] : [];
   return getTrustedLines(addresses, secrets).apply(({ authorized_keys, known_hosts }) => {
@@ -52,12 +52,12 @@ export function hostScript(
 }
 
 /** Builds a shell script that only installs a host's packages. The full script can run later or concurrently. */
-export function packagesScript(source: HostSource): string {
+export function buildPackageInstallScript(source: HostPackageSource): string {
   return `${assembleScript(source, {}, [])}\nset -eu\ncarry_on install_hypervisor\n`;
 }
 
 function assembleScript(
-  { version, packageRepository, packageKey }: HostSource,
+  { version, packageRepository, packageKey }: HostPackageSource,
   extraVariables: Readonly<Record<string, string>>,
   files: readonly string[],
 ): string {
@@ -72,7 +72,7 @@ function assembleScript(
 }
 
 /** Wraps a script in a one-line command to paste into a root shell. */
-export function prepareCommand(script: pulumi.Input<string>): pulumi.Output<string> {
+export function buildPrepareCommand(script: pulumi.Input<string>): pulumi.Output<string> {
   return pulumi
     .output(script)
     .apply((text) => `echo ${Buffer.from(text).toString("base64")} | base64 -d | sh`);
@@ -83,9 +83,9 @@ function shellQuote(value: string): string {
 }
 
 /** Builds an idempotent root command that authorizes oneadmin and pins the front-end's host key on a prepared host. */
-export function enrolCommand(
+export function buildEnrollCommand(
   addresses: Pick<Addresses, "hostname">,
-  secrets: Secrets,
+  secrets: FrontEndSecrets,
 ): pulumi.Output<string> {
   return getTrustedLines(addresses, secrets).apply((linesByFile) => {
     const files = Object.entries(linesByFile).filter(([, lines]) => lines.length > 0);

@@ -17,29 +17,32 @@ export interface HypervisorState {
 }
 
 /** Data of the ConfigMap in which the enrollment Job records its result. */
-export type Result = Readonly<Record<string, string>> | undefined;
+export type EnrollmentResult = Readonly<Record<string, string>> | undefined;
 
 type HostRecord = ReadonlyMap<string, unknown>;
 
 /** Parses the host states from the Job's result. Returns an empty list before the first run. */
-export function statesOf(data: Result): HypervisorState[] {
+export function parseHypervisorStates(data: EnrollmentResult): HypervisorState[] {
   return parseHostRecords(data).map(toHypervisorState);
 }
 
 /** Lists hosts that have not yet authorized the front-end ("waiting") or that missed changes ("missed"). */
-export function hostsThat(data: Result, status: "waiting" | "missed"): HypervisorState[] {
+export function listHostsByStatus(
+  data: EnrollmentResult,
+  status: "waiting" | "missed",
+): HypervisorState[] {
   return parseHostRecords(data)
     .filter((host) => host.get(status) === true)
     .map(toHypervisorState);
 }
 
 /** Returns the number of Jobs that finished while hosts were waiting or had missed changes. */
-export function attemptOf(data: Result): number {
+export function getEnrollmentAttempt(data: EnrollmentResult): number {
   const attempt = parseHostRecords(data)[0]?.get("attempt");
   return typeof attempt === "number" ? attempt : 0;
 }
 
-function parseHostRecords(data: Result): HostRecord[] {
+function parseHostRecords(data: EnrollmentResult): HostRecord[] {
   const hosts: unknown = JSON.parse(data?.["hypervisors"] ?? "[]");
   if (!Array.isArray(hosts)) return [];
   return hosts.map((host: unknown) => new Map(Object.entries(Object(host) as object)));

@@ -13,7 +13,7 @@ import {
   type Rule,
   type WithDefaults,
 } from "../validation";
-import { canonicalAddress, isSameServer } from "./fencing/deviceIdentity";
+import { normalizeDeviceAddress, isSameServer } from "./fencing/deviceIdentity";
 import { type PowerControl, resolvePowerControl } from "./fencing/deviceSettings";
 
 /** A KVM host outside the Kubernetes cluster that this front-end manages. */
@@ -45,7 +45,7 @@ export interface Hypervisor {
   powerControl?: PowerControl;
 }
 
-export const usualSshPort = 22;
+export const defaultSshPort = 22;
 
 /** A hypervisor whose name, SSH port and cluster are plain values instead of Outputs. */
 export interface KnownHypervisor extends Hypervisor {
@@ -96,7 +96,12 @@ function checkHosts(
   hypervisors: readonly KnownHypervisor[],
   declared: { readonly im: boolean; readonly vm: boolean },
 ): HypervisorSettings[] {
-  const defaults = { imDriver: "kvm", vmDriver: "kvm", cluster: "default", sshPort: usualSshPort };
+  const defaults = {
+    imDriver: "kvm",
+    vmDriver: "kvm",
+    cluster: "default",
+    sshPort: defaultSshPort,
+  };
   return hypervisors.map((hypervisor, index) => {
     const path = `hypervisors[${index}]`;
     const earlierHosts = hypervisors.slice(0, index);
@@ -132,7 +137,7 @@ function checkDuplicateHost(
 ): void {
   const { name, address } = hypervisor;
   const sameName = earlierHosts.find(
-    (other) => canonicalAddress(other.name) === canonicalAddress(name),
+    (other) => normalizeDeviceAddress(other.name) === normalizeDeviceAddress(name),
   );
   if (sameName !== undefined) {
     const violation =
@@ -172,7 +177,7 @@ function checkSharedFencingDevice(
 function getSshEndpoint({
   name,
   address = name,
-  sshPort = usualSshPort,
+  sshPort = defaultSshPort,
 }: KnownHypervisor): string | undefined {
-  return typeof address === "string" ? `${canonicalAddress(address)} ${sshPort}` : undefined;
+  return typeof address === "string" ? `${normalizeDeviceAddress(address)} ${sshPort}` : undefined;
 }

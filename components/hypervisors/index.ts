@@ -1,10 +1,20 @@
 // Hypervisors outside the Kubernetes cluster: their enrollment, patching and fencing.
-export { enrolHypervisors } from "./enrolment";
+export { enrollHypervisors } from "./enrolment";
 export * from "./enrolmentSettings";
-export { enrolCommand, hostScript, packagesScript, prepareCommand } from "./hostScript";
-export { type HypervisorState, statesOf } from "./hypervisorStates";
+export {
+  buildEnrollCommand,
+  buildHostSetupScript,
+  buildPackageInstallScript,
+  buildPrepareCommand,
+} from "./hostScript";
+export { type HypervisorState, parseHypervisorStates } from "./hypervisorStates";
 export * from "./hypervisors";
 export type { PowerControl } from "./fencing/deviceSettings";
-export { powerServers } from "./fencing/deviceEndpoints";
-export { powerRoles, type Recovery, recoveryWarnings, resolveRecovery } from "./fencing/settings";
+export { listFencingServers } from "./fencing/deviceEndpoints";
+export {
+  listFencingRoles,
+  type Recovery,
+  getRecoveryWarnings,
+  resolveRecovery,
+} from "./fencing/settings";
 export { createRecovery } from "./fencing/recoveryPod";

@@ -31,7 +31,7 @@ let packagedContext: BuildContext | undefined;
 const verifiedDirectories = new WeakMap<BuildContext, Set<string>>();
 
 /** Returns this package's docker/ directory as a build context. Cached, because a program can have many front-ends. */
-export function ownBuildContext(): BuildContext {
+export function getPackagedBuildContext(): BuildContext {
   packagedContext ??= readBuildContext(join(packageRoot(), "docker"));
   return packagedContext;
 }

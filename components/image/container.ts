@@ -1,11 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { addedDaemons, checkLimits, type DaemonSettings } from "../daemons";
+import { listOptInDaemons, checkLimits, type DaemonSettings } from "../daemons";
 import type { Scope } from "../kubernetes";
-import { amountOf, getIfKnown, mapInput, type Problems } from "../validation";
+import { parseQuantity, getIfKnown, mapInput, type Problems } from "../validation";
 import { createImage, type ImageSettings } from "./image";
 import type { ProxySettings } from "./proxy";
-import { processorLabel, processorOf, type Scheduling } from "./scheduling";
+import { architectureLabel, getImageArchitecture, type Scheduling } from "./scheduling";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -38,14 +38,14 @@ export function createRuntime(
   addedRoles: readonly string[] = [],
 ): Runtime {
   const { pullPolicy, pullSecrets } = image;
-  const roles = [...addedDaemons(daemons).map(({ name }) => name), ...addedRoles];
+  const roles = [...listOptInDaemons(daemons).map(({ name }) => name), ...addedRoles];
   const reference = createImage(scope, image, roles, internetProxy);
-  const architecture = processorOf(image, scheduling, scope.version);
+  const architecture = getImageArchitecture(image, scheduling, scope.version);
   return { image: reference, pullPolicy, pullSecrets, scheduling, architecture, containerLimits };
 }
 
 /** Builds a container that runs one entrypoint command (`role`) of the front-end image. */
-export function containerSpec(
+export function buildContainerSpec(
   role: string,
   { image, pullPolicy }: { readonly image: pulumi.Input<string> } & Pick<Runtime, "pullPolicy">,
 ): Container {
@@ -70,7 +70,7 @@ export interface BasePodSpec extends Omit<PodSpec, "containers" | "securityConte
 }
 
 /** Builds the fields that all pods share: the "restricted" Pod Security Standard, pull secrets and scheduling. */
-export function basePodSpec(
+export function buildBasePodSpec(
   runtime: Pick<Runtime, "pullSecrets" | "scheduling" | "architecture">,
 ): BasePodSpec {
   const { pullSecrets, scheduling, architecture } = runtime;
@@ -92,7 +92,7 @@ export function basePodSpec(
     ...scheduling,
     // A cluster can have nodes of an architecture that cannot run the image.
     ...(architecture && {
-      nodeSelector: { [processorLabel]: architecture, ...scheduling.nodeSelector },
+      nodeSelector: { [architectureLabel]: architecture, ...scheduling.nodeSelector },
     }),
   };
 }
@@ -110,7 +110,7 @@ export function resolveContainerLimits(
 }
 
 /** Applies `containerLimits` to each container, for the resources that the container does not already limit. */
-export function limited(
+export function applyContainerLimits(
   { containerLimits }: { readonly containerLimits: ContainerLimits },
   containers: readonly Container[],
 ): Container[] {
@@ -128,7 +128,7 @@ export function limited(
 function raiseToRequests(limits: ContainerLimits, requests: ContainerLimits = {}): ContainerLimits {
   const higher = Object.entries(requests).filter(([name, request]) => {
     const limit = limits[name];
-    return limit !== undefined && amountOf(request) > amountOf(limit);
+    return limit !== undefined && parseQuantity(request) > parseQuantity(limit);
   });
   return { ...limits, ...Object.fromEntries(higher) };
 }

@@ -11,9 +11,9 @@ import {
   urlRule,
   type WithDefaults,
 } from "../validation";
-import { type BuildContext, ownBuildContext, stageBuildContext } from "./buildContext";
-import { type ProxySettings, proxyVariables } from "./proxy";
-import { publishedImage } from "./published";
+import { type BuildContext, getPackagedBuildContext, stageBuildContext } from "./buildContext";
+import { type ProxySettings, buildProxyVariables } from "./proxy";
+import { findPublishedImage } from "./published";
 import { imageReferenceRule, platformRule, registryRule } from "./references";
 
 /** Kubernetes image pull policy. */
@@ -86,7 +86,7 @@ export function resolveImage(
   version = "",
 ): ImageSettings {
   const isOmitted = userReference === undefined && build === undefined;
-  const reference = isOmitted ? publishedImage(version) : userReference;
+  const reference = isOmitted ? findPublishedImage(version) : userReference;
   if (isOmitted && reference === undefined) {
     const violation = `requires \`reference\` or \`build\`, because this release has no published image for OpenNebula ${version}. Set \`build: { registry: localhost:5000 }\` to a registry that you can push to, or \`reference\` to an existing image.`;
     problems.addWithoutValue("image", violation, "Required");
@@ -141,7 +141,7 @@ export function createImage(
 ): pulumi.Output<string> {
   if (build === undefined) return pulumi.output(reference ?? "");
   const { registry, username, password } = build;
-  const context = ownBuildContext();
+  const context = getPackagedBuildContext();
   const { imageName, buildArgs } = planImage(version, build, context, roles);
   const built = new docker.Image(
     `${name}-image`,
@@ -150,7 +150,7 @@ export function createImage(
       build: {
         context: stageBuildContext(context, process.cwd()),
         // Docker excludes the proxy arguments from the image history and the build cache.
-        args: { ...buildArgs, ...(proxy && proxyVariables(proxy, "localhost,127.0.0.1")) },
+        args: { ...buildArgs, ...(proxy && buildProxyVariables(proxy, "localhost,127.0.0.1")) },
         platform: build.platform,
         builderVersion: docker.BuilderVersion.BuilderBuildKit,
         network: build.network,

@@ -1,5 +1,5 @@
 // The front-end's container image, and the specs of the containers, pods and Jobs that run it.
-export { frontEndAffinity, resolveScheduling, type Scheduling } from "./scheduling";
+export { buildFrontEndAffinity, resolveScheduling, type Scheduling } from "./scheduling";
 export * from "./container";
 export {
   checkPackageUrl,
@@ -13,13 +13,13 @@ export {
 export {
   createCronJob,
   createJob,
-  cronJobName,
-  cronJobSpec,
+  getCronJobName,
+  buildCronJobSpec,
   type JobArgs,
-  jobSpec,
-  outsideMeshes,
+  buildJobSpec,
+  noSidecarLabels,
 } from "./job";
-export { proxyVariables } from "./proxy";
-export { publishedImage } from "./published";
-export { imageReferenceRule, nameAndTag, versionRule } from "./references";
+export { buildProxyVariables } from "./proxy";
+export { findPublishedImage } from "./published";
+export { imageReferenceRule, splitNameAndTag, versionRule } from "./references";
 export { warnAboutUntestedVersion } from "./testedVersions";

@@ -1,8 +1,18 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { annotationsOf, autonamedMetadata, commonLabels, type Scope } from "../kubernetes";
-import { nameOfAtMost } from "../validation";
-import { basePodSpec, containerSpec, limited, type Runtime } from "./container";
+import {
+  getUserAnnotations,
+  buildAutonamedMetadata,
+  getCommonLabels,
+  type Scope,
+} from "../kubernetes";
+import { buildTruncatedName } from "../validation";
+import {
+  buildBasePodSpec,
+  buildContainerSpec,
+  applyContainerLimits,
+  type Runtime,
+} from "./container";
 
 type Affinity = k8s.types.input.core.v1.Affinity;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;
@@ -22,7 +32,7 @@ export interface JobArgs {
   /** The Job's `activeDeadlineSeconds`. */
   readonly deadline: number;
   /** True for a long-running Job. Pulumi waits until its deadline, and a node drain restarts its pod. */
-  readonly waits?: boolean;
+  readonly isLongRunning?: boolean;
   readonly env: EnvVar[];
   readonly volumes: Volume[];
   readonly volumeMounts: VolumeMount[];
@@ -43,27 +53,29 @@ export function createJob(
   const annotations = {
     ...scope.annotations,
     "pulumi.com/replaceUnready": "true",
-    ...(job.waits === true ? { "pulumi.com/timeoutSeconds": String(job.deadline + 30) } : {}),
+    ...(job.isLongRunning === true
+      ? { "pulumi.com/timeoutSeconds": String(job.deadline + 30) }
+      : {}),
   };
-  const metadata = { ...autonamedMetadata(scope, job.component), annotations };
-  const spec = jobSpec(scope, runtime, job);
+  const metadata = { ...buildAutonamedMetadata(scope, job.component), annotations };
+  const spec = buildJobSpec(scope, runtime, job);
   return new k8s.batch.v1.Job(resource, { metadata, spec }, scope.opts);
 }
 
 /** Disables Istio's sidecar, which would keep running and prevent the Job from completing. */
-export const outsideMeshes = { "sidecar.istio.io/inject": "false" };
+export const noSidecarLabels = { "sidecar.istio.io/inject": "false" };
 
 /** Builds the spec of a Job or of a CronJob's Job template. */
-export function jobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
+export function buildJobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
   return {
     // A retry would fail the same way. The Pulumi provider detects a failure only through this limit or the deadline.
     backoffLimit: 0,
-    ...(job.waits === true ? { podFailurePolicy: drainPolicy } : {}),
+    ...(job.isLongRunning === true ? { podFailurePolicy: drainPolicy } : {}),
     activeDeadlineSeconds: job.deadline,
     template: {
       metadata: {
-        labels: { ...outsideMeshes, ...commonLabels(scope, job.component) },
-        ...annotationsOf(scope),
+        labels: { ...noSidecarLabels, ...getCommonLabels(scope, job.component) },
+        ...getUserAnnotations(scope),
       },
       spec: buildJobPodSpec(runtime, job),
     },
@@ -71,7 +83,7 @@ export function jobSpec(scope: Scope, runtime: Runtime, job: JobArgs): JobSpec {
 }
 
 /** Builds the spec of a CronJob whose Jobs never overlap. */
-export function cronJobSpec(
+export function buildCronJobSpec(
   { timeZone }: Pick<Scope, "timeZone">,
   schedule: pulumi.Input<string>,
   spec: JobSpec,
@@ -91,8 +103,8 @@ export function cronJobSpec(
 }
 
 /** Returns a CronJob's name, which is limited to 52 characters because Kubernetes appends 11 for each Job. */
-export function cronJobName({ name }: Pick<Scope, "name">, suffix: string): string {
-  return nameOfAtMost(52, name, suffix);
+export function getCronJobName({ name }: Pick<Scope, "name">, suffix: string): string {
+  return buildTruncatedName(52, name, suffix);
 }
 
 /** Creates a CronJob with a fixed name, so that users can run `kubectl create job --from=cronjob/...`. */
@@ -102,7 +114,7 @@ export function createCronJob(
   component: string,
   spec: CronJobSpec,
 ): void {
-  const metadata = { ...autonamedMetadata(scope, component), name };
+  const metadata = { ...buildAutonamedMetadata(scope, component), name };
   new k8s.batch.v1.CronJob(name, { metadata, spec }, scope.opts);
 }
 
@@ -115,15 +127,15 @@ function buildJobPodSpec(
   { role, command, env, volumes, volumeMounts, requests, account, affinity }: JobArgs,
 ): k8s.types.input.core.v1.PodSpec {
   return {
-    ...basePodSpec(runtime),
+    ...buildBasePodSpec(runtime),
     ...(affinity === undefined ? {} : { affinity }),
     ...(account === undefined
       ? { automountServiceAccountToken: false }
       : { serviceAccountName: account }),
     restartPolicy: "Never",
-    containers: limited(runtime, [
+    containers: applyContainerLimits(runtime, [
       {
-        ...containerSpec(role, runtime),
+        ...buildContainerSpec(role, runtime),
         ...(command && { command, args: undefined }),
         env,
         resources: { requests },

@@ -7,7 +7,7 @@ export interface ProxySettings {
 }
 
 /** Builds the proxy environment variables, in both cases because some programs read only one. */
-export function proxyVariables(
+export function buildProxyVariables(
   { url, except = [] }: ProxySettings,
   internalHosts: pulumi.Input<string>,
 ): Record<string, pulumi.Input<string>> {

@@ -11,13 +11,13 @@ export interface PublishedImages {
 }
 
 /** Written by the release process, which builds the images before the package. */
-export const publishedFile = join("release", "images.json");
+export const publishedImagesFile = join("release", "images.json");
 
 let cached: PublishedImages | undefined;
 
 /** Returns the images published with this release, or an empty list if there is no release file. */
-export function publishedImages(): PublishedImages {
-  const file = join(packageRoot(), publishedFile);
+export function getPublishedImages(): PublishedImages {
+  const file = join(packageRoot(), publishedImagesFile);
   cached ??= existsSync(file)
     ? (JSON.parse(readFileSync(file, "utf8")) as PublishedImages)
     : { name: "", digests: {} };
@@ -25,9 +25,9 @@ export function publishedImages(): PublishedImages {
 }
 
 /** Returns the digest reference of the published image for a version. "7.4" selects the newest 7.4.x. */
-export function publishedImage(
+export function findPublishedImage(
   version: string,
-  { name, digests }: PublishedImages = publishedImages(),
+  { name, digests }: PublishedImages = getPublishedImages(),
 ): string | undefined {
   const [newest] = Object.keys(digests)
     .filter((candidate) => candidate === version || candidate.startsWith(`${version}.`))

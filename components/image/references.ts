@@ -13,7 +13,7 @@ export const imageReferenceRule: Rule<string> = (value) => {
     return `must not have a URL scheme. Use ${JSON.stringify(value.replace(/^.*?:\/\//, ""))}.`;
   }
   const [reference = "", digest, ...extra] = value.split("@");
-  const { name, tag: version } = nameAndTag(reference);
+  const { name, tag: version } = splitNameAndTag(reference);
   const isValid =
     extra.length === 0 &&
     isRepository(name) &&
@@ -44,7 +44,7 @@ export const platformRule: Rule<string> = (value) =>
     : 'is not a Docker platform for Linux. Use "linux/amd64" or "linux/arm64".';
 
 /** Splits a reference that has no digest into name and tag. A colon before the last "/" introduces a port. */
-export function nameAndTag(reference: string): { name: string; tag?: string } {
+export function splitNameAndTag(reference: string): { name: string; tag?: string } {
   const colon = reference.indexOf(":", reference.lastIndexOf("/") + 1);
   if (colon < 0) return { name: reference };
   return { name: reference.slice(0, colon), tag: reference.slice(colon + 1) };

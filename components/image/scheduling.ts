@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { checkLabels, type Scope, selectorLabels } from "../kubernetes";
+import { checkLabels, type Scope, getSelectorLabels } from "../kubernetes";
 import {
   checkFields,
   labelKeyRule,
@@ -10,7 +10,7 @@ import {
   type Rule,
 } from "../validation";
 import type { ImageSettings } from "./image";
-import { publishedImage } from "./published";
+import { findPublishedImage } from "./published";
 
 type Toleration = k8s.types.input.core.v1.Toleration;
 type Affinity = k8s.types.input.core.v1.Affinity;
@@ -86,12 +86,12 @@ function checkToleration(problems: Problems, property: string, toleration: Toler
 }
 
 /** Builds an affinity to the front-end pod's node, for its volumes and image. Only preferred: the pod may not exist. */
-export function frontEndAffinity(
+export function buildFrontEndAffinity(
   scope: Pick<Scope, "name">,
   { scheduling: { affinity } }: { readonly scheduling: Scheduling },
 ): pulumi.Output<pulumi.Unwrap<Affinity>> {
   const podAffinityTerm: Term = {
-    labelSelector: { matchLabels: selectorLabels(scope) },
+    labelSelector: { matchLabels: getSelectorLabels(scope) },
     topologyKey: "kubernetes.io/hostname",
   };
   return pulumi.all([affinity ?? {}, podAffinityTerm]).apply(([userAffinity, term]) => ({
@@ -107,17 +107,18 @@ export function frontEndAffinity(
 }
 
 /** The well-known node label for the CPU architecture. */
-export const processorLabel = "kubernetes.io/arch";
+export const architectureLabel = "kubernetes.io/arch";
 
 /** Returns the image's CPU architecture, or undefined if it is unknown or the user selects nodes by architecture. */
-export function processorOf(
+export function getImageArchitecture(
   { build, reference }: Pick<ImageSettings, "build" | "reference">,
   { nodeSelector = {}, affinity }: Scheduling,
   version: string,
 ): string | undefined {
-  if (processorLabel in nodeSelector || containsString(affinity, processorLabel)) return undefined;
+  if (architectureLabel in nodeSelector || containsString(affinity, architectureLabel))
+    return undefined;
   if (build !== undefined) return build.platform.split("/")[1];
-  return reference === publishedImage(version) ? "amd64" : undefined;
+  return reference === findPublishedImage(version) ? "amd64" : undefined;
 }
 
 function containsString(value: unknown, text: string): boolean {

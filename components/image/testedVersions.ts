@@ -1,10 +1,10 @@
 import { isNewerThanTested, newestTestedVersion } from "../util";
-import { errorMessage } from "../validation";
+import { formatViolation } from "../validation";
 
 /** Returns a warning if the OpenNebula version is newer than those that this package is tested with. */
 export function warnAboutUntestedVersion(version: string): string | undefined {
   if (!isNewerThanTested(version)) return undefined;
-  return errorMessage(
+  return formatViolation(
     "version",
     version,
     `is newer than ${newestTestedVersion}, the newest release that this package is tested with. Its drivers and configuration ` +

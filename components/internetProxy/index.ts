@@ -1,10 +1,10 @@
 // The HTTP proxy for the front-end's internet access.
 
 import * as pulumi from "@pulumi/pulumi";
-import { proxyVariables } from "../image";
-import { headlessName } from "../kubernetes";
+import { buildProxyVariables } from "../image";
+import { getHeadlessName } from "../kubernetes";
 import type { PodPart } from "../pod";
-import { checkFields, isRange, type Problems, type Rule, urlRule } from "../validation";
+import { checkFields, isCidr, type Problems, type Rule, urlRule } from "../validation";
 
 /** An HTTP proxy, such as a corporate proxy, for the front-end's internet access. */
 export interface InternetProxy {
@@ -38,11 +38,11 @@ const noProxyEntryRule: Rule<string> = (value) => {
     return `contains a wildcard, which no_proxy does not support. Use ${JSON.stringify(value.slice(1))} to match the entire domain.`;
   }
   // Programs split no_proxy entries into host and port at a colon, which breaks IPv6 ranges.
-  if (value.includes(":") && isRange(value)) {
+  if (value.includes(":") && isCidr(value)) {
     return "is an IPv6 range, which no_proxy does not support. Use individual names or addresses.";
   }
   const looksLikeName = /^[A-Za-z0-9._:-]+$/.test(value) && !/^[\d.]+-[\d.]+$/.test(value);
-  return looksLikeName || isRange(value)
+  return looksLikeName || isCidr(value)
     ? undefined
     : 'is not a host name, domain, IP address or CIDR range. Use a value such as "mirror.example.net", ".example.net" or "192.0.2.0/24".';
 };
@@ -71,8 +71,8 @@ export function createInternetProxy(
 ): PodPart {
   if (internetProxy === undefined) return {};
   // Kubernetes expands $(KUBERNETES_SERVICE_HOST). Replicas address each other without the cluster domain.
-  const replicaDomain = replicas > 1 ? `,.${headlessName(name)}` : "";
+  const replicaDomain = replicas > 1 ? `,.${getHeadlessName(name)}` : "";
   const internalHosts = pulumi.interpolate`localhost,127.0.0.1,$(KUBERNETES_SERVICE_HOST),.svc,.${clusterDomain},${hostname}${replicaDomain}`;
-  const variables = proxyVariables(internetProxy, internalHosts);
+  const variables = buildProxyVariables(internetProxy, internalHosts);
   return { oned: { env: Object.entries(variables).map(([name, value]) => ({ name, value })) } };
 }

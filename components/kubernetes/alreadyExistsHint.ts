@@ -10,13 +10,13 @@ export function explainExistingObject(
   getHint: GetHint = describeExistingObject,
 ): pulumi.ResourceHookBinding {
   return onFailure(`${name}-tells-of-left-behind`, ({ errors, urn }) => {
-    const hint = adviceOn(errors, urn, getHint);
+    const hint = findAlreadyExistsHint(errors, urn, getHint);
     if (hint !== undefined) void pulumi.log.error(hint);
   });
 }
 
 /** Returns the hint if the creation failed because the object already exists. */
-export function adviceOn(
+export function findAlreadyExistsHint(
   errors: readonly string[],
   urn: string,
   getHint: GetHint = describeExistingObject,

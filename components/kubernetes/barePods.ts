@@ -1,19 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isEngineAttached, knownValue, stringAt } from "../validation";
-import { type Cluster, type ClusterAccess, objectPath } from "./cluster";
+import { isEngineAttached, awaitKnownString, stringAt } from "../validation";
+import { type Cluster, type ClusterAccess, getObjectPath } from "./cluster";
 
 /** Variable that forces Jobs instead of bare pods, for a policy that the component can't detect. */
-export const noBarePods = "OPENNEBULA_NO_BARE_PODS";
+export const noBarePodsVariable = "OPENNEBULA_NO_BARE_PODS";
 
 /** Returns false if a cluster policy rejects pods without a controller. Synchronous if no engine is attached. */
 export function checkBarePods(
   cluster: ClusterAccess["cluster"],
   namespace: pulumi.Input<string>,
 ): boolean | Promise<boolean> {
-  if (process.env[noBarePods] === "true") return false;
+  if (process.env[noBarePodsVariable] === "true") return false;
   if (!isEngineAttached()) return true;
   return cluster().then(
-    async (client) => !client || !(await rejectsBarePods(client, await knownValue(namespace))),
+    async (client) =>
+      !client || !(await rejectsBarePods(client, await awaitKnownString(namespace))),
   );
 }
 
@@ -28,7 +29,7 @@ export function createBarePodOrJob(
 }
 
 /** Returns true if an admission error requires pods to have a controller, like Kyverno's "prevent-bare-pods". */
-export function asksForController(error: string): boolean {
+export function isBarePodRejection(error: string): boolean {
   return (
     /denied the request/.test(error) && /\b(bare|naked)[ -]pods?\b|ownerReferences/i.test(error)
   );
@@ -44,7 +45,7 @@ export async function rejectsBarePods(
   const namespace = status === "missing" ? "default" : targetNamespace;
   const bare = await dryRunPod(cluster, namespace, {});
   if (!/denied the request|security context constraint/.test(bare.message)) return false;
-  if (asksForController(bare.message)) return true;
+  if (isBarePodRejection(bare.message)) return true;
   return (await dryRunPod(cluster, namespace, { ownerReferences: [sampleOwner] })).isAccepted;
 }
 
@@ -55,7 +56,7 @@ async function dryRunPod(cluster: Cluster, namespace: string, metadata: object) 
     metadata: { ...metadata, generateName: "opennebula-preflight-" },
     spec: samplePodSpec,
   };
-  const path = `${objectPath("Pod", undefined, namespace)}?dryRun=All`;
+  const path = `${getObjectPath("Pod", undefined, namespace)}?dryRun=All`;
   const response = await cluster.request("POST", path, pod).catch(() => undefined);
   return {
     isAccepted: response !== undefined && response.status < 300,

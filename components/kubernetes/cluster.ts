@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { arrayAt, knownValue, valueAt } from "../validation";
+import { arrayAt, awaitKnownString, valueAt } from "../validation";
 
 /** Response of the Kubernetes API server. */
 export interface ApiResponse {
@@ -52,7 +52,7 @@ const collections = {
 export type Kind = keyof typeof collections;
 
 /** Returns the API path of an object, or of its collection if `name` is omitted. */
-export function objectPath(kind: Kind, name?: string, namespace?: string): string {
+export function getObjectPath(kind: Kind, name?: string, namespace?: string): string {
   const [group, plural] = collections[kind];
   const scope = namespace === undefined ? [] : ["namespaces", namespace];
   const segments = [...scope, plural, ...(name === undefined ? [] : [name])];
@@ -77,12 +77,12 @@ export class Cluster {
 
   /** Reads an object by its kind and name. Never throws. */
   find(kind: Kind, name: string, namespace?: string): Promise<Lookup> {
-    return this.get(objectPath(kind, name, namespace));
+    return this.get(getObjectPath(kind, name, namespace));
   }
 
   /** Lists cluster-scoped objects. Returns undefined if they can't be listed. */
   async list(kind: Kind): Promise<unknown[] | undefined> {
-    const { status, object } = await this.get(objectPath(kind));
+    const { status, object } = await this.get(getObjectPath(kind));
     return status === "found" ? arrayAt(object, ["items"]) : undefined;
   }
 }
@@ -94,6 +94,6 @@ export async function findLive(
   name: string,
 ): Promise<Lookup> {
   const client = await cluster();
-  const resolved = client && (await knownValue(namespace));
+  const resolved = client && (await awaitKnownString(namespace));
   return client && resolved ? client.find(kind, name, resolved) : { status: "unknown" };
 }

@@ -1,6 +1,6 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
-import { arrayAt, isEngineAttached, plainValues, stringAt, valueAt } from "../validation";
+import { arrayAt, isEngineAttached, unwrapProperties, stringAt, valueAt } from "../validation";
 import type { Cluster, ClusterAccess } from "./cluster";
 
 /** Field manager of objects that the Kubernetes provider creates with POST, which it does since 4.29. */
@@ -33,7 +33,7 @@ export function transferFieldsAfterCreate(
     // By type, so that a patch never gets the fields of the whole object.
     const kind = type.split(":").at(-1) ?? "";
     if (!(kind in resourceNames)) return;
-    const outputs = await plainValues(newOutputs);
+    const outputs = await unwrapProperties(newOutputs);
     const client = await cluster();
     if (client === undefined) return;
     await transferFields(client, outputs).catch((error: unknown) =>

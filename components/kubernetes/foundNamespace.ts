@@ -4,15 +4,15 @@ import { packageName } from "../util";
 import { valueAt } from "../validation";
 
 /** Metadata of a live namespace. */
-export type FoundNamespace = pulumi.Unwrap<k8s.types.input.meta.v1.ObjectMeta>;
+export type LiveNamespace = pulumi.Unwrap<k8s.types.input.meta.v1.ObjectMeta>;
 
 /** Label that the API server sets to the name of each namespace. */
-export const nameLabel = "kubernetes.io/metadata.name";
+export const namespaceNameLabel = "kubernetes.io/metadata.name";
 
 const enforceLabel = "pod-security.kubernetes.io/enforce";
 
 /** Returns the labels that mark a namespace as managed by a front-end, and set its Pod Security level. */
-export function namespaceLabels(name: string, level: string): Record<string, string> {
+export function getNamespaceLabels(name: string, level: string): Record<string, string> {
   return { ...getOwnerLabels(name), [enforceLabel]: level };
 }
 
@@ -21,28 +21,28 @@ function getOwnerLabels(name: string): Record<string, string> {
 }
 
 /** Returns true if the front-end `name` created the namespace: it has the owner labels, or was just created. */
-export function isOwn(namespace: FoundNamespace, name: string): boolean {
-  return hasOwnLabels(namespace.labels, name) || isCreatedByPatch(namespace);
+export function isManagedNamespace(namespace: LiveNamespace, name: string): boolean {
+  return hasOwnerLabels(namespace.labels, name) || isCreatedByPatch(namespace);
 }
 
 /** Returns true if `labels` mark a namespace as managed by the front-end `name`. */
-export function hasOwnLabels(labels: unknown, name: string): boolean {
+export function hasOwnerLabels(labels: unknown, name: string): boolean {
   return Object.entries(getOwnerLabels(name)).every(
     ([key, value]) => valueAt(labels, [key]) === value,
   );
 }
 
 /** Returns the Pod Security level that a namespace enforces. Without the label, assumes the default, "privileged". */
-export function enforcedLevel({ labels = {} }: FoundNamespace): string {
+export function getPodSecurityLevel({ labels = {} }: LiveNamespace): string {
   return labels[enforceLabel] ?? "privileged";
 }
 
 // The creator of a namespace has managed its name label since the creation time. A program that applies the same label
 // later shares ownership, but its entry has no timestamp because nothing changed.
-function isCreatedByPatch({ creationTimestamp = "", managedFields = [] }: FoundNamespace): boolean {
+function isCreatedByPatch({ creationTimestamp = "", managedFields = [] }: LiveNamespace): boolean {
   const createdAt = Date.parse(creationTimestamp);
   const owners = managedFields.filter(({ fieldsV1 = {} }) =>
-    JSON.stringify(fieldsV1).includes(`"f:${nameLabel}"`),
+    JSON.stringify(fieldsV1).includes(`"f:${namespaceNameLabel}"`),
   );
   return (
     owners.some(({ time = "" }) => Math.abs(Date.parse(time) - createdAt) <= 2000) &&

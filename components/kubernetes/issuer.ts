@@ -36,7 +36,7 @@ export interface Issuer {
 export type IssuerSettings = WithDefaults<Issuer, "kind" | "group">;
 
 /** API group of cert-manager's built-in issuers. */
-export const certManager = "cert-manager.io";
+export const certManagerGroup = "cert-manager.io";
 
 /** Validates an issuer reference and applies defaults. */
 export function resolveIssuer(
@@ -44,7 +44,7 @@ export function resolveIssuer(
   property: string,
   issuer: Issuer,
 ): IssuerSettings {
-  const settings = { group: certManager, kind: "Issuer", ...issuer };
+  const settings = { group: certManagerGroup, kind: "Issuer", ...issuer };
   return checkFields(problems, property, settings, {
     name: objectNameRule,
     group: objectNameRule,
@@ -61,7 +61,7 @@ const commonNameRule: Rule<string> = (value) =>
     : 'must be a DNS name of at most 64 characters, such as "one.example.net".';
 
 /** Returns the common name to request for a certificate with these DNS names, if it needs one. */
-export function commonNameOf(
+export function getCommonName(
   { commonName, keyAlgorithm }: Pick<Issuer, "commonName" | "keyAlgorithm">,
   dnsNames: readonly string[],
 ): string | undefined {
@@ -70,7 +70,7 @@ export function commonNameOf(
 }
 
 function checkIssuerKind(kind: string, group: string): Violation | undefined {
-  if (group === certManager && !["Issuer", "ClusterIssuer"].includes(kind)) {
+  if (group === certManagerGroup && !["Issuer", "ClusterIssuer"].includes(kind)) {
     const suggestion = /cluster/i.test(kind) ? '"ClusterIssuer"' : '"Issuer" or "ClusterIssuer"';
     return `is not a cert-manager kind. Use ${suggestion}, or set the \`group\` of an external issuer.`;
   }

@@ -7,7 +7,7 @@ import {
   type Problems,
   type Rule,
 } from "../validation";
-import { commonLabels, leaderLabel } from "./metadata";
+import { getCommonLabels, leaderLabel } from "./metadata";
 
 type StringMap = Readonly<Record<string, pulumi.Input<string>>>;
 
@@ -16,7 +16,7 @@ const maxAnnotationBytes = 256 * 1024;
 
 /** Labels that Kubernetes or this package sets. Services and the StatefulSet select pods by them. */
 const reservedLabels: readonly string[] = [
-  ...Object.keys(commonLabels({ name: "", version: "", labels: {} })),
+  ...Object.keys(getCommonLabels({ name: "", version: "", labels: {} })),
   ...Object.keys(leaderLabel),
   "statefulset.kubernetes.io/pod-name",
   "apps.kubernetes.io/pod-index",

@@ -3,13 +3,13 @@ import { stringAt } from "../validation";
 import { findLive, type LiveFrontEnd } from "./cluster";
 
 /** Variable that lists front-ends whose pod must name the default ServiceAccount, if the component can't read the cluster. */
-export const namesAccount = "OPENNEBULA_NAMES_ACCOUNT";
+export const namesAccountVariable = "OPENNEBULA_NAMES_ACCOUNT";
 
 /**
  * Returns the ServiceAccount fields of a pod that needs no dedicated account. If `serviceAccountName` is only omitted, the API
  * server restores it from the deprecated `serviceAccount` field, although scaling down to one replica deletes that account.
  */
-export function noAccount(
+export function getDefaultAccountFields(
   scope: LiveFrontEnd,
 ): Pick<k8s.types.input.core.v1.PodSpec, "serviceAccount" | "serviceAccountName"> {
   const isNamed = mustNameDefaultAccount(scope);
@@ -21,7 +21,7 @@ export function noAccount(
 
 /** Returns true if the live pod template names a deleted account, or already names the default one: a change would restart it. */
 async function mustNameDefaultAccount(scope: LiveFrontEnd): Promise<boolean> {
-  if (process.env[namesAccount]?.split(" ").includes(scope.name) === true) return true;
+  if (process.env[namesAccountVariable]?.split(" ").includes(scope.name) === true) return true;
   const { object } = await findLive(scope, "StatefulSet", scope.name);
   const account = stringAt(object, ["spec", "template", "spec", "serviceAccountName"]) ?? "";
   if (account === "" || account === "default") return account !== "";

@@ -6,19 +6,19 @@ import {
   mergeHooks,
   dnsLabelRule,
   type Rule,
-  errorMessage,
+  formatViolation,
   valueAt,
 } from "../validation";
 import { explainExistingObject } from "./alreadyExistsHint";
 import { checkBarePods } from "./barePods";
 import { transferFieldsAfterCreate } from "./fieldOwnership";
 import {
-  enforcedLevel,
-  hasOwnLabels,
-  type FoundNamespace,
-  isOwn,
-  nameLabel,
-  namespaceLabels,
+  getPodSecurityLevel,
+  hasOwnerLabels,
+  type LiveNamespace,
+  isManagedNamespace,
+  namespaceNameLabel,
+  getNamespaceLabels,
 } from "./foundNamespace";
 import type { Scope, ScopeSettings } from "./scope";
 
@@ -44,7 +44,7 @@ export interface NamespaceSettings {
 }
 
 /** Returns the rule for a namespace name. System namespaces are allowed only with `createNamespace: false`. */
-export function namespaceRule(createNamespace: boolean): Rule<string> {
+export function createNamespaceRule(createNamespace: boolean): Rule<string> {
   return (value) =>
     dnsLabelRule(value) ??
     (createNamespace && /^(default|kube-.*)$/.test(value)
@@ -77,7 +77,7 @@ function createNamespace(scope: Scope, settings: NamespaceSettings): pulumi.Outp
   if (!outlivesDestroy(settings)) return createDeletableNamespace(scope, settings);
   // Unlike a Namespace resource, a patch both creates a missing namespace and accepts an existing one. It changes
   // nothing in an existing namespace, which always has this label.
-  const metadata = { name: namespace, labels: { [nameLabel]: namespace } };
+  const metadata = { name: namespace, labels: { [namespaceNameLabel]: namespace } };
   const options = { ...opts, retainOnDelete: true };
   return new k8s.core.v1.NamespacePatch(`${name}-namespace-exists`, { metadata }, options).metadata
     .name;
@@ -93,9 +93,9 @@ function createDeletableNamespace(
   const metadata = { name: namespace, ...buildNamespaceMetadata(scope, settings) };
   const hooks = {
     ...opts.hooks,
-    ...explainExistingObject(resource, foreignNamespace),
+    ...explainExistingObject(resource, describeUnmanagedNamespace),
     ...beforeUpdate(`${resource}-is-own`, ({ oldInputs }) => {
-      refuseForeign(name, oldInputs);
+      rejectUnmanagedNamespace(name, oldInputs);
     }),
   };
   const aliases = [{ type: "kubernetes:core/v1:NamespacePatch" }];
@@ -104,9 +104,9 @@ function createDeletableNamespace(
 }
 
 /** Rejects an update after which `destroy` would delete a namespace that the front-end didn't create. */
-export function refuseForeign(name: string, inputs: unknown): void {
+export function rejectUnmanagedNamespace(name: string, inputs: unknown): void {
   const labels = valueAt(inputs, ["metadata", "labels"]);
-  if (pulumi.Output.isInstance(labels) || hasOwnLabels(labels, name)) return;
+  if (pulumi.Output.isInstance(labels) || hasOwnerLabels(labels, name)) return;
   throw new GuardError(
     "NamespaceNotOwned",
     "namespace: this stack didn't create the namespace, but with `storage.retain: false`, `destroy` would delete it with all its contents. " +
@@ -125,7 +125,7 @@ function outlivesDestroy({ storage, backup, restore, vmBackup }: NamespaceSettin
 }
 
 /** Returns the hint for a namespace that already exists. Adopting it would let `destroy` delete all its contents. */
-export function foreignNamespace(): string {
+export function describeUnmanagedNamespace(): string {
   return (
     "namespace: the namespace exists but isn't in the state of this stack, which creates a dedicated one with `storage.retain: false`. " +
     "Run `destroy`, which doesn't touch it. Then use another name, or set `createNamespace: false` to use it unchanged. If an interrupted update left it empty, you can delete it."
@@ -165,22 +165,21 @@ export function labelNamespace(
 }
 
 /** Returns true if this front-end created the namespace. Otherwise, checks that its Pod Security admits the pods. */
-function checkPodSecurity(
-  scope: Scope,
-  settings: NamespaceSettings,
-  live: FoundNamespace,
-): boolean {
-  if (isOwn(live, scope.name)) return true;
-  const level = enforcedLevel(live);
+function checkPodSecurity(scope: Scope, settings: NamespaceSettings, live: LiveNamespace): boolean {
+  if (isManagedNamespace(live, scope.name)) return true;
+  const level = getPodSecurityLevel(live);
   const required = getRequiredLevel(settings);
   const status = `wasn't created by this stack, so its labels aren't changed. It enforces Pod Security "${level}"`;
   if (required === "privileged" && level !== "privileged") {
     const violation = `${status}, but \`expose.hostNetwork\` requires "privileged". Use another namespace, or change its label.`;
-    throw new GuardError("PodSecurityTooStrict", errorMessage("namespace", live.name, violation));
+    throw new GuardError(
+      "PodSecurityTooStrict",
+      formatViolation("namespace", live.name, violation),
+    );
   }
   if (required === "restricted" && level !== "restricted") {
     const warning = `${status}, although the front-end complies with "restricted". Use another namespace, change its label, or accept this with \`createNamespace: false\`.`;
-    void pulumi.log.warn(errorMessage("namespace", live.name, warning), scope.opts.parent);
+    void pulumi.log.warn(formatViolation("namespace", live.name, warning), scope.opts.parent);
   }
   return false;
 }
@@ -194,7 +193,7 @@ function buildNamespaceMetadata(
   settings: NamespaceSettings,
 ): Pick<Scope, "labels" | "annotations"> {
   return {
-    labels: { ...labels, ...namespaceLabels(name, getRequiredLevel(settings)) },
+    labels: { ...labels, ...getNamespaceLabels(name, getRequiredLevel(settings)) },
     annotations: { ...annotations, "pulumi.com/patchForce": "true" },
   };
 }

@@ -77,7 +77,7 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
     context: context || undefined,
     cluster: cluster || undefined,
   };
-  const request = await openRestClient(settings, { folder: process.cwd(), env: process.env });
+  const request = await openRestClient(settings, { cwd: process.cwd(), env: process.env });
   const { status } = await request("GET", "/api");
   if (status === 401) throw new Error("the API server rejected the credentials of the kubeconfig");
   return new Cluster(request);

@@ -179,7 +179,7 @@ function parseEverySeconds(schedule: string): number | undefined {
 const sampleRuns = 2000;
 
 /** Returns the longest interval between two runs in seconds, or undefined if there are fewer than two runs. */
-export function secondsBetween(schedule: string): number | undefined {
+export function getMaxIntervalSeconds(schedule: string): number | undefined {
   const every = parseEverySeconds(schedule);
   if (every !== undefined) return every;
   const concrete = schedule.replace(/^H/, "0");
@@ -196,7 +196,7 @@ const spreadMinute = /^H(?:\/(\d+))?/;
  * Replaces the "H" of a default schedule with a minute derived from `name`, so that front-ends that share a repository
  * don't start at the same time. User-supplied schedules are returned unchanged.
  */
-export function spread(schedule: string, name: pulumi.Input<string>): pulumi.Input<string> {
+export function spreadSchedule(schedule: string, name: pulumi.Input<string>): pulumi.Input<string> {
   if (!spreadMinute.test(schedule)) return schedule;
   return pulumi.output(name).apply((resolved) => {
     const hash = createHash("sha256").update(resolved).digest().readUInt32BE();

@@ -42,7 +42,7 @@ export type ScopeSettings = Pick<
 >;
 
 /** Returns a scope whose resources also depend on `steps`. */
-export function after(scope: Scope, ...steps: (Step | undefined)[]): Scope {
+export function withDependencies(scope: Scope, ...steps: (Step | undefined)[]): Scope {
   const all = [...(scope.steps ?? []), ...steps.filter((step) => step !== undefined)];
   const resources = all.filter((step) => pulumi.Resource.isInstance(step));
   const deferred = all.filter((step) => pulumi.Output.isInstance<pulumi.Resource[]>(step));
@@ -62,6 +62,6 @@ export function withHooks(scope: Scope, ...bindings: pulumi.ResourceHookBinding[
  * Returns the options for reading an existing object. They drop `dependsOn`, because a preview skips reads that depend
  * on a replaced resource, and an unknown address would show up as a change to the pods.
  */
-export function lookupOptions({ opts }: Pick<Scope, "opts">): pulumi.CustomResourceOptions {
+export function getLookupOptions({ opts }: Pick<Scope, "opts">): pulumi.CustomResourceOptions {
   return { ...opts, dependsOn: [] };
 }

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "./scope";
 
 /** Binds a Role with `rules` to a new ServiceAccount, or to `existing`. Returns the ServiceAccount's name. */
-export function createAccount(
+export function createServiceAccount(
   { opts }: Pick<Scope, "opts">,
   name: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
@@ -29,7 +29,7 @@ export function createAccount(
  * Like `createServiceAccount`, with permissions only to update the `result` ConfigMap, create events and read the
  * front-end's StatefulSet.
  */
-export function createResultAccount(
+export function createResultServiceAccount(
   scope: Pick<Scope, "opts">,
   name: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
@@ -47,5 +47,5 @@ export function createResultAccount(
     { apiGroups: [""], resources: ["events"], verbs: ["create"] },
     { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [frontEnd], verbs: ["get"] },
   ];
-  return createAccount(scope, name, metadata, rules, existing);
+  return createServiceAccount(scope, name, metadata, rules, existing);
 }

@@ -2,7 +2,7 @@ import { stringAt } from "../validation";
 import { findLive, type LiveFrontEnd } from "./cluster";
 
 /** Variable that lists PVCs that were never bound, if the component can't read the cluster. */
-export const unusedClaims = "OPENNEBULA_UNUSED_CLAIMS";
+export const unusedClaimsVariable = "OPENNEBULA_UNUSED_CLAIMS";
 
 /** Returns those of the named PVCs that were never bound to a volume, so that no data is lost with them. */
 export async function findUnboundClaims(
@@ -14,7 +14,7 @@ export async function findUnboundClaims(
     const isPending =
       stringAt(object, ["status", "phase"]) === "Pending" &&
       !stringAt(object, ["spec", "volumeName"]);
-    const isListed = process.env[unusedClaims]?.split(" ").includes(name) === true;
+    const isListed = process.env[unusedClaimsVariable]?.split(" ").includes(name) === true;
     return isPending || (status !== "found" && isListed) ? [name] : [];
   });
   return (await Promise.all(found)).flat();

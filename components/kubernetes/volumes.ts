@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { autonamedMetadata } from "./metadata";
+import { buildAutonamedMetadata } from "./metadata";
 import type { Scope } from "./scope";
 
 type Volume = k8s.types.input.core.v1.Volume;
@@ -18,7 +18,7 @@ export function createSecret(
   stringData: Readonly<Record<string, pulumi.Input<string>>>,
   component?: string,
 ): pulumi.Output<string> {
-  const args = { metadata: autonamedMetadata(scope, component), stringData };
+  const args = { metadata: buildAutonamedMetadata(scope, component), stringData };
   return new k8s.core.v1.Secret(resource, args, scope.opts).metadata.name;
 }
 
@@ -26,7 +26,7 @@ export function createSecret(
  * Builds a volume with the listed keys of a Secret, or all keys. Root owns the files, and oneadmin's group can read
  * them.
  */
-export function secretVolume(
+export function buildSecretVolume(
   name: string,
   secretName: pulumi.Input<string>,
   ...keys: string[]
@@ -36,10 +36,10 @@ export function secretVolume(
   return { name, secret: items.length === 0 ? secret : { ...secret, items } };
 }
 
-export function memoryVolume(name: string): Volume {
+export function buildMemoryVolume(name: string): Volume {
   return { name, emptyDir: { medium: "Memory" } };
 }
 
-export function claimVolume(name: string, claimName: pulumi.Input<string>): Volume {
+export function buildClaimVolume(name: string, claimName: pulumi.Input<string>): Volume {
   return { name, persistentVolumeClaim: { claimName } };
 }

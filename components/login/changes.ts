@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type ResolvedSetting, SettingAction } from "../configuration";
-import { createSecret, type Scope, secretVolume } from "../kubernetes";
+import { createSecret, type Scope, buildSecretVolume } from "../kubernetes";
 import type { PodPart } from "../pod";
-import { files } from "./files";
-import { type LdapSettings, serverEntry, serverNames } from "./ldap";
+import { authConfigFiles } from "./files";
+import { type LdapSettings, buildLdapServerEntry, getLdapServerNames } from "./ldap";
 import type { LoginSettings } from "./login";
-import { providerEntries, type SamlSettings } from "./saml";
+import { buildSamlProviderEntries, type SamlSettings } from "./saml";
 
 /** The pod's volumes and configuration for authentication. */
 export interface LoginPart extends PodPart {
@@ -20,10 +20,12 @@ export function createLogin(scope: Scope, login: LoginSettings = {}): LoginPart 
   const { ldap = [], saml, defaultAuth, enforceSecondFactor } = login;
   return {
     changes: [
-      ...(defaultAuth ? [buildChange(files.oned, "DEFAULT_AUTH", defaultAuth)] : []),
+      ...(defaultAuth ? [buildChange(authConfigFiles.oned, "DEFAULT_AUTH", defaultAuth)] : []),
       ...(ldap.length > 0 ? buildLdapChanges(ldap) : []),
       ...(saml ? buildSamlChanges(saml) : []),
-      ...(enforceSecondFactor === true ? [buildChange(files.sunstone, "enforce_2fa", "true")] : []),
+      ...(enforceSecondFactor === true
+        ? [buildChange(authConfigFiles.sunstone, "enforce_2fa", "true")]
+        : []),
     ],
     ...createCaVolume(scope, ldap),
   };
@@ -38,26 +40,30 @@ function buildChange(file: string, path: string, value: pulumi.Input<string>): R
 const totalTimeoutSeconds = 80;
 
 function buildLdapChanges(directories: readonly LdapSettings[]): ResolvedSetting[] {
-  const names = serverNames(directories);
+  const names = getLdapServerNames(directories);
   const maxTimeoutSeconds = Math.max(1, Math.floor(totalTimeoutSeconds / names.flat().length));
   const servers = directories.flatMap((directory, directoryIndex) =>
     directory.hosts.map((host, index) => {
       const caFile = directory.caCertificate && `${mountPath}/${getCaFileName(directoryIndex)}`;
       const timeoutSeconds = Math.min(directory.timeoutSeconds, maxTimeoutSeconds);
-      const entry = serverEntry({ ...directory, timeoutSeconds }, host, caFile);
-      return buildChange(files.ldap, names[directoryIndex]?.[index] ?? "", entry);
+      const entry = buildLdapServerEntry({ ...directory, timeoutSeconds }, host, caFile);
+      return buildChange(authConfigFiles.ldap, names[directoryIndex]?.[index] ?? "", entry);
     }),
   );
-  return [...servers, buildChange(files.ldap, ":order", JSON.stringify(names))];
+  return [...servers, buildChange(authConfigFiles.ldap, ":order", JSON.stringify(names))];
 }
 
 function buildSamlChanges(saml: SamlSettings): ResolvedSetting[] {
   const signInUrl = saml.signInUrl === undefined ? [] : [pulumi.jsonStringify(saml.signInUrl)];
   return [
-    buildChange(files.saml, ":sp_entity_id", pulumi.jsonStringify(saml.entityId)),
-    buildChange(files.saml, ":acs_url", pulumi.jsonStringify(saml.acsUrl)),
-    buildChange(files.saml, ":identity_providers", providerEntries(saml.identityProviders)),
-    ...signInUrl.map((url) => buildChange(files.fireedge, "auth_redirect", url)),
+    buildChange(authConfigFiles.saml, ":sp_entity_id", pulumi.jsonStringify(saml.entityId)),
+    buildChange(authConfigFiles.saml, ":acs_url", pulumi.jsonStringify(saml.acsUrl)),
+    buildChange(
+      authConfigFiles.saml,
+      ":identity_providers",
+      buildSamlProviderEntries(saml.identityProviders),
+    ),
+    ...signInUrl.map((url) => buildChange(authConfigFiles.fireedge, "auth_redirect", url)),
   ];
 }
 
@@ -72,7 +78,7 @@ function createCaVolume(scope: Scope, directories: readonly LdapSettings[]): Pod
   if (certificates.length === 0) return {};
   const secret = createSecret(scope, `${scope.name}-ldap`, Object.fromEntries(certificates));
   return {
-    volumes: [secretVolume("ldap", secret)],
+    volumes: [buildSecretVolume("ldap", secret)],
     oned: { volumeMounts: [{ name: "ldap", mountPath, readOnly: true }] },
   };
 }

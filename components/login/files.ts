@@ -1,7 +1,7 @@
 import { type Rule, wholeNumberRule } from "../validation";
 
 /** OpenNebula's configuration files for authentication. */
-export const files = {
+export const authConfigFiles = {
   oned: "/etc/one/oned.conf",
   ldap: "/etc/one/auth/ldap_auth.conf",
   saml: "/etc/one/auth/saml_auth.conf",
@@ -10,7 +10,7 @@ export const files = {
 } as const;
 
 /** Validates a string for OpenNebula's YAML files. `onecfg` writes a string with a leading colon as a Ruby symbol. */
-export const textRule: Rule<string> = (value) => {
+export const yamlStringRule: Rule<string> = (value) => {
   if (value.startsWith(":")) {
     return "begins with a colon, so OpenNebula's onecfg would not write it as a string. Use a different value.";
   }

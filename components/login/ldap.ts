@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Server } from "../network";
+import type { EgressServer } from "../network";
 import {
   certificateInput,
   checkFields,
@@ -10,7 +10,7 @@ import {
   wholeNumberRule,
   type WithDefaults,
 } from "../validation";
-import { groupIdRule, textRule } from "./files";
+import { groupIdRule, yamlStringRule } from "./files";
 
 /** Encryption method for LDAP connections. */
 export const LdapEncryption = {
@@ -97,7 +97,7 @@ export type LdapSettings = WithDefaults<LdapDirectory, "port" | keyof typeof def
 
 const dnRule: Rule<string> = (value) =>
   /^[A-Za-z0-9][A-Za-z0-9.-]* *=.*[^ ,]$/s.test(value)
-    ? textRule(value)
+    ? yamlStringRule(value)
     : /^[\w-]+(\.[\w-]+)+$/.test(value)
       ? `is not a distinguished name (DN). Use "dc=${value.replaceAll(".", ",dc=")}".`
       : 'is not a distinguished name (DN). Use a value such as "ou=people,dc=example,dc=net".';
@@ -116,7 +116,7 @@ const groupAttributeRule: Rule<string> = (value) =>
 const timeoutRule = wholeNumberRule("a timeout", 1, 60, "seconds");
 
 /** Validates an LDAP directory and applies its defaults. */
-export function resolveDirectory(
+export function resolveLdapDirectory(
   problems: Problems,
   path: string,
   directory: LdapDirectory,
@@ -135,8 +135,8 @@ export function resolveDirectory(
       // The value could be a private key by mistake, so it is never shown.
       caCertificate: certificateInput,
       timeoutSeconds: timeoutRule,
-      user: textRule,
-      password: { rule: textRule, isSecret: true },
+      user: yamlStringRule,
+      password: { rule: yamlStringRule, isSecret: true },
       base: dnRule,
       userField: attributeRule,
       group: dnRule,
@@ -174,20 +174,24 @@ function checkDependentProperties(
 }
 
 /** Lists the servers of all directories, for the egress NetworkPolicy. */
-export function ldapServers(directories: readonly LdapSettings[] = []): pulumi.Output<Server>[] {
+export function listLdapServers(
+  directories: readonly LdapSettings[] = [],
+): pulumi.Output<EgressServer>[] {
   return directories.flatMap(({ hosts, port }) =>
     hosts.map((host) => pulumi.output({ host, port })),
   );
 }
 
 /** Returns the names of the servers in ldap_auth.conf, grouped by directory. */
-export function serverNames(directories: readonly Pick<LdapSettings, "hosts">[]): string[][] {
+export function getLdapServerNames(
+  directories: readonly Pick<LdapSettings, "hosts">[],
+): string[][] {
   let count = 0;
   return directories.map(({ hosts }) => hosts.map(() => `server ${(count += 1)}`));
 }
 
 /** Builds a server's entry for ldap_auth.conf, as JSON. */
-export function serverEntry(
+export function buildLdapServerEntry(
   directory: LdapSettings,
   host: pulumi.Input<string>,
   caFile: string | undefined,

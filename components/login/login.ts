@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { refuseSecondSource, type ResolvedSetting } from "../configuration";
-import { daemonSettings, type Services } from "../daemons";
+import { rejectConflictingSettings, type ResolvedSetting } from "../configuration";
+import { getDaemonSettings, type Services } from "../daemons";
 import { isAtLeast, type Problems } from "../validation";
-import { files } from "./files";
-import { type LdapDirectory, type LdapSettings, resolveDirectory } from "./ldap";
+import { authConfigFiles } from "./files";
+import { type LdapDirectory, type LdapSettings, resolveLdapDirectory } from "./ldap";
 import { resolveSaml, type Saml, type SamlSettings } from "./saml";
 
 /** OpenNebula's authentication drivers for external users. */
@@ -50,7 +50,7 @@ export function resolveLogin(
   if (login === undefined) return undefined;
   const { ldap = [], saml, enforceSecondFactor } = login;
   const directories = ldap.map((directory, index) =>
-    resolveDirectory(problems, `login.ldap[${index}]`, directory, expose?.hostNetwork ?? false),
+    resolveLdapDirectory(problems, `login.ldap[${index}]`, directory, expose?.hostNetwork ?? false),
   );
   return {
     ldap: directories,
@@ -104,20 +104,25 @@ export function checkLogin(
   }
   if (isAtLeast(frontEnd.version, "7.2")) rejectProxyAuth(problems, configurationChanges);
   const keys = [
-    [files.oned, "DEFAULT_AUTH", "defaultAuth", login.defaultAuth],
-    [files.sunstone, "enforce_2fa", "enforceSecondFactor", login.enforceSecondFactor || undefined],
-    [files.fireedge, "auth_redirect", "saml.signInUrl", login.saml?.signInUrl],
+    [authConfigFiles.oned, "DEFAULT_AUTH", "defaultAuth", login.defaultAuth],
+    [
+      authConfigFiles.sunstone,
+      "enforce_2fa",
+      "enforceSecondFactor",
+      login.enforceSecondFactor || undefined,
+    ],
+    [authConfigFiles.fireedge, "auth_redirect", "saml.signInUrl", login.saml?.signInUrl],
   ] as const;
   const configured = keys
     .filter(([, , , value]) => value !== undefined)
     .map(([file, path, argument]) => ({ file, path, argument: `login.${argument}` }));
-  refuseSecondSource(problems, configurationChanges, configured);
+  rejectConflictingSettings(problems, configurationChanges, configured);
 }
 
 // FireEdge 7.0 takes the username from the reverse proxy. Later versions trust the name that the browser sends.
 function rejectProxyAuth(problems: Problems, changes: readonly ResolvedSetting[]): void {
   for (const [index, { file, path, value }] of changes.entries()) {
-    if (file !== files.fireedge || path !== "auth") continue;
+    if (file !== authConfigFiles.fireedge || path !== "auth") continue;
     if (value !== "remote" && value !== "x509") continue;
     const violation =
       "would let anyone log in by typing a username, because FireEdge 7.2 and later ignore the proxy's authentication. Remove the entry, and use `login.saml`.";
@@ -134,7 +139,7 @@ function checkSunstoneSupport(
     const violation = `requires OpenNebula 7.2 or later, but \`version\` is ${version}. Upgrade, or remove this property.`;
     problems.addWithoutValue(property, violation, "NotSupported");
   }
-  if (!daemonSettings(services, "fireedge").enabled) {
+  if (!getDaemonSettings(services, "fireedge").enabled) {
     const violation =
       "requires Sunstone, but `services.fireedge.enabled` is false. Enable FireEdge, or remove this property.";
     problems.addWithoutValue(property, violation, "Conflict");

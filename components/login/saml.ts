@@ -4,14 +4,14 @@ import {
   certificateInput,
   certificateRule,
   checkFields,
-  errorMessage,
+  formatViolation,
   mapInput,
   type Problems,
   type Rule,
   urlRule,
   type WithDefaults,
 } from "../validation";
-import { groupIdRule, textRule } from "./files";
+import { groupIdRule, yamlStringRule } from "./files";
 
 /** How an identity provider's group names are matched against OpenNebula's groups. */
 export const SamlMappingMode = {
@@ -81,7 +81,7 @@ export interface SamlSettings extends WithDefaults<Saml, "acsUrl"> {
 const attributeRule: Rule<string> = (value) =>
   value.includes("'")
     ? "contains a single quote, which OpenNebula rejects. Rename the attribute."
-    : textRule(value);
+    : yamlStringRule(value);
 
 const singleCertificateRule: Rule<string> = (value) =>
   certificateRule(value) ??
@@ -90,16 +90,16 @@ const singleCertificateRule: Rule<string> = (value) =>
     : undefined);
 
 const rules = {
-  entityId: textRule,
+  entityId: yamlStringRule,
   acsUrl: urlRule,
   signInUrl: urlRule,
   identityProviders: {
-    issuer: textRule,
+    issuer: yamlStringRule,
     // The value could be a private key by mistake, so it is never shown.
     certificate: { ...certificateInput, rule: singleCertificateRule },
     groupField: attributeRule,
-    group: textRule,
-    adminGroup: textRule,
+    group: yamlStringRule,
+    adminGroup: yamlStringRule,
     defaultGroup: groupIdRule,
   },
 };
@@ -132,12 +132,12 @@ export function resolveSaml(
 }
 
 /** Returns warnings about duplicate issuers, which users may add to rotate a certificate but OpenNebula ignores. */
-export function repeatedIssuers(saml: SamlSettings | undefined): string[] {
+export function getDuplicateIssuerWarnings(saml: SamlSettings | undefined): string[] {
   const issuers = saml?.identityProviders.map(({ issuer }) => issuer) ?? [];
   return issuers.flatMap((issuer, index) =>
     typeof issuer !== "string" || issuers.indexOf(issuer) === index
       ? []
-      : errorMessage(
+      : formatViolation(
           `login.saml.identityProviders[${index}].issuer`,
           issuer,
           "duplicates an earlier entry, and OpenNebula uses only the first. When the provider changes its certificate, replace `certificate` in the first entry.",
@@ -146,7 +146,7 @@ export function repeatedIssuers(saml: SamlSettings | undefined): string[] {
 }
 
 /** Builds the `:identity_providers` value for saml_auth.conf, as JSON. */
-export function providerEntries(
+export function buildSamlProviderEntries(
   providers: readonly IdentityProviderSettings[],
 ): pulumi.Output<string> {
   const entries = providers.map((provider, index) => [

@@ -1,23 +1,28 @@
 import { shell } from "../util";
 import { type Alert, getRunbookUrl } from "./alert";
-import { backups, copies, type SavedSettings, vmBackups } from "./backupAlerts";
+import {
+  buildBackupAlerts,
+  buildBackupCopyAlerts,
+  type BackupSchedules,
+  buildVmBackupAlerts,
+} from "./backupAlerts";
 import type { AlertSettings } from "./metrics";
 import { quorumAlerts } from "./quorumAlerts";
 
 /** Settings that determine which alerts exist. */
-export interface AlarmedSettings {
-  readonly backup?: SavedSettings;
-  readonly vmBackup?: SavedSettings;
+export interface AlertRuleSettings {
+  readonly backup?: BackupSchedules;
+  readonly vmBackup?: BackupSchedules;
   readonly replicas: number;
   readonly monitorPort: number;
   readonly tls?: object;
 }
 
 /** Builds the Prometheus rule groups for a front-end. `frontEnd` is its "namespace/name" metric label. */
-export function alertRules(
+export function buildAlertRules(
   frontEnd: string,
   thresholds: AlertSettings,
-  { backup, vmBackup, replicas, monitorPort, tls }: AlarmedSettings,
+  { backup, vmBackup, replicas, monitorPort, tls }: AlertRuleSettings,
 ) {
   const [namespace = "", name = ""] = frontEnd.split("/");
   const alerts = [
@@ -26,10 +31,10 @@ export function alertRules(
     ...checkAlerts,
     buildDatastoreAlert(thresholds),
     ...buildVolumeAlerts(thresholds, namespace, name),
-    ...backups(backup, namespace, name),
-    ...vmBackups(vmBackup, name),
-    ...copies("backup", backup, name),
-    ...copies("vmBackup", vmBackup, name),
+    ...buildBackupAlerts(backup, namespace, name),
+    ...buildVmBackupAlerts(vmBackup, name),
+    ...buildBackupCopyAlerts("backup", backup, name),
+    ...buildBackupCopyAlerts("vmBackup", vmBackup, name),
     ...(tls === undefined ? [] : [buildCertificateAlert(thresholds)]),
     ...(replicas > 1 ? [...buildRaftAlerts(thresholds), ...quorumAlerts] : []),
   ];

@@ -1,20 +1,20 @@
-import { secondsBetween } from "../kubernetes";
+import { getMaxIntervalSeconds } from "../kubernetes";
 import { shell } from "../util";
 import type { Alert } from "./alert";
 
 /** Schedules of a backup and of its replication to a secondary repository. */
-export interface SavedSettings {
+export interface BackupSchedules {
   readonly schedule: string;
   readonly copy?: { readonly schedule: string };
 }
 
 /** Builds the alerts for front-end backups. */
-export function backups(
-  settings: SavedSettings | undefined,
+export function buildBackupAlerts(
+  settings: BackupSchedules | undefined,
   namespace: string,
   name: string,
 ): Alert[] {
-  const seconds = settings && secondsBetween(settings.schedule);
+  const seconds = settings && getMaxIntervalSeconds(settings.schedule);
   if (seconds === undefined) return [];
   const backupCommand = shell`kubectl -n ${namespace} create job --from=cronjob/${name}-backup ${name}-backup-now`;
   return [
@@ -38,8 +38,8 @@ export function backups(
 }
 
 /** Builds the alerts for VM backups. */
-export function vmBackups(settings: SavedSettings | undefined, name: string): Alert[] {
-  const seconds = settings && secondsBetween(settings.schedule);
+export function buildVmBackupAlerts(settings: BackupSchedules | undefined, name: string): Alert[] {
+  const seconds = settings && getMaxIntervalSeconds(settings.schedule);
   if (seconds === undefined) return [];
   const vm = "{{ $labels.one_vm_name }} ({{ $labels.one_vm_id }})";
   return [
@@ -72,13 +72,13 @@ export function vmBackups(settings: SavedSettings | undefined, name: string): Al
 const day = 24 * 3600;
 
 /** Builds the alerts for `backup.copy` or `vmBackup.copy`. */
-export function copies(
+export function buildBackupCopyAlerts(
   kind: "backup" | "vmBackup",
-  settings: SavedSettings | undefined,
+  settings: BackupSchedules | undefined,
   name: string,
 ): Alert[] {
   if (settings?.copy === undefined) return [];
-  const seconds = secondsBetween(settings.copy.schedule) ?? day;
+  const seconds = getMaxIntervalSeconds(settings.copy.schedule) ?? day;
   const [cronJob, subject] =
     kind === "backup"
       ? [`${name}-backup-copy`, "the front-end's backups"]

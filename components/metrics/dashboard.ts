@@ -15,7 +15,7 @@ const width = 12;
 const height = 8;
 
 /** Builds the Grafana dashboard of a front-end. */
-export function dashboard(frontEnd: string, isReplicated: boolean): object {
+export function buildDashboard(frontEnd: string, isReplicated: boolean): object {
   const panels = [...commonPanels, ...(isReplicated ? [electionsPanel] : [])];
   return {
     uid: getDashboardUid(frontEnd),

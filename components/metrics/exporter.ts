@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { containerSpec, type Runtime } from "../image";
-import { type Scope, secretVolume } from "../kubernetes";
+import { buildContainerSpec, type Runtime } from "../image";
+import { type Scope, buildSecretVolume } from "../kubernetes";
 import type { PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
 import type { MetricsSettings } from "./metrics";
@@ -10,7 +10,7 @@ import type { MetricsSettings } from "./metrics";
 export const metricsPort = { name: "metrics", number: 9925 } as const;
 
 /** Data sources of the exporter, in addition to the oned API. */
-export interface Measured {
+export interface ExporterSources {
   readonly volumes: PodVolumes;
   /** Name of the TLS Secret, if TLS is enabled. */
   readonly tls: { readonly secretName?: pulumi.Input<string> };
@@ -21,7 +21,7 @@ export interface Measured {
 }
 
 /** Returns the value of the `front_end` metric label. */
-export function frontEndLabel(scope: Pick<Scope, "name" | "namespace">): pulumi.Output<string> {
+export function getFrontEndLabel(scope: Pick<Scope, "name" | "namespace">): pulumi.Output<string> {
   return pulumi.interpolate`${scope.namespace}/${scope.name}`;
 }
 
@@ -29,11 +29,11 @@ const mountRoot = "/etc/opennebula";
 const certificateVolume = "shown-certificate";
 
 /** Builds the exporter container, which runs in the front-end pod and queries oned. */
-export function exporterPart(
+export function buildExporterPart(
   scope: Scope,
   runtime: Runtime,
   { resources }: MetricsSettings,
-  { volumes: { home }, tls: { secretName }, backupResult, copyResult }: Measured,
+  { volumes: { daemonMounts }, tls: { secretName }, backupResult, copyResult }: ExporterSources,
   replicatedKinds: readonly string[],
 ): PodPart {
   const results = { "backup-result": backupResult, "copy-result": copyResult };
@@ -44,20 +44,25 @@ export function exporterPart(
     // Mounts only the public certificate, not the private key.
     ...(secretName === undefined
       ? []
-      : [{ ...secretVolume(certificateVolume, secretName, "tls.crt"), name: certificateVolume }]),
+      : [
+          {
+            ...buildSecretVolume(certificateVolume, secretName, "tls.crt"),
+            name: certificateVolume,
+          },
+        ]),
   ];
   const variables = {
-    OPENNEBULA_FRONT_END: frontEndLabel(scope),
+    OPENNEBULA_FRONT_END: getFrontEndLabel(scope),
     ...(secretName && { OPENNEBULA_CERTIFICATE: `${mountRoot}/${certificateVolume}/tls.crt` }),
     ...(copyResult && { OPENNEBULA_COPIES: replicatedKinds.join(" ") }),
   };
   const container = {
-    ...containerSpec("metrics", runtime),
+    ...buildContainerSpec("metrics", runtime),
     env: Object.entries(variables).map(([name, value]) => ({ name, value })),
     ports: [{ name: metricsPort.name, containerPort: metricsPort.number, protocol: "TCP" }],
     resources,
     volumeMounts: [
-      ...home,
+      ...daemonMounts,
       ...volumes.map(({ name }) => ({ name, mountPath: `${mountRoot}/${name}`, readOnly: true })),
     ],
   };

@@ -2,21 +2,21 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Runtime } from "../image";
 import {
-  autonamedMetadata,
-  clientSelector,
-  commonLabels,
-  objectAnnotations,
-  objectMetadata,
+  buildAutonamedMetadata,
+  getClientSelector,
+  getCommonLabels,
+  getObjectAnnotations,
+  buildObjectMetadata,
   type Scope,
 } from "../kubernetes";
 import { type AccessSettings, allowPeers } from "../network";
 import type { PodPart } from "../pod";
-import { alertRules, type AlarmedSettings } from "./alertRules";
-import { dashboard } from "./dashboard";
-import { exporterPart, frontEndLabel, type Measured, metricsPort } from "./exporter";
+import { buildAlertRules, type AlertRuleSettings } from "./alertRules";
+import { buildDashboard } from "./dashboard";
+import { buildExporterPart, getFrontEndLabel, type ExporterSources, metricsPort } from "./exporter";
 import type { MetricsSettings } from "./metrics";
 
-interface MonitoringSettings extends AlarmedSettings {
+interface MonitoringSettings extends AlertRuleSettings {
   readonly metrics?: MetricsSettings;
   readonly access?: AccessSettings;
 }
@@ -26,23 +26,23 @@ export function createMetrics(
   scope: Scope,
   runtime: Runtime,
   settings: MonitoringSettings,
-  sources: Measured,
+  sources: ExporterSources,
 ): PodPart {
   const { metrics, access, replicas, backup, vmBackup } = settings;
   if (metrics === undefined) return {};
   createService(scope, replicas, metrics);
   allowPeers(scope, access, `${scope.name}-metrics`, access?.collectors, [metricsPort.name]);
-  const label = frontEndLabel(scope);
-  const rules = label.apply((frontEnd) => alertRules(frontEnd, metrics.alerts, settings));
+  const label = getFrontEndLabel(scope);
+  const rules = label.apply((frontEnd) => buildAlertRules(frontEnd, metrics.alerts, settings));
   if (metrics.operator) createOperatorObjects(scope, metrics, rules);
   else createJsonConfigMap(scope, "alerts", "alerts.json", rules);
-  const dashboardJson = label.apply((frontEnd) => dashboard(frontEnd, replicas > 1));
+  const dashboardJson = label.apply((frontEnd) => buildDashboard(frontEnd, replicas > 1));
   const file = `${scope.name}-opennebula.json`;
   createJsonConfigMap(scope, "dashboard", file, dashboardJson, metrics.dashboardLabels);
   const replicatedKinds = Object.entries({ backup, vmBackup }).flatMap(([kind, schedules]) =>
     schedules?.copy === undefined ? [] : [kind],
   );
-  return exporterPart(scope, runtime, metrics, sources, replicatedKinds);
+  return buildExporterPart(scope, runtime, metrics, sources, replicatedKinds);
 }
 
 const componentName = "metrics";
@@ -50,7 +50,7 @@ const componentName = "metrics";
 function createService(scope: Scope, replicas: number, metrics: MetricsSettings): void {
   const { name, opts } = scope;
   const resource = `${name}-metrics`;
-  const metadata = { ...autonamedMetadata(scope, componentName), name: resource };
+  const metadata = { ...buildAutonamedMetadata(scope, componentName), name: resource };
   const { name: portName, number } = metricsPort;
   const scrapeAnnotations = {
     "prometheus.io/scrape": "true",
@@ -58,14 +58,14 @@ function createService(scope: Scope, replicas: number, metrics: MetricsSettings)
     "prometheus.io/path": "/metrics",
   };
   const annotations = {
-    ...objectAnnotations(scope),
+    ...getObjectAnnotations(scope),
     ...(metrics.operator ? {} : scrapeAnnotations),
   };
   const spec = {
     clusterIP: "None",
     // The exporter must stay reachable to report that oned is down.
     publishNotReadyAddresses: true,
-    selector: clientSelector({ name, replicas }),
+    selector: getClientSelector({ name, replicas }),
     ports: [{ name: portName, port: number, targetPort: portName, protocol: "TCP" }],
   };
   new k8s.core.v1.Service(resource, { metadata: { ...metadata, annotations }, spec }, opts);
@@ -108,5 +108,5 @@ function createJsonConfigMap(
 }
 
 function buildMetadata(scope: Scope, name: string, labels: MetricsSettings["operatorLabels"]) {
-  return { ...objectMetadata(name, scope), labels: { ...commonLabels(scope), ...labels } };
+  return { ...buildObjectMetadata(name, scope), labels: { ...getCommonLabels(scope), ...labels } };
 }

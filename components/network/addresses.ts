@@ -1,19 +1,19 @@
 import { isIPv4, isIPv6 } from "node:net";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { portNumber, daemonSettings } from "../daemons";
-import { podDnsName, type Scope, serviceDnsName } from "../kubernetes";
+import { getPortNumber, getDaemonSettings } from "../daemons";
+import { getPodDnsName, type Scope, getServiceDnsName } from "../kubernetes";
 import {
   auto,
   checkDeferredInput,
   getIfKnown,
-  hostnameForm,
+  hostnameSyntaxRule,
   proxyAddressRule,
 } from "../validation";
 import { isExternal, ServiceType } from "./service/expose";
-import { balancerAddress } from "./service/loadBalancer";
+import { getLoadBalancerAddress } from "./service/loadBalancer";
 import type { NetworkSettings } from "./settings";
-import { onegateServicePort, proxiedOnegate, proxiedPorts } from "./tproxy";
+import { onegateServicePort, proxiedOnegateUrl, listProxiedPorts } from "./tproxy";
 
 /** Addresses of the front-end and of its OneGate server. */
 export interface Addresses {
@@ -32,7 +32,7 @@ export interface Addresses {
 }
 
 /** Formats an address as the host of a URL, which puts IPv6 addresses in brackets. */
-export function inUrl(address: string): string {
+export function formatUrlHost(address: string): string {
   return isIPv6(address) ? `[${address}]` : address;
 }
 
@@ -46,12 +46,12 @@ export function resolveAddresses(
   const [externalIP] = expose.externalIPs;
   const isLoadBalancer = expose.type === ServiceType.LoadBalancer;
   const externalAddress = externalIP === undefined ? undefined : pulumi.output(externalIP);
-  const balancer = isLoadBalancer ? balancerAddress(services, scope) : externalAddress;
+  const balancer = isLoadBalancer ? getLoadBalancerAddress(services, scope) : externalAddress;
   const inCluster = balancer ?? findClusterIp(settings, services);
-  const service = serviceDnsName(settings);
+  const service = getServiceDnsName(settings);
   const isSingle = settings.replicas === 1;
   // A single pod has a stable DNS name, which resolves before the Service has any endpoint.
-  const pod = isSingle ? podDnsName(settings) : service;
+  const pod = isSingle ? getPodDnsName(settings) : service;
   // "auto" makes hosts report to the source address of the SSH connection. That is one pod or its node, not the leader.
   const monitored = resolveInput(settings.monitorAddress, () =>
     withDefault(inCluster, isSingle ? auto : service),
@@ -62,7 +62,7 @@ export function resolveAddresses(
     hostname: resolveInput(settings.hostname, () =>
       balancer === undefined
         ? withDefault(inCluster, pod)
-        : checkDeferredInput("hostname", balancer, hostnameForm),
+        : checkDeferredInput("hostname", balancer, hostnameSyntaxRule),
     ),
     monitorAddress: monitored,
     onegateRemoteAddr: pulumi.output(
@@ -125,9 +125,12 @@ function getDefaultOnegateEndpoint(
   balancer: pulumi.Output<string> | undefined,
 ): pulumi.Output<string> {
   const { services, tls, tproxy } = settings;
-  if (proxiedPorts(tproxy).includes(onegateServicePort)) return pulumi.output(proxiedOnegate);
-  if (!daemonSettings(services, "onegate").enabled) return pulumi.output("");
+  if (listProxiedPorts(tproxy).includes(onegateServicePort))
+    return pulumi.output(proxiedOnegateUrl);
+  if (!getDaemonSettings(services, "onegate").enabled) return pulumi.output("");
   if (balancer === undefined) return pulumi.output("");
   const scheme = tls === undefined ? "http" : "https";
-  return balancer.apply((address) => `${scheme}://${inUrl(address)}:${portNumber("onegate")}`);
+  return balancer.apply(
+    (address) => `${scheme}://${formatUrlHost(address)}:${getPortNumber("onegate")}`,
+  );
 }

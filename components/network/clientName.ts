@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { auto, isDnsName, mapInput } from "../validation";
-import { hasOwnAddress } from "./service/expose";
+import { hasExternalAddress } from "./service/expose";
 import type { NetworkSettings } from "./settings";
-import { hasOwnProxy } from "./trustedProxy";
+import { hasIngressOrGateway } from "./trustedProxy";
 
 /** Returns the host for the `endpoints` output. A name wins if the certificate may not cover the Service's address. */
-export function clientName(
+export function getClientHost(
   settings: NetworkSettings,
   address: pulumi.Output<string>,
 ): pulumi.Output<string> {
@@ -24,7 +24,7 @@ export function clientName(
 }
 
 /** Warns if `endpoints` contains an address that the user-supplied certificate probably doesn't cover. */
-export function unnamedCertificate(settings: NetworkSettings): string[] {
+export function listCertificateNameWarnings(settings: NetworkSettings): string[] {
   const { hostname = auto } = settings;
   const hasPublicHost = listDirectPublicHosts(settings).length > 0;
   if (!hasUnknownCertificateNames(settings) || hasPublicHost) return [];
@@ -36,12 +36,12 @@ export function unnamedCertificate(settings: NetworkSettings): string[] {
 
 // The names in a user-supplied certificate are unknown, and rarely include the load balancer's address.
 function hasUnknownCertificateNames({ tls, expose }: NetworkSettings): boolean {
-  return tls?.certificateSecret !== undefined && hasOwnAddress(expose);
+  return tls?.certificateSecret !== undefined && hasExternalAddress(expose);
 }
 
 // Behind an Ingress or a Gateway, the host of `publicUrl` serves only Sunstone, not the other ports.
 function listDirectPublicHosts(settings: NetworkSettings): pulumi.Input<string>[] {
-  return hasOwnProxy(settings) ? [] : hostOf(settings.publicUrl);
+  return hasIngressOrGateway(settings) ? [] : listPublicHosts(settings.publicUrl);
 }
 
 function isExternalName(name: string): boolean {
@@ -54,6 +54,8 @@ export function isPublicName(name: string): boolean {
 }
 
 /** Returns the host of `publicUrl` as a one-element list, or an empty list if the URL is unset. */
-export function hostOf(publicUrl: pulumi.Input<string> | undefined): pulumi.Input<string>[] {
+export function listPublicHosts(
+  publicUrl: pulumi.Input<string> | undefined,
+): pulumi.Input<string>[] {
   return publicUrl === undefined ? [] : [mapInput(publicUrl, (url) => new URL(url).hostname)];
 }

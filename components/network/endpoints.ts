@@ -1,21 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Endpoints, sunstonePath } from "../daemons";
-import { inUrl } from "./addresses";
-import { externalPorts } from "./service/externalPorts";
+import { formatUrlHost } from "./addresses";
+import { listExternalPorts } from "./service/externalPorts";
 import type { NetworkSettings } from "./settings";
 
 /** Builds the `endpoints` output, with each endpoint in the format that its clients expect. */
-export function endpointsOf(
+export function buildEndpoints(
   settings: NetworkSettings,
   address: pulumi.Output<string>,
 ): pulumi.Output<Endpoints> {
-  const ports = externalPorts(settings);
+  const ports = listExternalPorts(settings);
   return pulumi.all([address, settings.publicUrl]).apply(([host, publicUrl]) => {
     const endpoints: Partial<Endpoints> = {};
     for (const { endpoint, isSecure, number } of ports) {
       if (endpoint !== undefined) {
         const scheme = isSecure ? "https" : "http";
-        const hostPort = `${inUrl(host)}:${number}`;
+        const hostPort = `${formatUrlHost(host)}:${number}`;
         endpoints[endpoint.key] = endpoint.address?.(hostPort, scheme) ?? `${scheme}://${hostPort}`;
       }
     }

@@ -1,12 +1,12 @@
 // Network of the front-end: Services, addresses, endpoints, OneGate's proxy.
 export * from "./policy/access";
 export type { Addresses } from "./addresses";
-export { hostOf, isPublicName, unnamedCertificate } from "./clientName";
+export { listPublicHosts, isPublicName, listCertificateNameWarnings } from "./clientName";
 export * from "./policy/destinations";
 export * from "./service/expose";
-export { loopbackDaemons } from "./service/externalPorts";
-export { unreadAddress } from "./service/warnings";
-export { createNetwork, emptyIfAuto, type Network, proxyEnvironment } from "./network";
+export { listLoopbackDaemons } from "./service/externalPorts";
+export { listGkeAddressWarnings } from "./service/warnings";
+export { createNetwork, omitAutoAddress, type Network, serializeProxyEntries } from "./network";
 export { allowPeers } from "./policy/networkPolicy";
 export type { AccessPeer } from "./policy/peers";
 export * from "./proxyTarget";
@@ -14,4 +14,4 @@ export * from "./s3";
 export type { NetworkSettings } from "./settings";
 export * from "./sftp";
 export * from "./tproxy";
-export { checkTrustedProxy, hasOwnProxy } from "./trustedProxy";
+export { checkTrustedProxy, hasIngressOrGateway } from "./trustedProxy";

@@ -5,14 +5,14 @@ import type { Runtime } from "../image";
 import type { Scope } from "../kubernetes";
 import { auto } from "../validation";
 import { type Addresses, resolveAddresses } from "./addresses";
-import { clientName } from "./clientName";
-import { endpointsOf } from "./endpoints";
-import type { Server } from "./policy/destinations";
-import { createPolicy, policySpec } from "./policy/networkPolicy";
-import { createFirstEndpoint } from "./service/placeholderPod";
+import { getClientHost } from "./clientName";
+import { buildEndpoints } from "./endpoints";
+import type { EgressServer } from "./policy/destinations";
+import { createNetworkPolicy, buildNetworkPolicySpec } from "./policy/networkPolicy";
+import { createPlaceholderEndpoint } from "./service/placeholderPod";
 import { createHeadlessService, createServices } from "./service/services";
 import type { NetworkSettings } from "./settings";
-import { proxyEntries } from "./tproxy";
+import { buildProxyEntries } from "./tproxy";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;
 
@@ -33,39 +33,44 @@ export function createNetwork(
   scope: Scope,
   runtime: Runtime,
   settings: NetworkSettings,
-  servers: pulumi.Input<readonly pulumi.Input<Server>[]>,
+  servers: pulumi.Input<readonly pulumi.Input<EgressServer>[]>,
 ): Network {
   const headlessService = createHeadlessService(scope, settings);
   const services = createServices(scope, settings);
-  createFirstEndpoint(scope, runtime, settings);
+  createPlaceholderEndpoint(scope, runtime, settings);
   const addresses = resolveAddresses(scope, settings, services);
-  createPolicy(scope, settings.access, scope.name, policySpec(settings, servers));
+  createNetworkPolicy(
+    scope,
+    settings.access,
+    scope.name,
+    buildNetworkPolicySpec(settings, servers),
+  );
   return {
     ...addresses,
     headlessService,
     services,
-    endpoints: endpointsOf(settings, clientName(settings, addresses.clientAddress)),
+    endpoints: buildEndpoints(settings, getClientHost(settings, addresses.clientAddress)),
     // An empty variable keeps the packaged default.
     env: [
-      { name: "OPENNEBULA_HOSTNAME", value: emptyIfAuto(addresses.hostname) },
-      { name: "OPENNEBULA_MONITOR_ADDRESS", value: emptyIfAuto(addresses.monitorAddress) },
+      { name: "OPENNEBULA_HOSTNAME", value: omitAutoAddress(addresses.hostname) },
+      { name: "OPENNEBULA_MONITOR_ADDRESS", value: omitAutoAddress(addresses.monitorAddress) },
       { name: "OPENNEBULA_MONITOR_PORT", value: String(settings.monitorPort) },
       { name: "OPENNEBULA_ONEGATE_ENDPOINT", value: addresses.onegateEndpoint },
-      { name: "OPENNEBULA_TPROXY", value: proxyEnvironment(settings, addresses) },
+      { name: "OPENNEBULA_TPROXY", value: serializeProxyEntries(settings, addresses) },
     ],
   };
 }
 
 /** Serializes the transparent proxy's entries as JSON for the hypervisors. Returns "" if there are none. */
-export function proxyEnvironment(
+export function serializeProxyEntries(
   { tproxy }: Pick<NetworkSettings, "tproxy">,
   { onegateRemoteAddr }: Pick<Addresses, "onegateRemoteAddr">,
 ): pulumi.Output<string> {
-  const entries = proxyEntries(tproxy, onegateRemoteAddr);
+  const entries = buildProxyEntries(tproxy, onegateRemoteAddr);
   return entries.length === 0 ? pulumi.output("") : pulumi.jsonStringify(entries);
 }
 
 /** Maps "auto" to "", which makes the image leave the address for OpenNebula to detect. */
-export function emptyIfAuto(address: pulumi.Output<string>): pulumi.Output<string> {
+export function omitAutoAddress(address: pulumi.Output<string>): pulumi.Output<string> {
   return address.apply((value) => (value === auto ? "" : value));
 }

@@ -1,22 +1,22 @@
 import { isIPv6 } from "node:net";
-import { daemonSettings, enabledDaemons, portNumber } from "../daemons";
+import { getDaemonSettings, listEnabledDaemons, getPortNumber } from "../daemons";
 import { auto, type Problems } from "../validation";
-import { hasOwnAddress } from "./service/expose";
+import { hasExternalAddress } from "./service/expose";
 import type { NetworkSettings } from "./settings";
-import { onegateServicePort, proxiedPorts } from "./tproxy";
+import { onegateServicePort, listProxiedPorts } from "./tproxy";
 
 /** Checks that the transparent proxy can reach OneGate. Without a load balancer, the user must set its address. */
 export function checkProxyTarget(
   problems: Problems,
   { tproxy, expose, monitorAddress, services }: NetworkSettings,
 ): void {
-  if (tproxy.onegate && tproxy.enabled && !daemonSettings(services, "onegate").enabled) {
+  if (tproxy.onegate && tproxy.enabled && !getDaemonSettings(services, "onegate").enabled) {
     const violation =
       "leaves the transparent proxy without a OneGate to forward to. Enable OneGate, or set `tproxy.onegate: false`.";
     problems.add("services.onegate.enabled", false, violation, "Conflict");
   }
   if (tproxy.frontEndPorts.length === 0 || tproxy.onegateRemoteAddr !== undefined) return;
-  if (hasOwnAddress(expose)) return;
+  if (hasExternalAddress(expose)) return;
   if (monitorAddress === undefined || monitorAddress === auto) {
     const violation = `is required, because expose.type "${expose.type}" has no load balancer address to default to. Set it to the address at which hypervisors reach OneGate, as in \`onegateRemoteAddr: 192.0.2.10\`, or set \`tproxy.enabled: false\`.`;
     problems.addWithoutValue("tproxy.onegateRemoteAddr", violation, "Required");
@@ -32,9 +32,9 @@ export function checkProxiedDaemons(
   problems: Problems,
   { tproxy, services, tls }: NetworkSettings,
 ): void {
-  for (const { name, key = name, proxied = [] } of enabledDaemons({ services })) {
-    const ports = proxied.map(portNumber);
-    const missing = ports.filter((port) => !proxiedPorts(tproxy).includes(port));
+  for (const { name, key = name, proxied = [] } of listEnabledDaemons({ services })) {
+    const ports = proxied.map(getPortNumber);
+    const missing = ports.filter((port) => !listProxiedPorts(tproxy).includes(port));
     const secured = ports.filter(
       (port) => port !== onegateServicePort && tproxy.frontEndPorts.includes(port),
     );

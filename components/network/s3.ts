@@ -7,7 +7,7 @@ import {
   type Rule,
   urlRule,
 } from "../validation";
-import { type Server, serverAt, type Store } from "./policy/destinations";
+import { type EgressServer, resolveServerUrl, type RemoteStore } from "./policy/destinations";
 
 /** An S3 bucket. The first backup creates it if it is missing and the credentials permit that. */
 export interface S3Bucket {
@@ -124,19 +124,19 @@ export function resolveS3(problems: Problems, path: string, s3: S3Bucket): S3Buc
 }
 
 // Servers that issue credentials to a ServiceAccount: AWS STS, and the EKS Pod Identity agent on the node.
-const identityServers: readonly Server[] = [
+const identityServers: readonly EgressServer[] = [
   { host: "sts.amazonaws.com", port: 443 },
   { host: "169.254.170.23", port: 80 },
   { host: "fd00:ec2::23", port: 80 },
 ];
 
 /** Converts an S3 bucket to the location, servers and credentials of a restic repository. */
-export function s3Store({
+export function toS3Store({
   endpoint = defaultEndpoint,
   bucket,
   prefix,
   ...access
-}: S3Bucket): Store {
+}: S3Bucket): RemoteStore {
   const { accessKeyId, secretAccessKey, caCertificate, region, existingServiceAccount } = access;
   return {
     location: pulumi
@@ -144,7 +144,10 @@ export function s3Store({
       .apply(([url, name, path]) =>
         [`s3:${url.replace(/\/$/, "")}`, name, ...(path === "" ? [] : [path])].join("/"),
       ),
-    servers: [serverAt(endpoint), ...(existingServiceAccount === undefined ? [] : identityServers)],
+    servers: [
+      resolveServerUrl(endpoint),
+      ...(existingServiceAccount === undefined ? [] : identityServers),
+    ],
     variables: { AWS_DEFAULT_REGION: region },
     secrets: {
       "access-key-id": accessKeyId,

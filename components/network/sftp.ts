@@ -8,7 +8,7 @@ import {
   type Rule,
   userNameRule,
 } from "../validation";
-import type { Store } from "./policy/destinations";
+import type { RemoteStore } from "./policy/destinations";
 
 /** A directory on an SFTP server. */
 export interface SftpFolder {
@@ -47,7 +47,7 @@ export function resolveSftp(problems: Problems, path: string, sftp: SftpFolder):
 }
 
 /** Converts an SFTP directory to the location, server and credentials of a restic repository. */
-export function sftpStore({ host, port = 22, user, path, ...keys }: SftpFolder): Store {
+export function toSftpStore({ host, port = 22, user, path, ...keys }: SftpFolder): RemoteStore {
   return {
     location: pulumi.interpolate`sftp:${user}@${host}:${path}`,
     servers: [pulumi.output({ host, port })],

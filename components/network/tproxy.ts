@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { enabledDaemons, portNumber, type Services } from "../daemons";
+import { listEnabledDaemons, getPortNumber, type Services } from "../daemons";
 import {
   checkFields,
-  networkRule,
+  virtualNetworkRule,
   onegateHostRule,
   portRule,
   type Problems,
@@ -12,7 +12,7 @@ import {
   urlRule,
   type WithDefaults,
 } from "../validation";
-import { serverOf } from "./policy/destinations";
+import { parseServerUrl } from "./policy/destinations";
 
 /** A port that VMs connect to at 169.254.16.9, and the target that the hypervisor's proxy forwards it to. */
 export interface ProxiedService {
@@ -61,10 +61,10 @@ export interface TransparentProxySettings extends WithDefaults<
 export const proxyAddress = "169.254.16.9";
 
 /** Port at which VMs connect to OneGate. */
-export const onegateServicePort = portNumber("onegate");
+export const onegateServicePort = getPortNumber("onegate");
 
 /** OneGate URL for VMs that use the proxy. */
-export const proxiedOnegate = `http://${proxyAddress}:${onegateServicePort}`;
+export const proxiedOnegateUrl = `http://${proxyAddress}:${onegateServicePort}`;
 
 /** Validates `tproxy` and applies defaults. */
 export function resolveTransparentProxy(
@@ -89,7 +89,7 @@ export function resolveTransparentProxy(
     entries: {
       servicePort: portRule,
       remotePort: portRule,
-      networks: networkRule,
+      networks: virtualNetworkRule,
       remoteAddr: { rule: proxiedAddressRule, isAddress: true },
     },
   });
@@ -97,24 +97,24 @@ export function resolveTransparentProxy(
 
 // Excludes OneGate, which `tproxy.onegate` controls, and ports that a user's entry forwards elsewhere.
 function listApiPorts(services: Services, entries: readonly ProxiedService[]): number[] {
-  return enabledDaemons({ services })
-    .flatMap(({ proxied = [] }) => proxied.map(portNumber))
+  return listEnabledDaemons({ services })
+    .flatMap(({ proxied = [] }) => proxied.map(getPortNumber))
     .filter((port) => port !== onegateServicePort)
     .filter((port) => entries.every(({ servicePort }) => servicePort !== port));
 }
 
 /** Lists the ports that VMs can connect to at 169.254.16.9. */
-export function proxiedPorts(tproxy: TransparentProxySettings): number[] {
+export function listProxiedPorts(tproxy: TransparentProxySettings): number[] {
   if (!tproxy.enabled) return [];
   return [...tproxy.frontEndPorts, ...tproxy.entries.map(({ servicePort }) => servicePort)];
 }
 
 /** Returns a rule that rejects a OneGate URL that VMs can't reach, or that bypasses the enabled proxy. */
-export function onegateEndpointRule(tproxy: TransparentProxySettings): Rule<string> {
+export function createOnegateEndpointRule(tproxy: TransparentProxySettings): Rule<string> {
   return (value) => {
     const violation = urlRule(value);
     if (violation !== undefined) return violation;
-    const { host, port } = serverOf(value);
+    const { host, port } = parseServerUrl(value);
     if (host !== proxyAddress) {
       const unreachable = onegateHostRule(host);
       if (unreachable !== undefined) return unreachable;
@@ -122,7 +122,7 @@ export function onegateEndpointRule(tproxy: TransparentProxySettings): Rule<stri
         ? "bypasses the transparent proxy, which is enabled for OneGate. Omit it so that VMs use the proxy, or set `tproxy.onegate: false`."
         : undefined;
     }
-    const ports = proxiedPorts(tproxy);
+    const ports = listProxiedPorts(tproxy);
     if (ports.includes(port)) return undefined;
     return ports.length === 0
       ? "points to the transparent proxy, which is disabled. Set `tproxy.enabled: true`, or use an address that VMs can reach directly."
@@ -131,7 +131,7 @@ export function onegateEndpointRule(tproxy: TransparentProxySettings): Rule<stri
 }
 
 /** Builds the `:tproxy` entries. The front-end's entries come first, because the first entry for a port wins. */
-export function proxyEntries(
+export function buildProxyEntries(
   { enabled, frontEndPorts, entries }: TransparentProxySettings,
   onegateRemoteAddr: pulumi.Input<string>,
 ) {

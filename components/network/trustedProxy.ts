@@ -1,10 +1,12 @@
-import { daemonSettings } from "../daemons";
+import { getDaemonSettings } from "../daemons";
 import { getIfKnown, type Problems } from "../validation";
 import { isExternal, TrafficPolicy } from "./service/expose";
 import type { NetworkSettings } from "./settings";
 
 /** Returns true if an Ingress or a Gateway routes to Sunstone. */
-export function hasOwnProxy(settings: Pick<NetworkSettings, "ingress" | "gateway">): boolean {
+export function hasIngressOrGateway(
+  settings: Pick<NetworkSettings, "ingress" | "gateway">,
+): boolean {
   return settings.ingress !== undefined || settings.gateway !== undefined;
 }
 
@@ -12,9 +14,9 @@ export function hasOwnProxy(settings: Pick<NetworkSettings, "ingress" | "gateway
  * Returns FireEdge's `auth` driver if it is passwordless. Such a driver trusts the user name that a reverse proxy puts
  * in the request, and FireEdge can't distinguish that proxy from any other client.
  */
-export function trustedLogin(settings: NetworkSettings): string | undefined {
+export function findPasswordlessAuth(settings: NetworkSettings): string | undefined {
   const { configurationChanges, services } = settings;
-  if (!daemonSettings(services, "fireedge").enabled) return undefined;
+  if (!getDaemonSettings(services, "fireedge").enabled) return undefined;
   const driver = configurationChanges
     .filter(({ file, path }) => file === "/etc/one/fireedge-server.conf" && path === "auth")
     .at(-1)?.value;
@@ -24,7 +26,7 @@ export function trustedLogin(settings: NetworkSettings): string | undefined {
 /** Checks that only the reverse proxy can reach a FireEdge that uses passwordless authentication. */
 export function checkTrustedProxy(problems: Problems, settings: NetworkSettings): void {
   const { access, expose } = settings;
-  const driver = trustedLogin(settings);
+  const driver = findPasswordlessAuth(settings);
   if (driver === undefined) return;
   const reason = `FireEdge with \`auth: ${driver}\` trusts every request as coming from its reverse proxy`;
   if (expose.hostNetwork) {
@@ -34,7 +36,7 @@ export function checkTrustedProxy(problems: Problems, settings: NetworkSettings)
     const violation = `is required, because ${reason}. Set the namespace of the proxy's pods, such as [{ namespace: "ingress-nginx" }], and keep \`access.networkPolicy\` enabled.`;
     problems.addWithoutValue("access.proxies", violation, "Required");
   } else if (
-    !hasOwnProxy(settings) &&
+    !hasIngressOrGateway(settings) &&
     isExternal(expose) &&
     // An unresolved list may contain a range.
     (getIfKnown(access.proxies)?.some(({ range }) => range !== undefined) ?? true) &&

@@ -48,16 +48,16 @@ export interface ContainerPart extends LifecycleFields {
 }
 
 /** Merges container parts, preserving the order of their variables and mounts. */
-export function joinedContainerParts(parts: readonly (ContainerPart | undefined)[]) {
+export function mergeContainerParts(parts: readonly (ContainerPart | undefined)[]) {
   const present = parts.filter((part) => part !== undefined);
   const env = present.flatMap((part) => part.env ?? []);
   const volumeMounts = present.flatMap((part) => part.volumeMounts ?? []);
   const fields = present.map(({ env: _env, volumeMounts: _volumeMounts, ...rest }) => rest);
-  return { ...joinedFields({}, ...fields), env, volumeMounts };
+  return { ...mergeDisjoint({}, ...fields), env, volumeMounts };
 }
 
 /** Merges objects. Throws if two of them have the same key, because one value would be silently dropped. */
-export function joinedFields<T extends object>(first: T, ...others: readonly Partial<T>[]): T {
+export function mergeDisjoint<T extends object>(first: T, ...others: readonly Partial<T>[]): T {
   const keys = [first, ...others].flatMap((fields) => Object.keys(fields));
   const duplicate = keys.find((key, index) => keys.indexOf(key) < index);
   if (duplicate !== undefined) throw new Error(`Two features set the pod field ${duplicate}.`);
@@ -65,7 +65,11 @@ export function joinedFields<T extends object>(first: T, ...others: readonly Par
 }
 
 /** Sets the time zone that OpenNebula's daemons use for day and month boundaries. Default: UTC. */
-export function timeZonePart({ timeZone }: { readonly timeZone?: string | undefined }): PodPart {
+export function buildTimeZonePart({
+  timeZone,
+}: {
+  readonly timeZone?: string | undefined;
+}): PodPart {
   if (timeZone === undefined) return {};
   const env = [{ name: "TZ", value: timeZone }];
   return { prepare: { env }, daemons: { env } };

@@ -5,20 +5,26 @@ import {
   type Daemon,
   type DaemonName,
   type DaemonNeed,
-  daemonSettings,
-  enabledDaemons,
+  getDaemonSettings,
+  listEnabledDaemons,
   FailurePolicy,
-  listeningPorts,
+  getListeningPorts,
   type PortSettings,
-  probesFor,
+  getDaemonProbes,
 } from "../daemons";
 import type { DatabaseAccess } from "../database";
-import { type BasePodSpec, basePodSpec, containerSpec, limited, type Runtime } from "../image";
-import { nonEmpty, runMount } from "../kubernetes";
+import {
+  type BasePodSpec,
+  buildBasePodSpec,
+  buildContainerSpec,
+  applyContainerLimits,
+  type Runtime,
+} from "../image";
+import { omitIfEmpty, runMount } from "../kubernetes";
 import type { Network } from "../network";
 import type { PodVolumes } from "../storage";
 import { auto } from "../validation";
-import { type ContainerPart, joinedContainerParts, joinedFields, type PodPart } from "./part";
+import { type ContainerPart, mergeContainerParts, mergeDisjoint, type PodPart } from "./part";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -46,25 +52,29 @@ export const podNameVariable = {
 const sysctls = [{ name: "net.ipv4.ip_unprivileged_port_start", value: "22" }];
 
 /** Builds the front-end pod: Pod Security "restricted", one image, and one daemon per container. */
-export function podSpec(core: PodCore, settings: PodSettings, parts: readonly PodPart[]): PodSpec {
+export function buildFrontEndPodSpec(
+  core: PodCore,
+  settings: PodSettings,
+  parts: readonly PodPart[],
+): PodSpec {
   const { runtime, volumes, database, configuration, network } = core;
-  const base = basePodSpec(runtime);
+  const base = buildBasePodSpec(runtime);
   const daemons = buildDaemonContainers(core, settings, parts);
   const isSidecar = ({ restartPolicy }: Container): boolean => restartPolicy !== undefined;
   return {
     ...base,
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 120,
-    ...joinedFields<Partial<PodSpec>>({}, ...parts.map(({ spec = {} }) => spec)),
+    ...mergeDisjoint<Partial<PodSpec>>({}, ...parts.map(({ spec = {} }) => spec)),
     ...buildNetworkSpec(settings, base),
-    hostAliases: network.hostname.apply(hostAliases),
-    initContainers: limited(runtime, [
+    hostAliases: network.hostname.apply(buildHostAliases),
+    initContainers: applyContainerLimits(runtime, [
       ...parts.flatMap(({ initContainers = [] }) => initContainers),
       buildPrepareContainer(core, parts),
       ...daemons.filter(isSidecar),
       ...parts.flatMap((part) => part.sidecars ?? []),
     ]),
-    containers: limited(runtime, [
+    containers: applyContainerLimits(runtime, [
       ...daemons.filter((container) => !isSidecar(container)),
       ...parts.flatMap(({ containers = [] }) => containers),
     ]),
@@ -88,7 +98,7 @@ function buildNetworkSpec(
 }
 
 /** Resolves the external hostname to loopback inside the pod, because some load balancers lack hairpin support. */
-export function hostAliases(hostname: string): k8s.types.input.core.v1.HostAlias[] {
+export function buildHostAliases(hostname: string): k8s.types.input.core.v1.HostAlias[] {
   const isExternalName = hostname !== auto && isIP(hostname) === 0 && !hostname.includes(".svc.");
   return isExternalName ? [{ ip: "127.0.0.1", hostnames: [hostname] }] : [];
 }
@@ -98,14 +108,20 @@ function buildPrepareContainer(
   { runtime, volumes, database, configuration, network }: PodCore,
   parts: readonly PodPart[],
 ): Container {
-  const { env, volumeMounts } = joinedContainerParts([
+  const { env, volumeMounts } = mergeContainerParts([
     { env: [...network.env, ...database.env, ...configuration.env] },
-    { volumeMounts: [...volumes.whole, ...volumes.scratch, ...configuration.volumeMounts] },
+    {
+      volumeMounts: [
+        ...volumes.rootMounts,
+        ...volumes.scratchMounts,
+        ...configuration.volumeMounts,
+      ],
+    },
     ...parts.map(({ prepare }) => prepare),
     { env: [podNameVariable], volumeMounts: database.volumeMounts },
   ]);
   return {
-    ...containerSpec("prepare", runtime),
+    ...buildContainerSpec("prepare", runtime),
     env,
     volumeMounts,
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
@@ -118,12 +134,12 @@ function buildDaemonContainers(
   settings: PortSettings,
   parts: readonly PodPart[],
 ): Container[] {
-  return enabledDaemons(settings)
+  return listEnabledDaemons(settings)
     .filter(({ within, runsWith }) => within === undefined && runsWith === undefined)
     .map((daemon) => {
       const { name, needs = [], sidecar } = daemon;
-      const container = daemonContainer(daemon, core.runtime, settings, [
-        { volumeMounts: core.volumes.home },
+      const container = buildDaemonContainer(daemon, core.runtime, settings, [
+        { volumeMounts: core.volumes.daemonMounts },
         ...needs.map((need) => getPartForNeed(need, core)),
         ...(sidecar ? [] : parts.map((part) => part.daemons)),
         ...(name === "oned" ? parts.map(({ oned }) => oned) : []),
@@ -156,24 +172,24 @@ function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore):
 const restartVariable = { name: "OPENNEBULA_ON_FAILURE", value: FailurePolicy.Warn };
 
 /** Builds the container of a daemon. */
-export function daemonContainer(
+export function buildDaemonContainer(
   daemon: Daemon<DaemonName>,
   runtime: Runtime,
   settings: PortSettings,
   parts: readonly (ContainerPart | undefined)[],
 ): k8s.types.input.core.v1.Container {
   const { name } = daemon;
-  const { onFailure, resources } = daemonSettings(settings.services, name);
-  const ports = listeningPorts(settings)
+  const { onFailure, resources } = getDaemonSettings(settings.services, name);
+  const ports = getListeningPorts(settings)
     .filter(({ daemon }) => daemon === name)
     .map((port) => ({ name: port.name, containerPort: port.number, protocol: port.protocol }));
-  const { env, volumeMounts, ...fields } = joinedContainerParts(parts);
+  const { env, volumeMounts, ...fields } = mergeContainerParts(parts);
   return {
-    ...containerSpec(name, runtime),
-    ...probesFor(daemon, onFailure),
+    ...buildContainerSpec(name, runtime),
+    ...getDaemonProbes(daemon, onFailure),
     ...fields,
-    ports: nonEmpty(ports),
-    env: nonEmpty([...(onFailure === FailurePolicy.Warn ? [restartVariable] : []), ...env]),
+    ports: omitIfEmpty(ports),
+    env: omitIfEmpty([...(onFailure === FailurePolicy.Warn ? [restartVariable] : []), ...env]),
     volumeMounts,
     resources,
   };

@@ -1,11 +1,17 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type Configuration, credentialsMount, hostKeyMount } from "../configuration";
-import { memoryVolume, runMount, type Scope, secretVolume, tmpMount } from "../kubernetes";
+import {
+  buildMemoryVolume,
+  runMount,
+  type Scope,
+  buildSecretVolume,
+  tmpMount,
+} from "../kubernetes";
 import type { Network } from "../network";
 
 /** Builds the environment of a Job that connects to the front-end over SSH and writes its result to a ConfigMap. */
-export function sshClientEnvironment(
+export function buildSshClientEnv(
   { name, namespace }: Pick<Scope, "name" | "namespace">,
   { pod }: Pick<Network, "pod">,
   result: pulumi.Input<string>,
@@ -21,16 +27,16 @@ export function sshClientEnvironment(
 const key = "ssh-private-key";
 
 /** Builds the volumes of an SSH client Job. They expose only its SSH key and the front-end's public host key. */
-export function sshClientVolumes({
+export function buildSshClientVolumes({
   credentials,
   hostKey,
   nextKeys,
 }: Configuration): k8s.types.input.core.v1.Volume[] {
   return [
-    memoryVolume(runMount.name),
+    buildMemoryVolume(runMount.name),
     { name: tmpMount.name, emptyDir: {} },
     nextKeys === undefined
-      ? secretVolume(credentialsMount.name, credentials, key)
+      ? buildSecretVolume(credentialsMount.name, credentials, key)
       : {
           name: credentialsMount.name,
           projected: {
@@ -41,7 +47,7 @@ export function sshClientVolumes({
             ],
           },
         },
-    secretVolume(hostKeyMount.name, hostKey, "ssh_host_key.pub"),
+    buildSecretVolume(hostKeyMount.name, hostKey, "ssh_host_key.pub"),
   ];
 }
 

@@ -1,13 +1,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { createJob, type Runtime } from "../image";
 import {
-  autonamedMetadata,
-  createAccount,
-  memoryVolume,
+  buildAutonamedMetadata,
+  createServiceAccount,
+  buildMemoryVolume,
   type Scope,
   tmpMount,
 } from "../kubernetes";
-import { startedMarkerAccess } from "../storage";
+import { getStartedMarkerAccess } from "../storage";
 import { mergeHooks, type Problems, wholeNumberRule } from "../validation";
 import type { FrontEnd } from "./statefulset";
 
@@ -44,16 +44,16 @@ export function createStartJob(
 ): k8s.batch.v1.Job {
   const { name, namespace } = scope;
   const resource = `${name}-start`;
-  const metadata = autonamedMetadata(scope, startComponent);
-  const marker = startedMarkerAccess(name);
+  const metadata = buildAutonamedMetadata(scope, startComponent);
+  const marker = getStartedMarkerAccess(name);
   const hooks = mergeHooks(scope.opts.hooks, rolloutGuard?.startHooks);
   const job = createJob({ ...scope, opts: { ...scope.opts, hooks } }, resource, runtime, {
     role: "start",
     component: startComponent,
     deadline: startTimeoutSeconds + pullSeconds,
-    waits: true,
+    isLongRunning: true,
     // Pod and event names aren't known in advance, so `list` can't be restricted by name.
-    account: createAccount(scope, resource, metadata, [
+    account: createServiceAccount(scope, resource, metadata, [
       { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [name], verbs: ["get"] },
       { apiGroups: [""], resources: ["pods", "events"], verbs: ["list"] },
       marker.rule,
@@ -67,7 +67,7 @@ export function createStartJob(
       { name: "OPENNEBULA_ROLLOUT", value: rollout },
     ],
     requests: { cpu: "25m", memory: "32Mi" },
-    volumes: [memoryVolume(tmpMount.name)],
+    volumes: [buildMemoryVolume(tmpMount.name)],
     volumeMounts: [tmpMount],
   });
   job.metadata.uid.apply(() => rolloutGuard?.afterStart?.());

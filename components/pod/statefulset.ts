@@ -2,19 +2,19 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  annotationsOf,
-  claimTemplates,
-  commonLabels,
-  headlessName,
-  objectAnnotations,
-  objectMetadata,
-  nonEmpty,
+  getUserAnnotations,
+  resolveClaimTemplates,
+  getCommonLabels,
+  getHeadlessName,
+  getObjectAnnotations,
+  buildObjectMetadata,
+  omitIfEmpty,
   type Scope,
-  selectorLabels,
+  getSelectorLabels,
 } from "../kubernetes";
 import { mergeHooks } from "../validation";
-import { joinedFields, type PodPart, type RolloutGuard } from "./part";
-import { type PodCore, type PodSettings, podSpec } from "./pod";
+import { mergeDisjoint, type PodPart, type RolloutGuard } from "./part";
+import { type PodCore, type PodSettings, buildFrontEndPodSpec } from "./pod";
 
 /**
  * Makes Pulumi wait only until the StatefulSet exists. The start Job waits for the pods instead, because Pulumi would
@@ -47,21 +47,21 @@ export function createStatefulSet(
 ): FrontEnd {
   const { name } = scope;
   const { replicas } = settings;
-  const labels = joinedFields(commonLabels(scope), ...parts.map((part) => part.labels ?? {}));
+  const labels = mergeDisjoint(getCommonLabels(scope), ...parts.map((part) => part.labels ?? {}));
   const template = {
-    metadata: { labels, ...annotationsOf(scope) },
-    spec: podSpec(core, settings, parts),
+    metadata: { labels, ...getUserAnnotations(scope) },
+    spec: buildFrontEndPodSpec(core, settings, parts),
   };
   const spec = {
     replicas,
-    serviceName: headlessName(name),
+    serviceName: getHeadlessName(name),
     podManagementPolicy: "Parallel",
-    selector: { matchLabels: selectorLabels(scope) },
+    selector: { matchLabels: getSelectorLabels(scope) },
     template,
-    volumeClaimTemplates: claimTemplates(scope, nonEmpty(core.volumes.claimTemplates)),
+    volumeClaimTemplates: resolveClaimTemplates(scope, omitIfEmpty(core.volumes.claimTemplates)),
   };
-  const annotations = { ...objectAnnotations(scope), ...waitForController };
-  const metadata = { ...objectMetadata(name, scope), annotations };
+  const annotations = { ...getObjectAnnotations(scope), ...waitForController };
+  const metadata = { ...buildObjectMetadata(name, scope), annotations };
   const rolloutGuard = parts.find((part) => part.rolloutGuard !== undefined)?.rolloutGuard;
   // The guard comes last, because it may pause the rollout, and other hooks may still reject the update.
   const hooks = mergeHooks(scope.opts.hooks, rolloutGuard?.statefulSetHooks);
@@ -71,12 +71,12 @@ export function createStatefulSet(
   const { spec: deployed, metadata: liveMetadata } = statefulSet;
   const rollout = pulumi
     .all([deployed.replicas, deployed.template, liveMetadata.uid])
-    .apply(digestOf);
+    .apply(hashCanonical);
   return { statefulSet, rollout, rolloutGuard };
 }
 
 /** Returns a stable hash. The engine returns fields in any order, and includes null fields only sometimes. */
-export function digestOf(deployed: unknown): string {
+export function hashCanonical(deployed: unknown): string {
   const json = JSON.stringify(deployed, sortFields);
   return createHash("sha256").update(json).digest("hex").slice(0, 16);
 }

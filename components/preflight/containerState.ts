@@ -1,5 +1,5 @@
 /** State of a terminated container. */
-export interface Terminated {
+export interface TerminatedState {
   readonly exitCode: number;
   readonly reason?: string;
   readonly message?: string;
@@ -9,12 +9,12 @@ interface ContainerStatus {
   readonly name: string;
   readonly state?: {
     readonly waiting?: { readonly message?: string };
-    readonly terminated?: Terminated;
+    readonly terminated?: TerminatedState;
   };
 }
 
 /** The fields of the preflight pod that the checks read. */
-export interface TestPodState {
+export interface PreflightPodState {
   readonly spec?: {
     readonly containers: readonly { readonly name: string; readonly image?: string }[];
   };

@@ -15,24 +15,26 @@ const minApiVersions: Readonly<Record<string, number>> = {
 };
 
 /** Path of the file in the image that holds its API version. */
-export const interfaceFile = "/usr/local/lib/opennebula-kubernetes/interface";
+export const imageApiVersionFile = "/usr/local/lib/opennebula-kubernetes/interface";
 
 const versionLine = /^interface (\d+)$/m;
 
 /** Returns the API version that the preflight container reported, or undefined unless it succeeded. */
-export function interfaceOf(terminated: { exitCode: number; message?: string } | undefined) {
+export function parseImageApiVersion(
+  terminated: { exitCode: number; message?: string } | undefined,
+) {
   if (terminated?.exitCode !== 0) return undefined;
   return Number(versionLine.exec(terminated.message ?? "")?.[1] ?? 1);
 }
 
 /** API versions that lack at least one input. */
-export const formerInterfaces: readonly number[] = Array.from(
+export const legacyImageApiVersions: readonly number[] = Array.from(
   { length: Math.max(...Object.values(minApiVersions)) - 1 },
   (_, index) => index + 1,
 );
 
 /** Lists the inputs in `args` that an image with this API version would ignore. */
-export function unknownArguments(version: number, args: object): string[] {
+export function listUnsupportedInputs(version: number, args: object): string[] {
   return Object.entries(minApiVersions)
     .filter(([path, minVersion]) => minVersion > version && isSet(args, path.split(".")))
     .map(([path]) => path);

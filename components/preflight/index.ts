@@ -1,3 +1,3 @@
 // Verifies that new pods can start before any running pod is stopped.
-export { isFinal } from "./podResult";
-export { createTestPod } from "./preflightPod";
+export { isPermanentStartError } from "./podResult";
+export { createPreflight } from "./preflightPod";

@@ -1,12 +1,12 @@
-import { comparedVersions, valueAt } from "../validation";
-import type { TestPodState } from "./containerState";
-import { unharmed } from "./podResult";
+import { compareVersions, valueAt } from "../validation";
+import type { PreflightPodState } from "./containerState";
+import { noPodStopped } from "./podResult";
 
 const versionLabel = "app.kubernetes.io/version";
 
 /** Returns an error message if the database needs an upgrade and the preflight pod couldn't download the migrators. */
-export function migratorsViolation(
-  { status }: TestPodState,
+export function findMigratorsFailure(
+  { status }: PreflightPodState,
   oldInputs: unknown,
   newInputs: unknown,
 ): string | undefined {
@@ -16,9 +16,9 @@ export function migratorsViolation(
   if (typeof from !== "string" || typeof to !== "string") return undefined;
   const container = status?.containerStatuses?.find(({ name }) => name === "front-end");
   const reason = /^migrators (.+)$/m.exec(container?.state?.terminated?.message ?? "")?.[1];
-  if (reason === undefined || comparedVersions(from, to) >= 0) return undefined;
+  if (reason === undefined || compareVersions(from, to) >= 0) return undefined;
   return (
     `version: the published image doesn't include the database migrators from ${from} to ${to}, and the cluster can't reach ` +
-    `OpenNebula's repository (${reason}). Allow egress to the repository, or build a custom image with \`image.build\`. ${unharmed}`
+    `OpenNebula's repository (${reason}). Allow egress to the repository, or build a custom image with \`image.build\`. ${noPodStopped}`
   );
 }

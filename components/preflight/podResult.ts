@@ -1,7 +1,7 @@
-import { arrayAt, errorMessage, valueAt } from "../validation";
-import type { Terminated, TestPodState } from "./containerState";
-import { interfaceOf, unknownArguments } from "./imageApiVersion";
-import { missingCode } from "./requiredObjects";
+import { arrayAt, formatViolation, valueAt } from "../validation";
+import type { TerminatedState, PreflightPodState } from "./containerState";
+import { parseImageApiVersion, listUnsupportedInputs } from "./imageApiVersion";
+import { preflightExitCode } from "./requiredObjects";
 
 // Errors that may clear when the kubelet retries. Older kubelets omit the cause from the back-off message.
 const transientErrors = [
@@ -20,7 +20,7 @@ const transientErrors = [
 ].join("|");
 
 /** Returns true if a container's waiting message reports an error that retries won't fix. */
-export function isFinal(message: string): boolean {
+export function isPermanentStartError(message: string): boolean {
   return message !== "" && !new RegExp(transientErrors).test(message);
 }
 
@@ -33,17 +33,17 @@ export const waitForOutcome = {
 };
 
 /** Returns an error message if the preflight container for one of `images` failed to run. */
-export function violationFor(
+export function findContainerFailure(
   images: readonly unknown[],
-  { spec, status }: TestPodState,
+  { spec, status }: PreflightPodState,
   inputPaths: Readonly<Record<string, string>>,
 ): string | undefined {
   for (const { name, image } of spec?.containers ?? []) {
     const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
     const { waiting, terminated } = containerStatus?.state ?? {};
     if (!images.includes(image)) continue;
-    if (terminated?.exitCode === missingCode) {
-      return `${(terminated.message ?? "").trim()} ${unharmed}`;
+    if (terminated?.exitCode === preflightExitCode) {
+      return `${(terminated.message ?? "").trim()} ${noPodStopped}`;
     }
     const reason =
       waiting?.message ??
@@ -51,45 +51,48 @@ export function violationFor(
       // The pod was evicted or exceeded its deadline.
       (status?.phase === "Failed" && terminated === undefined ? status.message : undefined);
     if (reason === undefined) continue;
-    const violation = `can't run in this cluster: ${reason.trim()}. ${unharmed}`;
-    return errorMessage(inputPaths[name] ?? name, image, violation);
+    const violation = `can't run in this cluster: ${reason.trim()}. ${noPodStopped}`;
+    return formatViolation(inputPaths[name] ?? name, image, violation);
   }
   return undefined;
 }
 
 /** Returns an error message if the front-end image is one of `images` and is too old for the inputs. */
-export function ageViolation(
+export function findOutdatedImage(
   images: readonly unknown[],
-  { spec, status }: TestPodState,
+  { spec, status }: PreflightPodState,
   args: object,
 ): string | undefined {
   const name = "front-end";
   const image = spec?.containers.find((container) => container.name === name)?.image;
   const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
-  const version = interfaceOf(containerStatus?.state?.terminated);
+  const version = parseImageApiVersion(containerStatus?.state?.terminated);
   if (image === undefined || version === undefined || !images.includes(image)) return undefined;
-  return ageSentence(image, unknownArguments(version, args));
+  return describeOutdatedImage(image, listUnsupportedInputs(version, args));
 }
 
 /**
  * Returns the message for an image that would ignore these inputs, or undefined if there are none. The message is part
  * of the preflight Job's spec, so rewording it replaces the Job.
  */
-export function ageSentence(image: string, inputs: readonly string[]): string | undefined {
+export function describeOutdatedImage(
+  image: string,
+  inputs: readonly string[],
+): string | undefined {
   if (inputs.length === 0) return undefined;
   const violation = `is of an earlier release, and would ignore ${inputs.join(" and ")}; build an image from the folder docker of this release, or leave ${inputs.length === 1 ? "this argument" : "these arguments"} out. Nothing that runs was stopped.`;
-  return errorMessage("image.reference", image, violation);
+  return formatViolation("image.reference", image, violation);
 }
 
 /** Closing sentence of a preflight error. */
-export const unharmed = "No running pod was stopped.";
+export const noPodStopped = "No running pod was stopped.";
 
-function describeExit({ message, reason = "", exitCode }: Terminated): string {
+function describeExit({ message, reason = "", exitCode }: TerminatedState): string {
   return message ?? `${reason}, exit code ${exitCode}`;
 }
 
 /** Lists the container images in the inputs of a workload, such as a StatefulSet, Job or CronJob. */
-export function imagesIn(inputs: unknown): unknown[] {
+export function listWorkloadImages(inputs: unknown): unknown[] {
   const spec = valueAt(inputs, ["spec"]);
   const pods = [spec, valueAt(spec, ["jobTemplate", "spec"])].map((workload) =>
     valueAt(workload, ["template", "spec"]),

@@ -1,27 +1,27 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  basePodSpec,
-  containerSpec,
-  frontEndAffinity,
-  limited,
-  proxyVariables,
+  buildBasePodSpec,
+  buildContainerSpec,
+  buildFrontEndAffinity,
+  applyContainerLimits,
+  buildProxyVariables,
   type Runtime,
 } from "../image";
-import { claimVolume, type Scope } from "../kubernetes";
+import { buildClaimVolume, type Scope } from "../kubernetes";
 import { claimSuffix } from "../storage";
-import type { NeedSettings, Search } from "./requiredObjects";
+import type { RequiredObjectSettings, ObjectCheck } from "./requiredObjects";
 
 type Container = k8s.types.input.core.v1.Container;
 
 /** Settings that determine what a new pod depends on. */
-export interface TestPodSettings extends NeedSettings {
+export interface PreflightPodSettings extends RequiredObjectSettings {
   /** Also limits the preflight pod, which pulls the same image as the front-end pod. */
   readonly startTimeoutSeconds: number;
   readonly replicas: number;
   readonly storage: ExistingClaim & { readonly datastores?: ExistingClaim };
   readonly image: { readonly build?: object };
-  readonly internetProxy?: Parameters<typeof proxyVariables>[0];
+  readonly internetProxy?: Parameters<typeof buildProxyVariables>[0];
   readonly backup?: RepositoryOwner;
   readonly restore?: RepositoryOwner & { readonly repository: { readonly volume?: ExistingClaim } };
   readonly database?: object | { readonly bundled: { readonly reference: pulumi.Input<string> } };
@@ -38,16 +38,16 @@ interface RepositoryOwner {
 }
 
 /** Builds the spec of the preflight pod. */
-export function trialSpec(
+export function buildPreflightPodSpec(
   scope: Scope,
   runtime: Runtime,
-  settings: TestPodSettings,
-  check: Search,
+  settings: PreflightPodSettings,
+  check: ObjectCheck,
 ): k8s.types.input.core.v1.PodSpec {
   return {
-    ...basePodSpec(runtime),
+    ...buildBasePodSpec(runtime),
     // Pulls the image on the node where the next front-end pod will need it.
-    affinity: frontEndAffinity(scope, runtime),
+    affinity: buildFrontEndAffinity(scope, runtime),
     activeDeadlineSeconds: settings.startTimeoutSeconds + 60,
     automountServiceAccountToken: false,
     restartPolicy: "Never",
@@ -62,19 +62,19 @@ export function trialSpec(
  */
 function listSharedVolumes(
   { name }: Scope,
-  { replicas, storage: { datastores } }: TestPodSettings,
+  { replicas, storage: { datastores } }: PreflightPodSettings,
 ): k8s.types.input.core.v1.Volume[] {
   if (replicas === 1 || datastores === undefined || datastores.existingClaim !== undefined) {
     return [];
   }
-  return [claimVolume("datastores", `${name}${claimSuffix.datastores}`)];
+  return [buildClaimVolume("datastores", `${name}${claimSuffix.datastores}`)];
 }
 
 /** Builds one container for each image. */
 function buildContainers(
   runtime: Runtime,
-  settings: TestPodSettings,
-  { command, args, env: extraEnv = [], volumeMounts }: Search,
+  settings: PreflightPodSettings,
+  { command, args, env: extraEnv = [], volumeMounts }: ObjectCheck,
 ): Container[] {
   // The pod has limits only if the other pods do. A quota that requires limits therefore rejects it at once, and the
   // API server reports the cause.
@@ -86,16 +86,21 @@ function buildContainers(
   const { internetProxy } = settings;
   const variables = {
     ...Object.fromEntries(claims.map((value, index) => [`CLAIM_${index}`, value])),
-    ...(internetProxy && proxyVariables(internetProxy, "localhost,127.0.0.1")),
+    ...(internetProxy && buildProxyVariables(internetProxy, "localhost,127.0.0.1")),
   };
   const env = [...Object.entries(variables).map(([name, value]) => ({ name, value })), ...extraEnv];
   const containers = [
-    { ...containerSpec("front-end", runtime), command, args, env, resources, volumeMounts },
+    { ...buildContainerSpec("front-end", runtime), command, args, env, resources, volumeMounts },
   ];
   if (database !== undefined && "bundled" in database) {
     const image = { ...runtime, image: pulumi.output(database.bundled.reference) };
-    const container = { ...containerSpec("database", image), command: ["true"], args: [], env: [] };
+    const container = {
+      ...buildContainerSpec("database", image),
+      command: ["true"],
+      args: [],
+      env: [],
+    };
     containers.push({ ...container, resources, volumeMounts: [] });
   }
-  return limited(runtime, containers);
+  return applyContainerLimits(runtime, containers);
 }

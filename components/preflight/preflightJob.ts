@@ -1,32 +1,41 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { outsideMeshes, type Runtime } from "../image";
-import { annotationsOf, autonamedMetadata, commonLabels, type Scope } from "../kubernetes";
+import { noSidecarLabels, type Runtime } from "../image";
+import {
+  getUserAnnotations,
+  buildAutonamedMetadata,
+  getCommonLabels,
+  type Scope,
+} from "../kubernetes";
 import { mergeHooks, onFailure } from "../validation";
-import { formerInterfaces, interfaceFile, unknownArguments } from "./imageApiVersion";
-import { ageSentence, unharmed } from "./podResult";
-import { type TestPodSettings, trialSpec } from "./podSpec";
-import { missingCode, searchFor } from "./requiredObjects";
+import {
+  legacyImageApiVersions,
+  imageApiVersionFile,
+  listUnsupportedInputs,
+} from "./imageApiVersion";
+import { describeOutdatedImage, noPodStopped } from "./podResult";
+import { type PreflightPodSettings, buildPreflightPodSpec } from "./podSpec";
+import { preflightExitCode, buildObjectCheck } from "./requiredObjects";
 
 // The engine sees the output of a Job's pod only on failure, so the pod has to check the API version itself.
 const versionScript = `
 number=1
-[ ! -r ${interfaceFile} ] || number=$(cat ${interfaceFile})
-if sentence=$(printenv "TOO_OLD_$number"); then echo "$sentence"; exit ${missingCode}; fi`;
+[ ! -r ${imageApiVersionFile} ] || number=$(cat ${imageApiVersionFile})
+if sentence=$(printenv "TOO_OLD_$number"); then echo "$sentence"; exit ${preflightExitCode}; fi`;
 
 /**
  * Runs the preflight check as a Job, for clusters that reject bare pods. Elsewhere a pod is preferable: Pulumi sees
  * only whether a Job finishes, so the CLI's `up` has to abort a Job whose image can't be pulled.
  */
-export function createTestJob(
+export function createPreflightJob(
   scope: Scope,
   runtime: Runtime,
-  settings: TestPodSettings,
+  settings: PreflightPodSettings,
   args: object,
 ): k8s.batch.v1.Job {
-  const { command, ...check } = searchFor(settings);
+  const { command, ...check } = buildObjectCheck(settings);
   const [shell = "", option = "", script = "", ...rest] = command;
-  const spec = trialSpec(scope, runtime, settings, {
+  const spec = buildPreflightPodSpec(scope, runtime, settings, {
     ...check,
     command: [shell, option, versionScript + script, ...rest],
     env: buildVersionVariables(runtime.image, args),
@@ -37,19 +46,19 @@ export function createTestJob(
     "pulumi.com/replaceUnready": "true",
     "pulumi.com/timeoutSeconds": String(seconds + 90),
   };
-  const labels = { ...outsideMeshes, ...commonLabels(scope, "trial") };
-  const template = { metadata: { labels, ...annotationsOf(scope) }, spec };
-  const metadata = { ...autonamedMetadata(scope, "trial"), annotations };
+  const labels = { ...noSidecarLabels, ...getCommonLabels(scope, "trial") };
+  const template = { metadata: { labels, ...getUserAnnotations(scope) }, spec };
+  const metadata = { ...buildAutonamedMetadata(scope, "trial"), annotations };
   const jobSpec = { backoffLimit: 0, activeDeadlineSeconds: seconds + 60, template };
   const opts = { ...scope.opts, hooks: createFailureHooks(scope, runtime) };
   return new k8s.batch.v1.Job(`${scope.name}-trial`, { metadata, spec: jobSpec }, opts);
 }
 
 function buildVersionVariables(image: pulumi.Output<string>, args: object) {
-  return formerInterfaces.flatMap((version) => {
-    const unsupported = unknownArguments(version, args);
+  return legacyImageApiVersions.flatMap((version) => {
+    const unsupported = listUnsupportedInputs(version, args);
     if (unsupported.length === 0) return [];
-    const value = image.apply((reference) => ageSentence(reference, unsupported) ?? "");
+    const value = image.apply((reference) => describeOutdatedImage(reference, unsupported) ?? "");
     return [{ name: `TOO_OLD_${version}`, value }];
   });
 }
@@ -61,7 +70,7 @@ function createFailureHooks({ name, opts: { hooks } }: Scope, { image }: Runtime
     reference = resolved;
   });
   const explain = onFailure(`${name}-tells-why-its-test-failed`, ({ errors }) => {
-    const reason = reasonIn(errors, reference);
+    const reason = findJobFailureReason(errors, reference);
     if (reason !== undefined) void pulumi.log.error(reason);
   });
   return mergeHooks(hooks, explain);
@@ -71,13 +80,13 @@ const containerError =
   /\[Pod [^\]]+\]: (?:containers with unready status: \[[^\]]*\])?\[(\w+)\] ([^\n]+)/g;
 
 /** Extracts the reason of a container's failure from the provider's errors. Returns undefined if there is none. */
-export function reasonIn(errors: readonly string[], image: string): string | undefined {
+export function findJobFailureReason(errors: readonly string[], image: string): string | undefined {
   const matches = [...errors.join("\n").matchAll(containerError)];
   const [, state, text = ""] =
     matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
   // The script printed a complete message: see `buildObjectCheck` and `describeOutdatedImage`.
-  if (/^(\w+\.|remotes: ).*(make it|leave th)/.test(text)) return `${text.trim()} ${unharmed}`;
+  if (/^(\w+\.|remotes: ).*(make it|leave th)/.test(text)) return `${text.trim()} ${noPodStopped}`;
   const property = text.includes(image) ? "image" : "database.bundled.reference";
-  return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${unharmed}`;
+  return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${noPodStopped}`;
 }

@@ -1,33 +1,38 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { outsideMeshes, type Runtime } from "../image";
+import { noSidecarLabels, type Runtime } from "../image";
 import {
-  after,
-  asksForController,
-  autonamedMetadata,
-  commonLabels,
+  withDependencies,
+  isBarePodRejection,
+  buildAutonamedMetadata,
+  getCommonLabels,
   createBarePodOrJob,
-  noBarePods,
+  noBarePodsVariable,
   type Scope,
   withHooks,
 } from "../kubernetes";
 import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
-import type { TestPodState } from "./containerState";
-import { migratorsViolation } from "./migrators";
-import { ageViolation, imagesIn, violationFor, waitForOutcome } from "./podResult";
-import { type TestPodSettings, trialSpec } from "./podSpec";
-import { createTestJob } from "./preflightJob";
-import { searchFor } from "./requiredObjects";
+import type { PreflightPodState } from "./containerState";
+import { findMigratorsFailure } from "./migrators";
+import {
+  findOutdatedImage,
+  listWorkloadImages,
+  findContainerFailure,
+  waitForOutcome,
+} from "./podResult";
+import { type PreflightPodSettings, buildPreflightPodSpec } from "./podSpec";
+import { createPreflightJob } from "./preflightJob";
+import { buildObjectCheck } from "./requiredObjects";
 
 /**
  * Runs a preflight pod that verifies the images and user-supplied objects before any running pod is stopped. Returns a
  * scope whose resources change only if the pod succeeded and the image supports all inputs.
  */
-export function createTestPod(
+export function createPreflight(
   scope: Scope,
   runtime: Runtime,
-  settings: TestPodSettings,
+  settings: PreflightPodSettings,
   args: object,
 ): Scope {
   const inputPaths = {
@@ -35,10 +40,10 @@ export function createTestPod(
     database: "database.bundled.reference",
   };
   // Stays empty with a Job, which fails the update by itself.
-  let result: TestPodState = {};
+  let result: PreflightPodState = {};
   const steps = createBarePodOrJob(scope, (acceptsBarePods) => {
     if (!acceptsBarePods) {
-      const job = createTestJob(scope, runtime, settings, args);
+      const job = createPreflightJob(scope, runtime, settings, args);
       return [job, ...readExistingObjects(scope, job, settings)];
     }
     const pod = createPod(scope, runtime, settings);
@@ -48,14 +53,14 @@ export function createTestPod(
     return [pod, ...readExistingObjects(scope, pod, settings)];
   });
   const check = beforeChange(`${scope.name}-needs-its-test-pod`, ({ oldInputs, newInputs }) => {
-    const images = imagesIn(newInputs);
+    const images = listWorkloadImages(newInputs);
     const violation =
-      violationFor(images, result, inputPaths) ??
-      ageViolation(images, result, args) ??
-      migratorsViolation(result, oldInputs, newInputs);
+      findContainerFailure(images, result, inputPaths) ??
+      findOutdatedImage(images, result, args) ??
+      findMigratorsFailure(result, oldInputs, newInputs);
     if (violation !== undefined) throw new GuardError("PreflightFailed", violation);
   });
-  return withHooks(after(scope, ...steps), check);
+  return withHooks(withDependencies(scope, ...steps), check);
 }
 
 /**
@@ -65,7 +70,7 @@ export function createTestPod(
 function readExistingObjects(
   { name, namespace, opts }: Scope,
   preflight: k8s.core.v1.Pod | k8s.batch.v1.Job,
-  { storage, backup, restore }: TestPodSettings,
+  { storage, backup, restore }: PreflightPodSettings,
 ): pulumi.Resource[] {
   // While the preflight UID is unknown, a preview reads nothing: the program may be about to create the object.
   const getId = (object: pulumi.Input<string>): pulumi.Output<string> =>
@@ -92,28 +97,32 @@ const rerunOptions: pulumi.CustomResourceOptions = {
 };
 
 /** Returns true if an error reports that a ResourceQuota rejected a pod without limits. */
-export function asksForLimits(error: string): boolean {
+export function isMissingLimitsError(error: string): boolean {
   return /failed quota: .*must specify/.test(error);
 }
 
-const barePodHint = `A cluster policy rejects the preflight pod because it has no controller. Set ${noBarePods}=true to run the preflight check as a Job.`;
+const barePodHint = `A cluster policy rejects the preflight pod because it has no controller. Set ${noBarePodsVariable}=true to run the preflight check as a Job.`;
 
 const missingLimitsHint =
   'containerLimits: the namespace\'s ResourceQuota rejects containers without limits. Set default limits, such as { cpu: "2", memory: "2Gi" }.';
 
-function createPod(scope: Scope, runtime: Runtime, settings: TestPodSettings): k8s.core.v1.Pod {
-  const metadata = autonamedMetadata(scope, "trial");
-  const labels = { ...outsideMeshes, ...commonLabels(scope, "trial") };
+function createPod(
+  scope: Scope,
+  runtime: Runtime,
+  settings: PreflightPodSettings,
+): k8s.core.v1.Pod {
+  const metadata = buildAutonamedMetadata(scope, "trial");
+  const labels = { ...noSidecarLabels, ...getCommonLabels(scope, "trial") };
   const { startTimeoutSeconds } = settings;
   const annotations = {
     ...scope.annotations,
     ...waitForOutcome,
     "pulumi.com/timeoutSeconds": String(startTimeoutSeconds),
   };
-  const spec = trialSpec(scope, runtime, settings, searchFor(settings));
+  const spec = buildPreflightPodSpec(scope, runtime, settings, buildObjectCheck(settings));
   const explain = onFailure(`${scope.name}-tells-of-quota`, ({ errors }) => {
-    if (errors.some(asksForLimits)) void pulumi.log.error(missingLimitsHint);
-    if (errors.some(asksForController)) void pulumi.log.error(barePodHint);
+    if (errors.some(isMissingLimitsError)) void pulumi.log.error(missingLimitsHint);
+    if (errors.some(isBarePodRejection)) void pulumi.log.error(barePodHint);
   });
   const opts = { ...scope.opts, ...rerunOptions, hooks: mergeHooks(scope.opts.hooks, explain) };
   const args = { metadata: { ...metadata, labels, annotations }, spec };

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { interfaceFile } from "./imageApiVersion";
+import { imageApiVersionFile } from "./imageApiVersion";
 
 type Volume = k8s.types.input.core.v1.Volume;
 type VolumeProjection = k8s.types.input.core.v1.VolumeProjection;
@@ -14,7 +14,7 @@ interface RemoteFile {
 }
 
 /** Settings that refer to user-supplied Secrets and ConfigMaps. */
-export interface NeedSettings {
+export interface RequiredObjectSettings {
   readonly tls?: { readonly certificateSecret?: pulumi.Input<string> };
   readonly remotes: readonly RemoteFile[];
 }
@@ -27,7 +27,7 @@ interface RequiredKey {
   readonly key: string;
 }
 
-function listRequiredKeys({ tls, remotes }: NeedSettings): RequiredKey[] {
+function listRequiredKeys({ tls, remotes }: RequiredObjectSettings): RequiredKey[] {
   const required: RequiredKey[] = [];
   const certificate = tls?.certificateSecret;
   if (certificate !== undefined) {
@@ -43,7 +43,7 @@ function listRequiredKeys({ tls, remotes }: NeedSettings): RequiredKey[] {
 }
 
 /** Exit code of a preflight container whose last log line is a complete error message. */
-export const missingCode = 66;
+export const preflightExitCode = 66;
 
 /** Script in a published image that prints why it can't download the database migrators. Other images include them. */
 const migratorsScript = "/usr/local/lib/opennebula-kubernetes/database/reach-migrators";
@@ -56,19 +56,19 @@ number=0
 for need; do
   seconds=0
   until [ -e "${mountPath}/$number" ]; do
-    [ "$seconds" -lt 120 ] || { echo "$need"; exit ${missingCode}; }
+    [ "$seconds" -lt 120 ] || { echo "$need"; exit ${preflightExitCode}; }
     sleep 1
     seconds=$((seconds + 1))
   done
   number=$((number + 1))
 done
 if [ -w /dev/termination-log ]; then
-  [ ! -r ${interfaceFile} ] || echo "interface $(cat ${interfaceFile})" >/dev/termination-log
+  [ ! -r ${imageApiVersionFile} ] || echo "interface $(cat ${imageApiVersionFile})" >/dev/termination-log
   [ ! -r ${migratorsScript} ] || bash ${migratorsScript} >>/dev/termination-log || true
 fi`;
 
 /** Command and volumes of the container that checks for required keys. */
-export interface Search {
+export interface ObjectCheck {
   readonly command: string[];
   readonly args: pulumi.Input<string>[];
   readonly env?: k8s.types.input.core.v1.EnvVar[];
@@ -77,7 +77,7 @@ export interface Search {
 }
 
 /** Builds a check that fails with an error message if a required Secret or ConfigMap key is missing. */
-export function searchFor(settings: NeedSettings): Search {
+export function buildObjectCheck(settings: RequiredObjectSettings): ObjectCheck {
   const required = listRequiredKeys(settings);
   const command = ["sh", "-c", script, "sh"];
   if (required.length === 0) return { command, args: [], volumes: [], volumeMounts: [] };

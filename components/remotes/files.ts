@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import {
   checkFields,
-  errorMessage,
+  formatViolation,
   objectNameRule,
   type Problems,
   type Rule,
@@ -59,7 +59,7 @@ const keyRule: Rule<string> = (value) =>
     : 'is not a valid ConfigMap or Secret key. Use letters, digits, "-", "_" and ".".';
 
 /** Validates a file's contents. The violation never includes the contents. */
-export const contentRule: Rule<string> = (value) => {
+export const remotesContentRule: Rule<string> = (value) => {
   if (value.includes("\0")) return "is not text. Store a binary file in an `existingConfigMap`.";
   return /^#![^\n]*\r\n/.test(value)
     ? "has Windows line endings, so Linux cannot find the interpreter. Save the file with Unix line endings."
@@ -81,7 +81,7 @@ function resolveFile(problems: Problems, property: string, file: RemotesFile): R
   const key = file.key ?? path.split("/").at(-1) ?? path;
   checkSources(problems, property, file);
   if (typeof content === "string") {
-    problems.check(`${property}.content`, content, contentRule, true);
+    problems.check(`${property}.content`, content, remotesContentRule, true);
   }
   const rules = { existingConfigMap: objectNameRule, existingSecret: objectNameRule };
   void checkFields(problems, property, file, { path: pathRule, key: keyRule });
@@ -125,13 +125,13 @@ function checkSizes(problems: Problems, files: readonly RemotesFile[]): void {
   for (const secret of [false, true]) {
     const group = files.filter((file) => (file.secret ?? false) === secret);
     const contents = group.map(({ content }) => (typeof content === "string" ? content : ""));
-    const violation = sizeViolation(contents, secret ? "Secret" : "ConfigMap");
+    const violation = getSizeViolation(contents, secret ? "Secret" : "ConfigMap");
     if (violation !== undefined) problems.addWithoutValue("remotes", violation, "OutOfRange");
   }
 }
 
 /** Returns a violation if the contents together exceed the size limit of a ConfigMap or Secret. */
-export function sizeViolation(contents: readonly string[], kind: string): string | undefined {
+export function getSizeViolation(contents: readonly string[], kind: string): string | undefined {
   const size = contents.reduce((sum, content) => sum + Buffer.byteLength(content), 0);
   return size > maxObjectBytes
     ? `has ${size} bytes of content, but a ${kind} holds at most ${maxObjectBytes}. Put each large file in a separate \`existingConfigMap\`.`
@@ -142,11 +142,13 @@ const driverPaths =
   /^(auth|datastore|hooks|im|ipam|market|scheduler|tm|vgpu|vmm|vnm|onebex)\/|^(CommandManager\.rb|DriverLogger\.rb|create_container_image\.sh|scripts_common\.sh|vtpm_setup)$/;
 
 /** Returns warnings about files outside the directories in which OpenNebula looks for drivers. */
-export function unknownPlaces(files: readonly RemotesFileSettings[]): readonly string[] {
+export function getUnknownRemotesWarnings(
+  files: readonly RemotesFileSettings[],
+): readonly string[] {
   return files.flatMap(({ path }, index) =>
     driverPaths.test(path)
       ? []
-      : errorMessage(
+      : formatViolation(
           `remotes[${index}].path`,
           path,
           'is outside the directories in which OpenNebula looks for drivers. Check the path, which should look like "hooks/ft/fence_host.sh".',

@@ -1,16 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { autonamedMetadata, type Scope } from "../kubernetes";
+import { buildAutonamedMetadata, type Scope } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { CodedError } from "../util";
-import { checkDeferredInput, secretErrorMessage, isDeferred } from "../validation";
-import { contentRule, type RemotesFileSettings, sizeViolation } from "./files";
+import { checkDeferredInput, formatSecretViolation, isDeferred } from "../validation";
+import { remotesContentRule, type RemotesFileSettings, getSizeViolation } from "./files";
 
 type KeyToPath = k8s.types.input.core.v1.KeyToPath;
 type Projection = k8s.types.input.core.v1.VolumeProjection;
 
 /** The volume that provides the custom files to the pod. */
-export interface Remotes extends PodPart {
+export interface RemotesPart extends PodPart {
   /** Names of the objects that hold the files. A name changes with its object's content. */
   readonly names: readonly pulumi.Input<string>[];
 }
@@ -18,10 +18,10 @@ export interface Remotes extends PodPart {
 const executableMode = 0o550;
 
 /** Stores the files in a ConfigMap and a Secret, and projects each file to its path in the `prepare` container. */
-export function createRemotes(scope: Scope, remotes: readonly RemotesFileSettings[]): Remotes {
+export function createRemotes(scope: Scope, remotes: readonly RemotesFileSettings[]): RemotesPart {
   if (remotes.length === 0) return { names: [] };
   const { name, opts } = scope;
-  const metadata = autonamedMetadata(scope);
+  const metadata = buildAutonamedMetadata(scope);
   const inlineFiles = remotes.filter(({ content }) => content !== undefined);
   const plainFiles = inlineFiles.filter(({ secret }) => !secret);
   const secretFiles = inlineFiles.filter(({ secret }) => secret);
@@ -73,7 +73,7 @@ function buildData(
   kind: string,
 ): pulumi.Output<Record<string, string>> {
   return pulumi.all(files.map(getCheckedContent)).apply((texts) => {
-    const violation = sizeViolation(texts, kind);
+    const violation = getSizeViolation(texts, kind);
     if (violation !== undefined) throw new CodedError("RemotesTooLarge", `remotes: ${violation}`);
     return Object.fromEntries(files.map(({ path }, index) => [toKey(path), texts[index] ?? ""]));
   });
@@ -85,7 +85,7 @@ function getCheckedContent(file: RemotesFileSettings): pulumi.Output<string> {
   const output = pulumi.output(content);
   if (!isDeferred(content)) return output;
   const property = `remotes: ${path}`;
-  const checked = checkDeferredInput(property, pulumi.secret(output), contentRule);
+  const checked = checkDeferredInput(property, pulumi.secret(output), remotesContentRule);
   if (secret) return checked;
   return pulumi
     .all([pulumi.unsecret(checked), pulumi.isSecret(output)])
@@ -93,6 +93,6 @@ function getCheckedContent(file: RemotesFileSettings): pulumi.Output<string> {
       if (!isSecret) return text;
       const violation =
         "is a Pulumi secret, but would be stored in a ConfigMap. Set `secret: true` on the file.";
-      throw new CodedError("SecretInConfigMap", secretErrorMessage(property, violation));
+      throw new CodedError("SecretInConfigMap", formatSecretViolation(property, violation));
     });
 }

@@ -1,4 +1,4 @@
-import { leaderLabel, podName } from "../kubernetes";
+import { leaderLabel, getPodName } from "../kubernetes";
 import { shell } from "../util";
 import {
   allowForbidden,
@@ -59,7 +59,7 @@ export async function readReplicas(reader: ObjectReader, group: ReplicaGroup): P
   const pods = selectPods(await reader.list("v1", "Pod", group.namespace), group);
   const unreachable = listUnreachable(pods);
   const replicas = Array.from({ length: group.replicas }, async (_, ordinal): Promise<Replica> => {
-    const name = podName(group.name, ordinal);
+    const name = getPodName(group.name, ordinal);
     const pod = pods.find(({ metadata }) => metadata?.name === name);
     const nodeName = pod?.spec?.nodeName;
     const node = await readNode(reader, nodeName);
@@ -93,7 +93,7 @@ export function pickCommandPod(
     alive.find((pod) => hasLeaderLabel(pod)) ??
     alive.find(isReady) ??
     alive.find((pod) => pod.spec?.nodeName !== undefined);
-  return best?.metadata?.name ?? podName(group.name);
+  return best?.metadata?.name ?? getPodName(group.name);
 }
 
 /** Describes an unavailable replica and the remedy, or returns undefined for an available one. */

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type DatabaseSettings, externalDatabase } from "../database";
+import { type DatabaseSettings, getExternalDatabase } from "../database";
 import { AccessMode, type StorageSettings } from "../storage";
 import {
   auto,
@@ -83,7 +83,7 @@ export function checkReplicas(problems: Problems, settings: ReplicatedSettings):
   if (storage.existingClaim !== undefined) {
     reject("storage.existingClaim", "each replica needs a dedicated volume. Remove this setting");
   }
-  if ((getIfKnown(externalDatabase(database)?.name) ?? "").length > 62) {
+  if ((getIfKnown(getExternalDatabase(database)?.name) ?? "").length > 62) {
     reject(
       "database.name",
       "the other replicas append _1, _2 and so on to this name. Use at most 62 characters",

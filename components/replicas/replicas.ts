@@ -1,17 +1,17 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { hostKeyMount } from "../configuration";
-import { daemonNamed, healthProbe, type Probes } from "../daemons";
-import { containerSpec, type Runtime } from "../image";
+import { getDaemon, buildHealthProbe, type Probes } from "../daemons";
+import { buildContainerSpec, type Runtime } from "../image";
 import {
-  createAccount,
-  headlessName,
+  createServiceAccount,
+  getHeadlessName,
   leaderLabel,
-  noAccount,
-  objectMetadata,
-  podName,
+  getDefaultAccountFields,
+  buildObjectMetadata,
+  getPodName,
   type Scope,
-  selectorLabels,
+  getSelectorLabels,
 } from "../kubernetes";
 import { podNameVariable, type PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
@@ -38,7 +38,8 @@ export function createReplicas(
   const rolloutGuard = createRolloutGuard(scope, settings);
   if (settings.replicas === 1) {
     const { account } = settings;
-    const spec = account === undefined ? noAccount(scope) : { serviceAccountName: account };
+    const spec =
+      account === undefined ? getDefaultAccountFields(scope) : { serviceAccountName: account };
     return { labels: leaderLabel, spec, rolloutGuard };
   }
   const { account, record: configMap } = createRaftObjects(scope, settings);
@@ -56,7 +57,7 @@ export function createReplicas(
     volumes: [accountVolume],
     sidecars: [
       {
-        ...containerSpec("raft", runtime),
+        ...buildContainerSpec("raft", runtime),
         restartPolicy: "Always",
         env: [
           ...env,
@@ -64,14 +65,14 @@ export function createReplicas(
           { name: "OPENNEBULA_RAFT_CONFIGMAP", value: configMap },
         ],
         resources: { requests: { cpu: "25m", memory: "48Mi" } },
-        volumeMounts: [...volumes.home, accountMount],
+        volumeMounts: [...volumes.daemonMounts, accountMount],
       },
     ],
     rolloutGuard,
     prepare: { env },
     daemons: { env },
     oned: {
-      ...buildReplicaProbes(daemonNamed("oned").probes),
+      ...buildReplicaProbes(getDaemon("oned").probes),
       lifecycle,
       volumeMounts: [publicHostKeyMount],
     },
@@ -92,7 +93,7 @@ function buildReplicaEnv(
 ): EnvVar[] {
   return [
     { name: "OPENNEBULA_REPLICAS", value: String(replicas) },
-    { name: "OPENNEBULA_HEADLESS", value: headlessName(name) },
+    { name: "OPENNEBULA_HEADLESS", value: getHeadlessName(name) },
     { name: "OPENNEBULA_ELECTION_TIMEOUT", value: String(raft.electionTimeoutMilliseconds) },
     { name: "OPENNEBULA_ELECTION_STAGGER", value: String(raft.electionStaggerMilliseconds) },
   ];
@@ -140,15 +141,15 @@ const lifecycle: k8s.types.input.core.v1.Lifecycle = {
 /** Builds oned's probes for several replicas, which also check the Raft state. */
 function buildReplicaProbes({ startupProbe, readinessProbe, livenessProbe }: Probes): Probes {
   return {
-    startupProbe: healthProbe("member-started", { ...startupProbe }),
+    startupProbe: buildHealthProbe("member-started", { ...startupProbe }),
     // A killed oned restarts inside its container. Report that at once, so that Kubernetes doesn't evict another
     // replica.
-    readinessProbe: healthProbe("member", {
+    readinessProbe: buildHealthProbe("member", {
       ...readinessProbe,
       periodSeconds: 2,
       failureThreshold: 1,
     }),
-    livenessProbe: healthProbe("member-lives", { ...livenessProbe }),
+    livenessProbe: buildHealthProbe("member-lives", { ...livenessProbe }),
   };
 }
 
@@ -158,17 +159,17 @@ function buildReplicaProbes({ startupProbe, readinessProbe, livenessProbe }: Pro
 function createRaftObjects(scope: Scope, { replicas, account: existing }: ReplicasSettings) {
   const { name, opts } = scope;
   const resource = `${name}-raft`;
-  const metadata = objectMetadata(resource, scope);
+  const metadata = buildObjectMetadata(resource, scope);
   const configMap = new k8s.core.v1.ConfigMap(resource, { metadata }, opts).metadata.name;
   new k8s.policy.v1.PodDisruptionBudget(
     name,
     {
-      metadata: objectMetadata(name, scope),
-      spec: { maxUnavailable: 1, selector: { matchLabels: selectorLabels(scope) } },
+      metadata: buildObjectMetadata(name, scope),
+      spec: { maxUnavailable: 1, selector: { matchLabels: getSelectorLabels(scope) } },
     },
     opts,
   );
-  const pods = Array.from({ length: replicas }, (_, ordinal) => podName(name, ordinal));
+  const pods = Array.from({ length: replicas }, (_, ordinal) => getPodName(name, ordinal));
   // A replica sets its leader label, removes the label from a lost pod, watches for its own deletion, and emits events.
   // Event names are generated, so that rule can't be restricted by name.
   const rules = [
@@ -184,5 +185,8 @@ function createRaftObjects(scope: Scope, { replicas, account: existing }: Replic
     // The nodes and zones of the replicas. The names of EndpointSlices are generated.
     { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list"] },
   ];
-  return { account: createAccount(scope, resource, metadata, rules, existing), record: configMap };
+  return {
+    account: createServiceAccount(scope, resource, metadata, rules, existing),
+    record: configMap,
+  };
 }

@@ -6,9 +6,9 @@ import { GuardError } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
-  type Inputs,
+  type HookInputs,
   isSameAt,
-  knownValue,
+  awaitKnownString,
   mergeHooks,
   onFailure,
   valueAt,
@@ -16,7 +16,7 @@ import {
 import { describeOutage } from "./availability";
 import { describeCriticalDomains } from "./failureDomains";
 import { LiveStatefulSet } from "./liveStatefulSet";
-import { planRollout, reject } from "./rolloutPlan";
+import { planRollout, buildRejection } from "./rolloutPlan";
 import { RolloutSupervisor } from "./rolloutSupervisor";
 
 /** Settings of the rollout guard. */
@@ -54,7 +54,7 @@ export function createRolloutGuard(scope: Scope, settings: RolloutSettings): Rol
 /** Rejects a restart that could cost quorum, or pauses the rollout for a repair and returns a warning. */
 export async function guardRestart(
   statefulSet: Pick<LiveStatefulSet, "read" | "pause" | "resume">,
-  inputs: Inputs,
+  inputs: HookInputs,
   replicas: number,
 ): Promise<string | undefined> {
   const state = await statefulSet.read();
@@ -72,20 +72,23 @@ export async function guardRestart(
   }
   // The update would overwrite the pause with the strategy from the user's transform.
   if (typeof valueAt(inputs.newInputs, ["spec", "updateStrategy", "type"]) === "string") {
-    throw new GuardError("QuorumAtRisk", reject(state.replicas).message);
+    throw new GuardError("QuorumAtRisk", buildRejection(state.replicas).message);
   }
   if (!isPreview) await statefulSet.pause();
   return plan.message;
 }
 
 async function connect(scope: Scope): Promise<LiveStatefulSet | undefined> {
-  const [cluster, namespace] = await Promise.all([scope.cluster(), knownValue(scope.namespace)]);
+  const [cluster, namespace] = await Promise.all([
+    scope.cluster(),
+    awaitKnownString(scope.namespace),
+  ]);
   if (cluster === undefined || namespace === undefined) return undefined;
   return new LiveStatefulSet(cluster, scope.name, namespace);
 }
 
 /** Returns true if the pod template changes, or may change once its unknown values are resolved. */
-function restartsPods({ oldInputs, newInputs }: Inputs): boolean {
+function restartsPods({ oldInputs, newInputs }: HookInputs): boolean {
   return isSameAt(["spec", "template"], oldInputs, newInputs) !== true;
 }
 
@@ -97,7 +100,7 @@ const schedulingFields = [
   "topologySpreadConstraints",
 ];
 
-function mayAffectScheduling({ oldInputs, newInputs }: Inputs): boolean {
+function mayAffectScheduling({ oldInputs, newInputs }: HookInputs): boolean {
   const [before, after] = [oldInputs, newInputs].map((inputs) =>
     valueAt(inputs, ["spec", "template", "spec"]),
   );

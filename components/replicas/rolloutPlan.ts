@@ -29,13 +29,14 @@ export function planRollout(replicas: readonly Replica[], restart: Restart): Rol
       (ordinal < restart.replicas || (outage.cause === "nodeDown" && node !== undefined)),
   );
   if (unavailable.length === 0) return { action: "roll" };
-  if (unavailable.some(({ outage }) => outage?.cause === "nodeDown")) return reject(unavailable);
+  if (unavailable.some(({ outage }) => outage?.cause === "nodeDown"))
+    return buildRejection(unavailable);
   // Without a leader there is no quorum to lose, and the change may be what restores it.
   if (!replicas.some(({ isLeader }) => isLeader)) return { action: "roll" };
   const staysPending =
     !restart.mayAffectScheduling &&
     unavailable.some(({ outage }) => outage?.cause === "unschedulable");
-  if (staysPending || restart.replicas !== replicas.length) return reject(unavailable);
+  if (staysPending || restart.replicas !== replicas.length) return buildRejection(unavailable);
   const outages = unavailable.map(({ name, outage }) => `${name}: ${outage?.reason ?? ""}`);
   return {
     action: "repair",
@@ -44,7 +45,7 @@ export function planRollout(replicas: readonly Replica[], restart: Restart): Rol
 }
 
 /** Rejects a restart because of these unavailable replicas. */
-export function reject(
+export function buildRejection(
   unavailable: readonly Replica[],
 ): RolloutPlan & { readonly action: "reject" } {
   const lines = [

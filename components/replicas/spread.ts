@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { selectorLabels } from "../kubernetes";
+import { getSelectorLabels } from "../kubernetes";
 
 type Affinity = k8s.types.input.core.v1.Affinity;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -32,7 +32,7 @@ export function getSpreadRules(
   group: { readonly name: string; readonly replicas: number },
   userAffinity: Affinity = {},
 ): Pick<PodSpec, "affinity" | "topologySpreadConstraints"> {
-  const matchLabels = selectorLabels(group);
+  const matchLabels = getSelectorLabels(group);
   const required = Object.entries(exclusiveLabels).map(([topologyKey, label]) => ({
     topologyKey,
     labelSelector: { matchLabels: { ...matchLabels, [label]: String(group.replicas) } },

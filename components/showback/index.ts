@@ -2,14 +2,14 @@
 
 import {
   type Configuration,
-  refuseSecondSource,
+  rejectConflictingSettings,
   type ResolvedSetting,
   SettingAction,
 } from "../configuration";
-import { createCronJob, cronJobSpec, jobSpec, type Runtime } from "../image";
+import { createCronJob, buildCronJobSpec, buildJobSpec, type Runtime } from "../image";
 import { scheduleRule, type Scope } from "../kubernetes";
 import type { Network } from "../network";
-import { sshClientMounts, sshClientVolumes } from "../pod";
+import { sshClientMounts, buildSshClientVolumes } from "../pod";
 import { checkFields, type Problems, type Rule, type WithDefaults } from "../validation";
 
 /** Monthly VM cost reports, shown by `oneshowback list` and Sunstone. Costs are 0 until you set prices. */
@@ -48,16 +48,16 @@ export function createShowback(
   { configuration, network }: { readonly configuration: Configuration; readonly network: Network },
 ): void {
   if (!enabled) return;
-  const spec = jobSpec(scope, runtime, {
+  const spec = buildJobSpec(scope, runtime, {
     role: "showback",
     component,
     deadline: deadlineSeconds,
     env: [{ name: "OPENNEBULA_FRONT_END", value: network.pod }],
     requests: { cpu: "10m", memory: "32Mi" },
-    volumes: sshClientVolumes(configuration),
+    volumes: buildSshClientVolumes(configuration),
     volumeMounts: [...sshClientMounts],
   });
-  const cronJob = cronJobSpec(scope, schedule, spec, { failedJobsHistoryLimit: 1 });
+  const cronJob = buildCronJobSpec(scope, schedule, spec, { failedJobsHistoryLimit: 1 });
   createCronJob(scope, `${scope.name}-showback`, component, cronJob);
 }
 
@@ -86,7 +86,7 @@ const costKeys = [
 const onedFile = "/etc/one/oned.conf";
 
 /** Returns the oned.conf changes for the configured prices. */
-export function costChanges(costs: ShowbackCosts = {}): ResolvedSetting[] {
+export function buildCostChanges(costs: ShowbackCosts = {}): ResolvedSetting[] {
   return costKeys.flatMap(([name, key, divisor]) => {
     const cost = costs[name];
     if (cost === undefined) return [];
@@ -97,7 +97,7 @@ export function costChanges(costs: ShowbackCosts = {}): ResolvedSetting[] {
 }
 
 /** Rejects `settings` entries for a price that `showback.costs` also sets. */
-export function checkCosts(
+export function checkShowbackCosts(
   problems: Problems,
   settings: {
     readonly showback: ShowbackSettings;
@@ -112,7 +112,7 @@ export function checkCosts(
       path: `DEFAULT_COST/${key}`,
       argument: `showback.costs.${name}`,
     }));
-  refuseSecondSource(problems, settings.configurationChanges, configured);
+  rejectConflictingSettings(problems, settings.configurationChanges, configured);
 }
 
 // Avoids exponent notation, which some parsers of oned.conf do not support.

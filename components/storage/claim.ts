@@ -3,13 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Scope } from "../kubernetes";
 import { GuardError } from "../util";
 import {
-  amountOf,
+  parseQuantity,
   beforeCreate,
   beforeUpdate,
-  type Inputs,
+  type HookInputs,
   mergeHooks,
   stringAt,
-  errorMessage,
+  formatViolation,
 } from "../validation";
 import { checkExpansion, checkNewClaim, sizePath } from "./claimChecks";
 import type { VolumeSettings } from "./storage";
@@ -22,7 +22,7 @@ type Manifest = Readonly<{ metadata: ObjectMeta; spec: ClaimSpec }>;
 type ClaimSpec = k8s.types.input.core.v1.PersistentVolumeClaimSpec &
   k8s.types.input.core.v1.PersistentVolumeClaimSpecPatch;
 
-export function claimSpec({ size, accessMode, storageClass }: VolumeSettings): ClaimSpec {
+export function buildClaimSpec({ size, accessMode, storageClass }: VolumeSettings): ClaimSpec {
   return {
     accessModes: [accessMode],
     resources: { requests: { storage: size } },
@@ -59,14 +59,14 @@ export function createClaim(
     beforeCreate(`${resource}-gets-a-volume`, ({ newInputs }) => checkNewClaim(scope, newInputs)),
     beforeUpdate(`${resource}-keeps-its-size`, (inputs) => {
       // The API server also rejects shrinking, but its message names neither the input nor a remedy.
-      refuseShrinking(inputs, property);
+      rejectShrinking(inputs, property);
       return checkExpansion(scope, inputs.newInputs);
     }),
   );
   // A replacement then fails on the duplicate name, instead of first deleting the PVC with its data.
   const opts = { ...scope.opts, deleteBeforeReplace: false, hooks };
   const create = retain ? createRetainedClaim : createDeletableClaim;
-  const claim = create(resource, { metadata, spec: claimSpec(volume) }, opts);
+  const claim = create(resource, { metadata, spec: buildClaimSpec(volume) }, opts);
   const { name } = claim.metadata;
   const uid = claim.metadata.apply((live: { uid?: string }) => live.uid ?? "");
   scope.claims.push({ name, uid, id: claim.id, retain });
@@ -97,9 +97,12 @@ function annotate(metadata: ObjectMeta, extra: Readonly<Record<string, string>>)
 }
 
 /** Rejects an update that would shrink a PVC. */
-export function refuseShrinking({ oldInputs, newInputs }: Inputs, property = "storage.size"): void {
+export function rejectShrinking(
+  { oldInputs, newInputs }: HookInputs,
+  property = "storage.size",
+): void {
   const [from, to] = [oldInputs, newInputs].map((inputs) => stringAt(inputs, sizePath));
-  if (from === undefined || to === undefined || amountOf(to) >= amountOf(from)) return;
+  if (from === undefined || to === undefined || parseQuantity(to) >= parseQuantity(from)) return;
   const violation = `is smaller than the existing PVC (${from}), and volumes can't shrink. Use ${from} or more, or restore a backup into a new front-end.`;
-  throw new GuardError("VolumeShrinks", errorMessage(property, to, violation));
+  throw new GuardError("VolumeShrinks", formatViolation(property, to, violation));
 }

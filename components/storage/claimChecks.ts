@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, findLive, type LiveFrontEnd } from "../kubernetes";
 import { GuardError, shell } from "../util";
-import { amountOf, stringAt, valueAt } from "../validation";
+import { parseQuantity, stringAt, valueAt } from "../validation";
 import { describeReattachment, findReleasedVolume } from "./retention";
 
 // The same program may create or change the StorageClass, so a preview only warns about it.
@@ -16,7 +16,8 @@ export async function checkExpansion(frontEnd: LiveFrontEnd, claim: unknown): Pr
   if (name === undefined || size === undefined) return;
   const { object: live } = await findLive(frontEnd, "PersistentVolumeClaim", name);
   const [current, storageClass] = [stringAt(live, sizePath), stringAt(live, classPath)];
-  if (current === undefined || !storageClass || amountOf(size) <= amountOf(current)) return;
+  if (current === undefined || !storageClass || parseQuantity(size) <= parseQuantity(current))
+    return;
   const lookup = await (await frontEnd.cluster())?.find("StorageClass", storageClass);
   if (lookup?.status !== "found" || valueAt(lookup.object, ["allowVolumeExpansion"]) === true) {
     return;

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Cluster, objectPath, type Scope } from "../kubernetes";
+import { type Cluster, getObjectPath, type Scope } from "../kubernetes";
 import { packageName, shell } from "../util";
-import { knownValue, stringAt, valueAt } from "../validation";
+import { awaitKnownString, stringAt, valueAt } from "../validation";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
 const previousPolicy = `${packageName}/previous-reclaim-policy`;
@@ -17,10 +17,10 @@ type RetentionScope = Pick<Scope, "cluster" | "namespace" | "claims" | "opts">;
  * @returns the names of the volumes that are to be retained
  */
 export async function retainVolumes(scope: RetentionScope): Promise<string[]> {
-  const [cluster, namespace] = [await scope.cluster(), await knownValue(scope.namespace)];
+  const [cluster, namespace] = [await scope.cluster(), await awaitKnownString(scope.namespace)];
   if (cluster === undefined || namespace === undefined) return [];
   const results = scope.claims.map(async (declared) => {
-    const name = await knownValue(declared.name);
+    const name = await awaitKnownString(declared.name);
     if (name === undefined) return [];
     const { object } = await cluster.find("PersistentVolumeClaim", name, namespace);
     const volume = stringAt(object, ["spec", "volumeName"]);
@@ -125,7 +125,7 @@ async function setPolicy(
   if (pulumi.runtime.isDryRun()) return undefined;
   const spec = { persistentVolumeReclaimPolicy: policy };
   const patch = { metadata: { annotations: { [previousPolicy]: previous } }, spec };
-  const path = objectPath("PersistentVolume", volume);
+  const path = getObjectPath("PersistentVolume", volume);
   const reason = await cluster
     .request("PATCH", path, patch, "application/merge-patch+json")
     .then(

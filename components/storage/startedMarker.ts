@@ -7,16 +7,16 @@ import { type Replicated } from "../kubernetes";
 // start.
 
 /** Returns the name of the ConfigMap that exists once the front-end has started. */
-export function startedMarkerName(frontEnd: string): string {
+export function getStartedMarkerName(frontEnd: string): string {
   return `${frontEnd}-started`;
 }
 
 /** Returns the RBAC rule and the variable that let the start Job create the marker. */
-export function startedMarkerAccess(frontEnd: string): {
+export function getStartedMarkerAccess(frontEnd: string): {
   readonly rule: k8s.types.input.rbac.v1.PolicyRule;
   readonly variable: k8s.types.input.core.v1.EnvVar;
 } {
-  const name = startedMarkerName(frontEnd);
+  const name = getStartedMarkerName(frontEnd);
   return {
     // Unlike a POST, server-side apply can be restricted to one name.
     rule: {
@@ -30,10 +30,10 @@ export function startedMarkerAccess(frontEnd: string): {
 }
 
 /** Builds the pod part that stops a single replica from starting on an empty volume. Replicas resync each other. */
-export function startedMarkerPart({ name, replicas }: Replicated): {
+export function buildStartedMarkerPart({ name, replicas }: Replicated): {
   readonly oned?: { readonly env: k8s.types.input.core.v1.EnvVar[] };
 } {
   if (replicas > 1) return {};
-  const configMapKeyRef = { name: startedMarkerName(name), key: "name", optional: true };
+  const configMapKeyRef = { name: getStartedMarkerName(name), key: "name", optional: true };
   return { oned: { env: [{ name: "OPENNEBULA_STARTED_MARKER", valueFrom: { configMapKeyRef } }] } };
 }

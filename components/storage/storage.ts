@@ -56,8 +56,9 @@ export function resolveStorage(problems: Problems, storage: Storage = {}): Stora
   const path = "storage.datastores";
   return {
     retain,
-    ...resolveOwnVolume(problems, "storage", storage),
-    datastores: datastores && resolveOwnVolume(problems, path, { size: "100Gi", ...datastores }),
+    ...resolveVolumeStrictly(problems, "storage", storage),
+    datastores:
+      datastores && resolveVolumeStrictly(problems, path, { size: "100Gi", ...datastores }),
   };
 }
 
@@ -99,7 +100,7 @@ export function resolveVolume(
 }
 
 /** Like `resolveVolume`, but also rejects `storageClass` together with `existingClaim`. */
-export function resolveOwnVolume(
+export function resolveVolumeStrictly(
   problems: Problems,
   path: string,
   volume: Datastores,

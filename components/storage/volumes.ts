@@ -1,16 +1,16 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  claimName,
-  claimVolume,
+  getDataClaimName,
+  buildClaimVolume,
   dataVolume,
-  memoryVolume,
-  objectMetadata,
+  buildMemoryVolume,
+  buildObjectMetadata,
   runMount,
   type Scope,
   tmpMount,
 } from "../kubernetes";
-import { claimSpec, createClaim } from "./claim";
+import { buildClaimSpec, createClaim } from "./claim";
 import type { StorageSettings } from "./storage";
 
 type Claim = k8s.types.input.core.v1.PersistentVolumeClaim;
@@ -23,16 +23,16 @@ export interface PodVolumes {
   /** Templates from which the StatefulSet recreates a deleted PVC. */
   readonly claimTemplates: Claim[];
   /** Mounts of the volumes' root directories, for the init containers that prepare the data. */
-  readonly whole: VolumeMount[];
+  readonly rootMounts: VolumeMount[];
   /** Mounts of the scratch volumes, which are recreated at each pod start. */
-  readonly scratch: readonly VolumeMount[];
+  readonly scratchMounts: readonly VolumeMount[];
   /** Mounts for OpenNebula's daemons, at the paths that its packages use. */
-  readonly home: VolumeMount[];
+  readonly daemonMounts: VolumeMount[];
 }
 
 const scratchVolumes: readonly Volume[] = [
-  memoryVolume("etc"),
-  memoryVolume(runMount.name),
+  buildMemoryVolume("etc"),
+  buildMemoryVolume(runMount.name),
   { name: "remotes", emptyDir: {} },
   { name: tmpMount.name, emptyDir: {} },
   { name: "var-tmp", emptyDir: {} },
@@ -55,7 +55,7 @@ export function createVolumes(
   const resource = `${scope.name}${claimSuffix.datastores}`;
   const datastores =
     storage.datastores &&
-    createClaim(scope, resource, objectMetadata(resource, scope), {
+    createClaim(scope, resource, buildObjectMetadata(resource, scope), {
       volume: storage.datastores,
       property: "storage.datastores.size",
       retain: storage.retain,
@@ -66,17 +66,17 @@ export function createVolumes(
   return {
     volumes: [
       // If there is a `volumeClaimTemplates` entry, it overrides this volume with each pod's PVC.
-      claimVolume(dataVolume, claim),
-      ...(datastores === undefined ? [] : [claimVolume("datastores", datastores)]),
+      buildClaimVolume(dataVolume, claim),
+      ...(datastores === undefined ? [] : [buildClaimVolume("datastores", datastores)]),
       ...scratchVolumes,
     ],
     claimTemplates:
       storage.existingClaim === undefined
-        ? [{ metadata: { name: dataVolume }, spec: claimSpec(storage) }]
+        ? [{ metadata: { name: dataVolume }, spec: buildClaimSpec(storage) }]
         : [],
-    whole: [{ name: dataVolume, mountPath: "/data" }, ...mountDatastores("/datastores")],
-    scratch: scratchMounts,
-    home: [
+    rootMounts: [{ name: dataVolume, mountPath: "/data" }, ...mountDatastores("/datastores")],
+    scratchMounts,
+    daemonMounts: [
       { name: dataVolume, mountPath: "/var/lib/one", subPath: "home" },
       { name: dataVolume, mountPath: "/var/log/one", subPath: "log" },
       ...mountDatastores("/var/lib/one/datastores"),
@@ -99,7 +99,7 @@ function createDataClaims(
     createClaim(
       scope,
       ordinal === 0 ? `${name}${claimSuffix.data}` : `${name}${claimSuffix.data}-${ordinal}`,
-      objectMetadata(claimName(name, ordinal), scope),
+      buildObjectMetadata(getDataClaimName(name, ordinal), scope),
       { volume: storage, property: "storage.size", retain: storage.retain },
     ),
   );

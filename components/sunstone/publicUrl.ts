@@ -39,14 +39,14 @@ export interface SunstoneIngressSettings extends WithDefaults<SunstoneIngress, "
 }
 
 /** Public URL of Sunstone, and the Ingress or Gateway that serves it. */
-export interface PublicPlace {
+export interface PublicUrlSettings {
   readonly publicUrl?: pulumi.Input<string>;
   readonly ingress?: SunstoneIngressSettings;
   readonly gateway?: SunstoneGateway;
 }
 
 /** Inputs that are validated together with `publicUrl`. */
-export interface PublicArgs extends Omit<PublicPlace, "ingress"> {
+export interface PublicUrlArgs extends Omit<PublicUrlSettings, "ingress"> {
   readonly ingress?: SunstoneIngress;
   readonly tls?: object;
   /** Annotations that apply to all objects. */
@@ -54,7 +54,7 @@ export interface PublicArgs extends Omit<PublicPlace, "ingress"> {
 }
 
 /** Validates `publicUrl`, `ingress` and `gateway`, and applies defaults. */
-export function resolvePublicUrl(problems: Problems, args: PublicArgs): PublicPlace {
+export function resolvePublicUrl(problems: Problems, args: PublicUrlArgs): PublicUrlSettings {
   const { publicUrl, ingress, gateway } = args;
   for (const [property, route] of Object.entries({ ingress, gateway })) {
     if (route !== undefined && publicUrl === undefined) {
@@ -67,7 +67,7 @@ export function resolvePublicUrl(problems: Problems, args: PublicArgs): PublicPl
     problems.addWithoutValue("gateway", violation, "Conflict");
   }
   const rules = {
-    publicUrl: publicUrlRule(args),
+    publicUrl: createPublicUrlRule(args),
     gateway: { name: objectNameRule, namespace: objectNameRule, sectionName: objectNameRule },
   };
   return {
@@ -77,7 +77,10 @@ export function resolvePublicUrl(problems: Problems, args: PublicArgs): PublicPl
 }
 
 /** Returns the rule for the URL at which browsers open Sunstone. */
-export function publicUrlRule({ ingress, tls }: Omit<PublicArgs, "publicUrl">): Rule<string> {
+export function createPublicUrlRule({
+  ingress,
+  tls,
+}: Omit<PublicUrlArgs, "publicUrl">): Rule<string> {
   return (value) => {
     const url = URL.canParse(value) ? new URL(value) : undefined;
     if (url === undefined || !/^https?:\/\//i.test(value) || !isDnsName(url.hostname)) {
@@ -102,7 +105,7 @@ export function publicUrlRule({ ingress, tls }: Omit<PublicArgs, "publicUrl">): 
 function resolveIngress(
   problems: Problems,
   ingress: SunstoneIngress,
-  commonAnnotations: PublicArgs["annotations"],
+  commonAnnotations: PublicUrlArgs["annotations"],
 ): SunstoneIngressSettings {
   const { annotations = {}, issuer, ...rest } = ingress;
   checkAnnotations(problems, "ingress.annotations", annotations, commonAnnotations);

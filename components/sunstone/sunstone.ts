@@ -1,29 +1,29 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { portNumber, sunstonePath } from "../daemons";
+import { getPortNumber, sunstonePath } from "../daemons";
 import {
-  certManager,
-  clientSelector,
-  commonNameOf,
+  certManagerGroup,
+  getClientSelector,
+  getCommonName,
   type IssuerSettings,
-  objectAnnotations,
-  objectMetadata,
+  getObjectAnnotations,
+  buildObjectMetadata,
   type Scope,
 } from "../kubernetes";
 import { type AccessSettings, allowPeers } from "../network";
 import { mapInput } from "../validation";
-import type { PublicPlace, SunstoneGateway, SunstoneIngressSettings } from "./publicUrl";
+import type { PublicUrlSettings, SunstoneGateway, SunstoneIngressSettings } from "./publicUrl";
 
 type IngressSpec = k8s.types.input.networking.v1.IngressSpec;
 type Annotations = Record<string, pulumi.Input<string>>;
 
-interface SunstoneSettings extends PublicPlace {
+interface SunstoneSettings extends PublicUrlSettings {
   readonly access?: AccessSettings;
   readonly replicas: number;
 }
 
 /** Routes the host of `publicUrl` to FireEdge through an Ingress or an HTTPRoute, if either is configured. */
-export function createSunstone(scope: Scope, settings: SunstoneSettings): void {
+export function createSunstoneRouting(scope: Scope, settings: SunstoneSettings): void {
   const { name, opts } = scope;
   const { publicUrl, ingress, gateway, access } = settings;
   if (publicUrl === undefined || (ingress === undefined && gateway === undefined)) return;
@@ -34,19 +34,19 @@ export function createSunstone(scope: Scope, settings: SunstoneSettings): void {
   if (ingress !== undefined) {
     const spec = mapInput(publicUrl, (url) => {
       const { hostname, protocol } = new URL(url);
-      return ingressSpec(name, hostname, protocol === "https:", ingress);
+      return buildIngressSpec(name, hostname, protocol === "https:", ingress);
     });
     const annotations = mapInput(host, (hostname) => ({
-      ...objectAnnotations(scope),
-      ...ingressAnnotations(name, hostname, ingress),
+      ...getObjectAnnotations(scope),
+      ...buildIngressAnnotations(name, hostname, ingress),
     }));
-    const metadata = { ...objectMetadata(name, scope), annotations };
+    const metadata = { ...buildObjectMetadata(name, scope), annotations };
     new k8s.networking.v1.Ingress(name, { metadata, spec }, opts);
   }
   if (gateway !== undefined) {
     const kind = { apiVersion: "gateway.networking.k8s.io/v1", kind: "HTTPRoute" };
-    const spec = routeSpec(backend, host, gateway);
-    const metadata = objectMetadata(name, scope);
+    const spec = buildHttpRouteSpec(backend, host, gateway);
+    const metadata = buildObjectMetadata(name, scope);
     new k8s.apiextensions.CustomResource(name, { ...kind, metadata, spec }, opts);
   }
 }
@@ -58,15 +58,19 @@ function getBackendName(name: string): string {
 // With TLS, the external Service exposes only FireEdge's TLS port, but an Ingress or a Gateway connects over plain
 // HTTP.
 function createBackend(scope: Scope, replicas: number, backend: string): void {
-  const number = portNumber("fireedge");
+  const number = getPortNumber("fireedge");
   const port = { name: "fireedge", port: number, targetPort: "fireedge", protocol: "TCP" };
   const spec = {
     type: "ClusterIP",
     publishNotReadyAddresses: true,
-    selector: clientSelector({ name: scope.name, replicas }),
+    selector: getClientSelector({ name: scope.name, replicas }),
     ports: [port],
   };
-  new k8s.core.v1.Service(backend, { metadata: objectMetadata(backend, scope), spec }, scope.opts);
+  new k8s.core.v1.Service(
+    backend,
+    { metadata: buildObjectMetadata(backend, scope), spec },
+    scope.opts,
+  );
 }
 
 // FireEdge redirects the root path to Sunstone.
@@ -75,7 +79,7 @@ const paths = [
   { path: "/", isPrefix: false },
 ] as const;
 
-export function ingressSpec(
+export function buildIngressSpec(
   name: string,
   host: string,
   isEncrypted: boolean,
@@ -102,7 +106,7 @@ export function ingressSpec(
 }
 
 /** Builds the Ingress annotations, which keep idle consoles open for an hour and allow uploads of any size. */
-export function ingressAnnotations(
+export function buildIngressAnnotations(
   name: string,
   host: string,
   { annotations, issuer }: SunstoneIngressSettings,
@@ -130,8 +134,8 @@ export function ingressAnnotations(
 
 function buildIssuerAnnotations(issuer: IssuerSettings, host: string): Annotations {
   const { name, kind, group, keyAlgorithm } = issuer;
-  const commonName = commonNameOf(issuer, [host]);
-  const isExternalIssuer = group !== certManager;
+  const commonName = getCommonName(issuer, [host]);
+  const isExternalIssuer = group !== certManagerGroup;
   const key = !isExternalIssuer && kind === "ClusterIssuer" ? "cluster-issuer" : "issuer";
   return {
     [`cert-manager.io/${key}`]: name,
@@ -144,7 +148,7 @@ function buildIssuerAnnotations(issuer: IssuerSettings, host: string): Annotatio
   };
 }
 
-export function routeSpec(
+export function buildHttpRouteSpec(
   backend: string,
   host: pulumi.Input<string>,
   { name, namespace, sectionName }: SunstoneGateway,
@@ -157,7 +161,7 @@ export function routeSpec(
         matches: paths.map(({ path, isPrefix }) => ({
           path: { type: isPrefix ? "PathPrefix" : "Exact", value: path },
         })),
-        backendRefs: [{ name: backend, port: portNumber("fireedge") }],
+        backendRefs: [{ name: backend, port: getPortNumber("fireedge") }],
         // Disables the timeout, because image uploads can take arbitrarily long.
         timeouts: { request: "0s" },
       },

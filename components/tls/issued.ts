@@ -1,11 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  commonNameOf,
+  getCommonName,
   type IssuerSettings,
   KeyAlgorithm,
-  objectAnnotations,
-  objectMetadata,
+  getObjectAnnotations,
+  buildObjectMetadata,
   type Scope,
 } from "../kubernetes";
 import { shell } from "../util";
@@ -21,14 +21,14 @@ export interface CertificateRequest {
 }
 
 /** Builds the spec of a cert-manager Certificate. */
-export function certificateSpec(secretName: string, { issuer, names }: CertificateRequest) {
+export function buildCertificateSpec(secretName: string, { issuer, names }: CertificateRequest) {
   const { name, kind, group, keyAlgorithm = KeyAlgorithm.ECDSA, commonName } = issuer;
   const hasCommonName = commonName !== undefined || keyAlgorithm === KeyAlgorithm.RSA;
   const size = keyAlgorithm === KeyAlgorithm.RSA ? 2048 : 256;
   return {
     secretName,
     ...(hasCommonName
-      ? { commonName: names.dnsNames.apply((dnsNames) => commonNameOf(issuer, dnsNames)) }
+      ? { commonName: names.dnsNames.apply((dnsNames) => getCommonName(issuer, dnsNames)) }
       : {}),
     ...names,
     issuerRef: { name, kind, group },
@@ -38,23 +38,25 @@ export function certificateSpec(secretName: string, { issuer, names }: Certifica
 }
 
 /** Creates a cert-manager Certificate, and waits until it is ready. */
-export function createIssued(
+export function createCertManagerCertificate(
   scope: Scope,
   resource: string,
   request: CertificateRequest,
 ): pulumi.Resource {
   const { name, namespace, opts } = scope;
-  const annotations = { ...objectAnnotations(scope), "pulumi.com/waitFor": "condition=Ready" };
+  const annotations = { ...getObjectAnnotations(scope), "pulumi.com/waitFor": "condition=Ready" };
   const args = {
     apiVersion: "cert-manager.io/v1",
     kind: "Certificate",
-    metadata: { ...objectMetadata(resource, scope), annotations },
-    spec: certificateSpec(resource, request),
+    metadata: { ...buildObjectMetadata(resource, scope), annotations },
+    spec: buildCertificateSpec(resource, request),
   };
   const explainTimeout = onFailure(`${name}-tells-of-issuer`, () => {
     pulumi
       .output({ issuer: request.issuer, namespace })
-      .apply((resolved) => pulumi.log.error(missingIssuer(resolved.issuer, resolved.namespace)));
+      .apply((resolved) =>
+        pulumi.log.error(describeIssuerTimeout(resolved.issuer, resolved.namespace)),
+      );
   });
   const timeout = `${request.timeoutSeconds}s`;
   return new k8s.apiextensions.CustomResource(resource, args, {
@@ -65,7 +67,7 @@ export function createIssued(
 }
 
 /** Returns the error message for a certificate that cert-manager didn't issue in time. */
-export function missingIssuer(
+export function describeIssuerTimeout(
   { name, kind, group }: pulumi.Unwrap<IssuerSettings>,
   namespace: string,
 ): string {

@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
-import { headlessName, podDnsName, serviceDnsName } from "../kubernetes";
+import { getHeadlessName, getPodDnsName, getServiceDnsName } from "../kubernetes";
 import {
   type Addresses,
-  hostOf,
+  listPublicHosts,
   isPublicName,
   type NetworkSettings,
   proxyAddress,
@@ -25,13 +25,13 @@ export interface CertificateNames {
 }
 
 /** Settings that determine the certificate, and which ports use TLS. */
-export interface EncryptedSettings extends NetworkSettings {
+export interface TlsNetworkSettings extends NetworkSettings {
   readonly tls?: TlsSettings;
 }
 
 /** Returns the DNS names and IP addresses to request a certificate for. */
-export function certificateNames(
-  settings: EncryptedSettings,
+export function getCertificateNames(
+  settings: TlsNetworkSettings,
   addresses: Pick<Addresses, "hostname" | "clientAddress">,
 ): CertificateNames {
   const isPublic = settings.tls?.publicNames === true;
@@ -47,7 +47,7 @@ export function certificateNames(
 /** Checks that `tls.publicNames` leaves at least one name to request from a public CA. */
 export function checkPublicNames(
   problems: Problems,
-  { hostname, publicUrl, tls }: EncryptedSettings,
+  { hostname, publicUrl, tls }: TlsNetworkSettings,
 ): void {
   if (tls?.issuer === undefined || !tls.publicNames) return;
   const isNamed = isDeferred(hostname) || (typeof hostname === "string" && isPublicName(hostname));
@@ -58,9 +58,13 @@ export function checkPublicNames(
 }
 
 // Excludes the load balancer's address, because a public CA can validate it only for its owner.
-function listPublicNames({ hostname, publicUrl, tls }: EncryptedSettings): pulumi.Output<string[]> {
+function listPublicNames({
+  hostname,
+  publicUrl,
+  tls,
+}: TlsNetworkSettings): pulumi.Output<string[]> {
   return pulumi
-    .output({ hosts: hostOf(publicUrl), hostname, names: tls?.names ?? [] })
+    .output({ hosts: listPublicHosts(publicUrl), hostname, names: tls?.names ?? [] })
     .apply(({ hosts, hostname = auto, names }) => [
       ...hosts,
       ...[hostname].filter(isPublicName),
@@ -70,11 +74,11 @@ function listPublicNames({ hostname, publicUrl, tls }: EncryptedSettings): pulum
 
 // Lists every known name and address that a client may connect to.
 function listAllNames(
-  settings: EncryptedSettings,
+  settings: TlsNetworkSettings,
   addresses: Pick<Addresses, "hostname" | "clientAddress">,
 ): pulumi.Output<string[]> {
   const { expose, publicUrl, tls, tproxy } = settings;
-  const first = [...hostOf(publicUrl), addresses.hostname, addresses.clientAddress];
+  const first = [...listPublicHosts(publicUrl), addresses.hostname, addresses.clientAddress];
   const last = [
     ...expose.externalIPs,
     ...listClusterNames(settings),
@@ -88,14 +92,14 @@ function listAllNames(
 // Includes the short names that the cluster's DNS search path completes.
 function listClusterNames(settings: NetworkSettings): pulumi.Input<string>[] {
   const { name, namespace, replicas } = settings;
-  const fqdn = serviceDnsName(settings);
+  const fqdn = getServiceDnsName(settings);
   return [
     fqdn,
     name,
     pulumi.interpolate`${name}.${namespace}`,
     pulumi.interpolate`${name}.${namespace}.svc`,
     replicas > 1
-      ? serviceDnsName({ ...settings, name: `*.${headlessName(name)}` })
-      : podDnsName(settings),
+      ? getServiceDnsName({ ...settings, name: `*.${getHeadlessName(name)}` })
+      : getPodDnsName(settings),
   ];
 }

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
-import { objectMetadata, type Scope } from "../kubernetes";
+import { buildObjectMetadata, type Scope } from "../kubernetes";
 import type { CertificateNames } from "./names";
 import type { Certificate, SelfSignedSettings } from "./settings";
 
@@ -41,9 +41,9 @@ export function createSelfSigned(
   // The Secret has a fixed name, so that a running pod receives a renewed certificate. New content replaces the Secret,
   // and Pulumi would then replace every resource that uses one of its outputs, so the name is returned as a plain
   // string.
-  const secretArgs = { metadata: objectMetadata(resource, scope), type: "kubernetes.io/tls" };
+  const secretArgs = { metadata: buildObjectMetadata(resource, scope), type: "kubernetes.io/tls" };
   const secret = new k8s.core.v1.Secret(resource, { ...secretArgs, stringData }, opts);
-  return { secretName: resource, certificate: secret, authority: caCertificate };
+  return { secretName: resource, certificate: secret, caCertificate };
 }
 
 function createCa(

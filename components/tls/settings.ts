@@ -65,7 +65,7 @@ export interface Certificate {
   /** Resource that must exist before the pods start; undefined for a user-supplied Secret. */
   readonly certificate?: pulumi.Resource;
   /** PEM certificate of the generated CA, or "" if there is none. */
-  readonly authority: pulumi.Output<string>;
+  readonly caCertificate: pulumi.Output<string>;
 }
 
 const sources = ["selfSigned", "certificateSecret", "issuer"] as const;

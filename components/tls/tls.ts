@@ -1,12 +1,12 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { listeningPorts, type PortSettings, daemonNamed } from "../daemons";
+import { getListeningPorts, type PortSettings, getDaemon } from "../daemons";
 import type { Runtime } from "../image";
-import { type Scope, secretVolume, tmpMount } from "../kubernetes";
-import { type Addresses, loopbackDaemons } from "../network";
-import { daemonContainer, type PodPart } from "../pod";
-import { createIssued } from "./issued";
-import { certificateNames, type EncryptedSettings } from "./names";
+import { type Scope, buildSecretVolume, tmpMount } from "../kubernetes";
+import { type Addresses, listLoopbackDaemons } from "../network";
+import { buildDaemonContainer, type PodPart } from "../pod";
+import { createCertManagerCertificate } from "./issued";
+import { getCertificateNames, type TlsNetworkSettings } from "./names";
 import { createSelfSigned } from "./selfSigned";
 import type { Certificate, TlsSettings } from "./settings";
 
@@ -14,21 +14,21 @@ import type { Certificate, TlsSettings } from "./settings";
 export function createTls(
   scope: Scope,
   runtime: Runtime,
-  settings: EncryptedSettings,
+  settings: TlsNetworkSettings,
   addresses: Addresses,
 ): Certificate & PodPart {
   const { tls } = settings;
-  if (tls === undefined) return { authority: pulumi.output("") };
+  if (tls === undefined) return { caCertificate: pulumi.output("") };
   const certificate = createCertificate(scope, tls, settings, addresses);
   const { secretName = "" } = certificate;
-  const loopbackOnly = loopbackDaemons(settings);
+  const loopbackOnly = listLoopbackDaemons(settings);
   // No `subPath`, because the kubelet wouldn't update such a mount when the certificate is renewed.
   const mount = { name: "certificate", mountPath: "/etc/opennebula/tls", readOnly: true };
   const part = { env: [buildPortMapVariable(settings)], volumeMounts: [tmpMount, mount] };
   return {
     ...certificate,
-    volumes: [secretVolume("certificate", secretName)],
-    containers: [daemonContainer(daemonNamed("tls"), runtime, settings, [part])],
+    volumes: [buildSecretVolume("certificate", secretName)],
+    containers: [buildDaemonContainer(getDaemon("tls"), runtime, settings, [part])],
     // Set only when needed, because adding a variable would restart every pod.
     ...(loopbackOnly.length === 0
       ? {}
@@ -39,26 +39,31 @@ export function createTls(
 function createCertificate(
   scope: Scope,
   tls: TlsSettings,
-  settings: EncryptedSettings,
+  settings: TlsNetworkSettings,
   addresses: Addresses,
 ): Certificate {
   const { certificateSecret, issuer, selfSigned, timeoutSeconds } = tls;
   const authority = pulumi.output("");
-  if (certificateSecret !== undefined) return { secretName: certificateSecret, authority };
-  const names = certificateNames(settings, addresses);
+  if (certificateSecret !== undefined)
+    return { secretName: certificateSecret, caCertificate: authority };
+  const names = getCertificateNames(settings, addresses);
   const secretName = `${scope.name}-tls`;
   if (issuer !== undefined) {
-    const certificate = createIssued(scope, secretName, { issuer, names, timeoutSeconds });
-    return { secretName, certificate, authority };
+    const certificate = createCertManagerCertificate(scope, secretName, {
+      issuer,
+      names,
+      timeoutSeconds,
+    });
+    return { secretName, certificate, caCertificate: authority };
   }
   return selfSigned === undefined
-    ? { authority }
+    ? { caCertificate: authority }
     : createSelfSigned(scope, secretName, selfSigned, names);
 }
 
 /** Builds the variable that maps each TLS port to its plain port, with the protocol if the TLS proxy needs it. */
 function buildPortMapVariable(settings: PortSettings): k8s.types.input.core.v1.EnvVar {
-  const ports = listeningPorts(settings);
+  const ports = getListeningPorts(settings);
   const pairs = ports.flatMap(({ number, secures, speaks }) => {
     const plain = ports.find(({ name }) => name === secures);
     if (plain === undefined) return [];

@@ -1,13 +1,13 @@
-import { keptGenerations } from "../credentials";
+import { listRetainedGenerations } from "../credentials";
 import { GuardError } from "../util";
-import { errorMessage, type Inputs, isSameAt, valueAt } from "../validation";
-import { generationsIn } from "./keyRotation";
-import { hasFailed } from "./lastDeployment";
+import { formatViolation, type HookInputs, isSameAt, valueAt } from "../validation";
+import { readGenerations } from "./keyRotation";
+import { hasLastUpdateFailed } from "./lastDeployment";
 
 const generations = "backupPasswordGenerations";
 
 /** Rejects an update that could lose the only password that decrypts the backups. */
-export function checkBackupPassword(inputs: Inputs): void {
+export function checkBackupPassword(inputs: HookInputs): void {
   checkGeneratedPassword(inputs);
   const { oldInputs, newInputs, oldOutputs } = inputs;
   const [before, after] = [oldInputs, newInputs].map((args) => valueAt(args, ["backup"]));
@@ -34,7 +34,7 @@ export function checkBackupPassword(inputs: Inputs): void {
     );
   }
   const isFallbackRemoved = oldFallback !== undefined && newFallback === undefined;
-  if (!isFallbackRemoved || isReverted || !hasFailed(oldOutputs)) return;
+  if (!isFallbackRemoved || isReverted || !hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
     "BackupPasswordRotationUnfinished",
     "keyRotation.formerBackupPassword: can't be removed yet. The last update didn't finish, so it may be the only password that decrypts the backups. Deploy with it once more first.",
@@ -42,20 +42,20 @@ export function checkBackupPassword(inputs: Inputs): void {
 }
 
 /** Checks a change of the generations. The stack keeps a generated password only while its number is recent. */
-function checkGeneratedPassword({ oldInputs, newInputs }: Inputs): void {
-  const before = generationsIn(oldInputs, generations);
-  const after = generationsIn(newInputs, generations);
+function checkGeneratedPassword({ oldInputs, newInputs }: HookInputs): void {
+  const before = readGenerations(oldInputs, generations);
+  const after = readGenerations(newInputs, generations);
   const property = `keyRotation.${generations}`;
-  const dropped = before.find((generation) => !keptGenerations(after).includes(generation));
+  const dropped = before.find((generation) => !listRetainedGenerations(after).includes(generation));
   if (dropped !== undefined) {
     const next = Math.max(...before) + 1;
     const violation = `would delete password ${dropped} from the stack, but backups may be encrypted with it. Keep ${JSON.stringify(before)}, or continue with ${JSON.stringify([next, ...before.slice(0, 1)])}.`;
-    throw new GuardError("BackupPasswordDropped", errorMessage(property, after, violation));
+    throw new GuardError("BackupPasswordDropped", formatViolation(property, after, violation));
   }
   const backup = valueAt(newInputs, ["backup"]);
   const isGenerated = backup !== undefined && valueAt(backup, ["password"]) === undefined;
   if (isGenerated || after.every((generation) => before.includes(generation))) return;
   const violation =
     "has no effect, because `backup` has no generated password. Revert it. To rotate a custom password, use `keyRotation.formerBackupPassword`.";
-  throw new GuardError("RotationHasNoEffect", errorMessage(property, after, violation));
+  throw new GuardError("RotationHasNoEffect", formatViolation(property, after, violation));
 }

@@ -1,5 +1,5 @@
 import { GuardError } from "../util";
-import { type Inputs, isSameAt, valueAt } from "../validation";
+import { type HookInputs, isSameAt, valueAt } from "../validation";
 import { isSet } from "./lastDeployment";
 
 /** Input paths of the volumes whose PVCs the component creates. */
@@ -15,7 +15,7 @@ const volumes = [
  * Rejects changing the StorageClass or access mode of a volume. Both are immutable, so a retained PVC would fail the
  * update halfway, and a deletable PVC would be replaced.
  */
-export function checkClaimChange({ oldInputs, newInputs }: Inputs): void {
+export function checkImmutableClaimFields({ oldInputs, newInputs }: HookInputs): void {
   // All PVCs are new in another namespace.
   if (isSameAt(["namespace"], oldInputs, newInputs) === false) return;
   const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;

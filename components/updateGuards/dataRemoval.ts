@@ -1,10 +1,10 @@
-import { claimName } from "../kubernetes";
+import { getDataClaimName } from "../kubernetes";
 import { GuardError } from "../util";
-import { type Inputs, isSameAt, valueAt } from "../validation";
-import { hasFailed, isSet } from "./lastDeployment";
+import { type HookInputs, isSameAt, valueAt } from "../validation";
+import { hasLastUpdateFailed, isSet } from "./lastDeployment";
 
 /** The arguments of a hook, and the PVCs that may be removed because they were never bound. */
-export interface RemovalInputs extends Inputs {
+export interface RemovalInputs extends HookInputs {
   readonly unboundClaims?: readonly string[];
 }
 
@@ -20,7 +20,7 @@ export function listRemovableClaims(frontEnd: string): string[] {
 export function checkDataRemoval(inputs: RemovalInputs): void {
   const { oldInputs, oldOutputs } = inputs;
   const isDeletable = valueAt(oldInputs, ["storage", "retain"]) === false;
-  if (!isDeletable && !hasFailed(oldOutputs)) return;
+  if (!isDeletable && !hasLastUpdateFailed(oldOutputs)) return;
   const { property, description } = findRemovedData(inputs) ?? {};
   if (property === undefined || description === undefined) return;
   throw new GuardError(
@@ -59,7 +59,7 @@ function createsNamespace(inputs: unknown): boolean {
 const volumes = [
   {
     property: "storage.existingClaim",
-    getClaimName: (name: string) => claimName(name),
+    getClaimName: (name: string) => getDataClaimName(name),
     description: "the data volume",
     isCreated: (inputs: unknown) => !isSet(inputs, "storage", "existingClaim"),
   },
@@ -73,7 +73,7 @@ const volumes = [
   },
   {
     property: "database",
-    getClaimName: (name: string) => claimName(`${name}-database`),
+    getClaimName: (name: string) => getDataClaimName(`${name}-database`),
     description: "the volume of `database.bundled`",
     isCreated: (inputs: unknown) => isSet(inputs, "database", "bundled"),
   },

@@ -1,19 +1,19 @@
 import { GuardError } from "../util";
-import { type Inputs, valueAt } from "../validation";
+import { type HookInputs, valueAt } from "../validation";
 import {
-  databaseOf,
-  hasFailed,
+  describeDatabaseInput,
+  hasLastUpdateFailed,
   hasOtherVolume,
-  isRestoredAnew,
+  isNewRestore,
   isServerUnknown,
   sqlite,
 } from "./lastDeployment";
 
 /** Rejects a database change that would lose the data in SQLite. Returns a warning for other database changes. */
-export function checkDatabaseChange(inputs: Inputs): string | undefined {
+export function checkDatabaseChange(inputs: HookInputs): string | undefined {
   const { oldInputs, newInputs, oldOutputs } = inputs;
-  const [from, to] = [databaseOf(oldInputs), databaseOf(newInputs)];
-  if (from === to || hasFailed(oldOutputs)) return undefined;
+  const [from, to] = [describeDatabaseInput(oldInputs), describeDatabaseInput(newInputs)];
+  if (from === to || hasLastUpdateFailed(oldOutputs)) return undefined;
   if (from !== sqlite && isServerUnknown(newInputs)) return undefined;
   if (hasOtherVolume(oldInputs, newInputs)) return undefined;
   // Replicas copy each other's databases, which doesn't work between SQLite and a database server.
@@ -24,7 +24,7 @@ export function checkDatabaseChange(inputs: Inputs): string | undefined {
       `database: can't switch from ${from} to ${to} with \`replicas: ${replicas}\`, because all replicas must use the same kind of database at all times. Switch in a separate update, with \`replicas: 1\` before and after.`,
     );
   }
-  if (isRestoredAnew(oldInputs, newInputs)) return undefined;
+  if (isNewRestore(oldInputs, newInputs)) return undefined;
   if (from !== sqlite) return describeUnmigratedData(from, to);
   if (valueAt(newInputs, ["database", "migrateFrom"]) !== undefined) return undefined;
   throw new GuardError(

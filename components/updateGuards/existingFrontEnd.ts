@@ -1,4 +1,4 @@
-import { describeAdoption, findLive, headlessName, type LiveFrontEnd } from "../kubernetes";
+import { describeAdoption, findLive, getHeadlessName, type LiveFrontEnd } from "../kubernetes";
 import { GuardError, packageName } from "../util";
 import { stringAt } from "../validation";
 
@@ -18,7 +18,7 @@ export async function rejectSecondOwner(frontEnd: LiveFrontEnd): Promise<void> {
  * replace every object, which happens if it concludes that the provider points to another cluster.
  */
 export async function rejectRecreation(frontEnd: LiveFrontEnd, inputs: unknown): Promise<void> {
-  const service = headlessName(frontEnd.name);
+  const service = getHeadlessName(frontEnd.name);
   const isService =
     stringAt(inputs, ["kind"]) === "Service" && stringAt(inputs, ["metadata", "name"]) === service;
   if (!isService || (await findLive(frontEnd, "Service", service)).status !== "found") return;

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
-  after,
+  withDependencies,
   type Cluster,
   type Connection,
   connectToCluster,
@@ -12,8 +12,8 @@ import { retainVolumes } from "../storage";
 import { packageName } from "../util";
 import { beforeCreate, beforeUpdate, isEngineAttached, mergeHooks } from "../validation";
 import { rejectRecreation, rejectSecondOwner } from "./existingFrontEnd";
-import { rejectLeftDatabase, rejectOutdatedState } from "./liveStatefulSet";
-import { keepingRestored, type LastUpdate } from "./restoreChange";
+import { rejectUnmigratedDatabase, rejectOutdatedState } from "./liveStatefulSet";
+import { withRestoreGuards, type LastUpdate } from "./restoreChange";
 import { createUpdateHooks } from "./updateChecks";
 import { createVolumeRecord, type VolumeRecordSettings } from "./volumeRecord";
 
@@ -21,7 +21,7 @@ import { createVolumeRecord, type VolumeRecordSettings } from "./volumeRecord";
 export const guardTypePrefix = `${packageName}:guards:`;
 
 /** Returns the name of the resource that records the data volumes. Replacing that resource accepts their loss. */
-export function volumeRecordName(frontEnd: string): string {
+export function getVolumeRecordName(frontEnd: string): string {
   return `${frontEnd}-volume-record`;
 }
 
@@ -80,7 +80,10 @@ export class Guards {
   /** Returns a step that fails if the data volume isn't the one of the last update. */
   checkVolumes(scope: Scope): Step | undefined {
     if (!isEngineAttached()) return undefined;
-    const record = { type: `${guardTypePrefix}VolumeRecord`, name: volumeRecordName(scope.name) };
+    const record = {
+      type: `${guardTypePrefix}VolumeRecord`,
+      name: getVolumeRecordName(scope.name),
+    };
     // PVCs that are declared later, such as the one for backups, wait for the pods and so for this step.
     const podScope = { ...scope, claims: [...scope.claims] };
     const create = async (): Promise<pulumi.Output<pulumi.Resource[]> | pulumi.Resource[]> => {
@@ -94,10 +97,10 @@ export class Guards {
   guardStatefulSet(scope: Scope, headlessService: pulumi.Resource): Scope {
     const hook = beforeUpdate(`${scope.name}-matches-the-cluster`, async (inputs) => {
       await rejectOutdatedState(scope, inputs);
-      if (this.lastUpdate.hasFinished !== true) await rejectLeftDatabase(scope, inputs);
+      if (this.lastUpdate.hasFinished !== true) await rejectUnmigratedDatabase(scope, inputs);
     });
-    const guarded = withHooks(after(scope, headlessService), hook);
-    return keepingRestored(guarded, this.settings.credentials, this.lastUpdate);
+    const guarded = withHooks(withDependencies(scope, headlessService), hook);
+    return withRestoreGuards(guarded, this.settings.credentials, this.lastUpdate);
   }
 
   /** Completes the guards once all children are declared. `start` is the Job that waits for the pods. */

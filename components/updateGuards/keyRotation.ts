@@ -1,7 +1,7 @@
-import { keptGenerations } from "../credentials";
+import { listRetainedGenerations } from "../credentials";
 import { GuardError } from "../util";
-import { type Inputs, valueAt, errorMessage } from "../validation";
-import { hasFailed } from "./lastDeployment";
+import { type HookInputs, valueAt, formatViolation } from "../validation";
+import { hasLastUpdateFailed } from "./lastDeployment";
 
 const keys = [
   { generations: "sshKeyGenerations", credential: "sshPrivateKey" },
@@ -15,44 +15,49 @@ const passwords = [
 ] as const;
 
 /** Rejects activating a key that hasn't been distributed to the hypervisors yet. */
-export function checkKeyRotation({ oldInputs, newInputs }: Inputs): void {
+export function checkKeyRotation({ oldInputs, newInputs }: HookInputs): void {
   for (const { generations, credential } of keys) {
     const path = ["credentials", credential];
     if ([oldInputs, newInputs].some((inputs) => valueAt(inputs, path) !== undefined)) continue;
-    const before = generationsIn(oldInputs, generations);
-    const after = generationsIn(newInputs, generations);
+    const before = readGenerations(oldInputs, generations);
+    const after = readGenerations(newInputs, generations);
     const [active] = after;
     if (active === undefined || before.includes(active)) continue;
     const property = `keyRotation.${generations}`;
     const violation = `activates a key that the hypervisors don't have, because the last deployment had ${JSON.stringify(before)}. Deploy ${JSON.stringify([...before, active])} first.`;
-    throw new GuardError("KeyNotDistributed", errorMessage(property, after, violation));
+    throw new GuardError("KeyNotDistributed", formatViolation(property, after, violation));
   }
 }
 
 /** Rejects removing a password that may still be in use. */
-export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: Inputs): void {
+export function checkPasswordRotation({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   for (const { generations, owner } of passwords) {
     if ([oldInputs, newInputs].some((inputs) => valueAt(inputs, owner) === undefined)) continue;
-    const before = generationsIn(oldInputs, generations);
+    const before = readGenerations(oldInputs, generations);
     const [active] = before;
-    const after = generationsIn(newInputs, generations);
+    const after = readGenerations(newInputs, generations);
     const property = `keyRotation.${generations}`;
     // `checkBackupPassword` rejects dropping a backup password, with a more specific remedy.
-    const isDropped = before.some((generation) => !keptGenerations(after).includes(generation));
+    const isDropped = before.some(
+      (generation) => !listRetainedGenerations(after).includes(generation),
+    );
     if (generations === "backupPasswordGenerations" && isDropped) continue;
     if (active !== undefined && !after.includes(active)) {
       const violation = `removes password ${active}, which stays in use until the new one is deployed. Deploy ${JSON.stringify([...after, active])} first.`;
-      throw new GuardError("PasswordInUse", errorMessage(property, after, violation));
+      throw new GuardError("PasswordInUse", formatViolation(property, after, violation));
     }
-    if (hasFailed(oldOutputs) && before.some((generation) => !after.includes(generation))) {
+    if (
+      hasLastUpdateFailed(oldOutputs) &&
+      before.some((generation) => !after.includes(generation))
+    ) {
       const violation = `removes a password that may be in use, because the last update didn't finish. Deploy ${JSON.stringify(before)} once more first.`;
-      throw new GuardError("PasswordMayBeInUse", errorMessage(property, after, violation));
+      throw new GuardError("PasswordMayBeInUse", formatViolation(property, after, violation));
     }
   }
 }
 
 /** Returns the valid generations of a key or password, with the active one first. */
-export function generationsIn(inputs: unknown, generations: string): number[] {
+export function readGenerations(inputs: unknown, generations: string): number[] {
   const list = valueAt(inputs, ["keyRotation", generations]);
   return Array.isArray(list) ? list.filter((item) => typeof item === "number") : [1];
 }

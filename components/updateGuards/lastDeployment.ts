@@ -4,7 +4,7 @@ import { isSameAt, valueAt } from "../validation";
 export const sqlite = "SQLite";
 
 /** Returns a short name for the database in the component's inputs. */
-export function databaseOf(inputs: unknown): string {
+export function describeDatabaseInput(inputs: unknown): string {
   if (valueAt(inputs, ["database"]) === undefined) return sqlite;
   if (isServerUnknown(inputs)) return "a database server";
   if (valueAt(inputs, ["database", "bundled"]) !== undefined) return "database.bundled";
@@ -27,12 +27,12 @@ export function hasOtherVolume(oldInputs: unknown, newInputs: unknown): boolean 
 }
 
 /** Returns true if the last update didn't finish. Registering the outputs is its last step. */
-export function hasFailed(outputs: unknown): boolean {
+export function hasLastUpdateFailed(outputs: unknown): boolean {
   return valueAt(outputs, ["imageReference"]) === undefined;
 }
 
 /** Returns true if this update requests another backup than the last one. A completed restore isn't repeated. */
-export function isRestoredAnew(oldInputs: unknown, newInputs: unknown): boolean {
+export function isNewRestore(oldInputs: unknown, newInputs: unknown): boolean {
   return (
     valueAt(newInputs, ["restore"]) !== undefined &&
     (valueAt(oldInputs, ["restore"]) === undefined ||

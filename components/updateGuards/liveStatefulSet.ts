@@ -1,7 +1,7 @@
 import { credentialsMount } from "../configuration";
 import { findLive, type LiveFrontEnd } from "../kubernetes";
 import { GuardError } from "../util";
-import { arrayAt, type Inputs, stringAt, valueAt } from "../validation";
+import { arrayAt, type HookInputs, stringAt, valueAt } from "../validation";
 import { getInitVariable } from "./restoreChange";
 
 /**
@@ -10,7 +10,7 @@ import { getInitVariable } from "./restoreChange";
  */
 export async function rejectOutdatedState(
   frontEnd: LiveFrontEnd,
-  { oldInputs, newInputs }: Inputs,
+  { oldInputs, newInputs }: HookInputs,
 ): Promise<void> {
   const { object } = await findLive(frontEnd, "StatefulSet", frontEnd.name);
   const [live, recorded, next] = [object, oldInputs, newInputs].map(getCredentialsSecret);
@@ -28,7 +28,10 @@ export async function rejectOutdatedState(
  * Rejects a switch from SQLite to a database server that doesn't migrate the data. After a failed update,
  * `checkDatabaseChange` can't detect this, because the inputs don't show which database is in use.
  */
-export async function rejectLeftDatabase(frontEnd: LiveFrontEnd, inputs: Inputs): Promise<void> {
+export async function rejectUnmigratedDatabase(
+  frontEnd: LiveFrontEnd,
+  inputs: HookInputs,
+): Promise<void> {
   const [backendBefore, backend] = getVariableChange(inputs, "prepare", "DB_BACKEND");
   if (backendBefore || typeof backend !== "string") return;
   const [, migrateFrom] = getVariableChange(inputs, "prepare", "DB_MIGRATE_FROM");
@@ -53,6 +56,6 @@ function getCredentialsSecret(statefulSet: unknown): string | undefined {
 }
 
 /** Returns the old and the new value of an init container's variable. */
-function getVariableChange(inputs: Inputs, container: string, name: string): unknown[] {
+function getVariableChange(inputs: HookInputs, container: string, name: string): unknown[] {
   return [inputs.oldInputs, inputs.newInputs].map((set) => getInitVariable(set, container, name));
 }

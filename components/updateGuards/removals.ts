@@ -1,12 +1,12 @@
 import { GuardError } from "../util";
-import { type Inputs, valueAt } from "../validation";
-import { hasFailed, isSet } from "./lastDeployment";
+import { type HookInputs, valueAt } from "../validation";
+import { hasLastUpdateFailed, isSet } from "./lastDeployment";
 
 /** Rejects removing `storage.datastores`, which would detach the volume with the front-end's images. */
-export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: Inputs): void {
+export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   const [had, has] = [oldInputs, newInputs].map((inputs) => isSet(inputs, "storage", "datastores"));
   // After a failed update, only the pod knows whether the images were moved to that volume.
-  if (!had || has || hasFailed(oldOutputs)) return;
+  if (!had || has || hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
     "DatastoresRemoved",
     "storage.datastores: can't be removed, because the front-end would lose access to the images and disks on that volume. Keep it.",
@@ -14,9 +14,9 @@ export function checkDatastoresRemoval({ oldInputs, newInputs, oldOutputs }: Inp
 }
 
 /** Rejects removing `federation` from a slave zone, which would be left without a master or local users. */
-export function checkFederationRemoval({ oldInputs, newInputs, oldOutputs }: Inputs): void {
+export function checkFederationRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   if (valueAt(oldInputs, ["federation", "mode"]) !== "slave") return;
-  if (valueAt(newInputs, ["federation"]) !== undefined || hasFailed(oldOutputs)) return;
+  if (valueAt(newInputs, ["federation"]) !== undefined || hasLastUpdateFailed(oldOutputs)) return;
   throw new GuardError(
     "FederationRemoved",
     'federation: can\'t be removed, because this zone gets its users from the master. To leave the federation and keep the users, set `federation.mode` to "master".',

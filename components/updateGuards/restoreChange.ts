@@ -1,15 +1,15 @@
 import { type Scope, withHooks } from "../kubernetes";
 import { GuardError } from "../util";
-import { arrayAt, beforeUpdate, type Inputs, valueAt } from "../validation";
-import { hasFailed } from "./lastDeployment";
+import { arrayAt, beforeUpdate, type HookInputs, valueAt } from "../validation";
+import { hasLastUpdateFailed } from "./lastDeployment";
 
 const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const;
 
 /** Rejects removing `restore` if that would lose the credentials from the backup. */
-export function checkRestoreRemoval({ oldInputs, newInputs, oldOutputs }: Inputs): void {
+export function checkRestoreRemoval({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   const hasRestore = (inputs: unknown): boolean => valueAt(inputs, ["restore"]) !== undefined;
   // A failed restore may not have restored any credentials. `checkRestoredPod` covers that case.
-  if (!hasRestore(oldInputs) || hasRestore(newInputs) || hasFailed(oldOutputs)) return;
+  if (!hasRestore(oldInputs) || hasRestore(newInputs) || hasLastUpdateFailed(oldOutputs)) return;
   requireCredentials(valueAt(newInputs, ["credentials"]));
 }
 
@@ -19,16 +19,16 @@ export interface LastUpdate {
 }
 
 /** Adds the restore guards to the StatefulSet's scope. Only its pod template shows whether a backup was restored. */
-export function keepingRestored(scope: Scope, supplied: object, last: LastUpdate): Scope {
+export function withRestoreGuards(scope: Scope, supplied: object, last: LastUpdate): Scope {
   const hook = beforeUpdate(`${scope.name}-restores-once`, (inputs) => {
     checkRestoredPod(inputs, supplied);
-    if (last.hasFinished === true) checkRestoreOfRunning(inputs);
+    if (last.hasFinished === true) checkRestoreWhileRunning(inputs);
   });
   return withHooks(scope, hook);
 }
 
 /** Rejects removing the restore container from the pods, unless the user supplies all credentials. */
-export function checkRestoredPod({ oldInputs, newInputs }: Inputs, supplied: object): void {
+export function checkRestoredPod({ oldInputs, newInputs }: HookInputs, supplied: object): void {
   const [before, after] = [oldInputs, newInputs].map(listInitContainers);
   // The new init containers may be unknown in a preview.
   if (after === undefined || !before?.some(isRestore) || after.some(isRestore)) return;
@@ -36,7 +36,7 @@ export function checkRestoredPod({ oldInputs, newInputs }: Inputs, supplied: obj
 }
 
 /** Rejects an unforced restore into a running front-end, whose pod would stop and then refuse to replace the users. */
-export function checkRestoreOfRunning({ oldInputs, newInputs }: Inputs): void {
+export function checkRestoreWhileRunning({ oldInputs, newInputs }: HookInputs): void {
   const statefulSets = [oldInputs, newInputs];
   const [previous, next] = statefulSets.map((set) =>
     getInitVariable(set, "restore", "RESTORE_REQUEST"),

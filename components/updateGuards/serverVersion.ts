@@ -1,7 +1,13 @@
-import { bundledReference } from "../database";
+import { defaultMariadbImage } from "../database";
 import { GuardError } from "../util";
-import { comparedVersions, errorMessage, type Inputs, isSameAt, valueAt } from "../validation";
-import { hasFailed } from "./lastDeployment";
+import {
+  compareVersions,
+  formatViolation,
+  type HookInputs,
+  isSameAt,
+  valueAt,
+} from "../validation";
+import { hasLastUpdateFailed } from "./lastDeployment";
 
 const property = "database.bundled.reference";
 
@@ -9,18 +15,21 @@ const property = "database.bundled.reference";
  * Rejects downgrading the bundled MariaDB, which can't read the data of a newer release series. After a failed update,
  * the newer server may never have started.
  */
-export function checkServerVersion({ oldInputs, newInputs, oldOutputs }: Inputs): void {
-  if (hasFailed(oldOutputs) || isSameAt(["namespace"], oldInputs, newInputs) !== true) return;
+export function checkDatabaseDowngrade({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
+  if (hasLastUpdateFailed(oldOutputs) || isSameAt(["namespace"], oldInputs, newInputs) !== true)
+    return;
   const [from, to] = [oldInputs, newInputs].map(getBundledReference);
   const [before, after] = [from, to].map(parseSeries);
-  if (before === undefined || after === undefined || comparedVersions(after, before) >= 0) return;
+  if (before === undefined || after === undefined || compareVersions(after, before) >= 0) return;
   const violation = `is older than the deployed ${String(from)}, which has already upgraded the data. Use that version or a newer one.`;
-  throw new GuardError("DatabaseDowngrade", errorMessage(property, to, violation));
+  throw new GuardError("DatabaseDowngrade", formatViolation(property, to, violation));
 }
 
 function getBundledReference(inputs: unknown): unknown {
   const bundled = valueAt(inputs, ["database", "bundled"]);
-  return bundled === undefined ? undefined : (valueAt(bundled, ["reference"]) ?? bundledReference);
+  return bundled === undefined
+    ? undefined
+    : (valueAt(bundled, ["reference"]) ?? defaultMariadbImage);
 }
 
 /** Returns the release series in an image tag, such as "11.4", or undefined if the tag has none. */

@@ -1,8 +1,8 @@
-import { publicKeyOf } from "../credentials";
+import { derivePublicKey } from "../credentials";
 import { GuardError } from "../util";
-import { arrayAt, errorMessage, type Inputs, valueAt } from "../validation";
-import { generationsIn } from "./keyRotation";
-import { hasFailed } from "./lastDeployment";
+import { arrayAt, formatViolation, type HookInputs, valueAt } from "../validation";
+import { readGenerations } from "./keyRotation";
+import { hasLastUpdateFailed } from "./lastDeployment";
 
 const generations = "sshKeyGenerations";
 const property = `keyRotation.${generations}`;
@@ -11,7 +11,7 @@ const property = `keyRotation.${generations}`;
  * Rejects an SSH key change that could lock the front-end out of its hypervisors. `checkKeyRotation` covers generations
  * that the last deployment didn't list.
  */
-export function checkSshKeyChange(inputs: Inputs): void {
+export function checkSshKeyChange(inputs: HookInputs): void {
   const { oldInputs, newInputs } = inputs;
   const [previousKey, customKey] = [oldInputs, newInputs].map(getCustomKey);
   // A new restore brings the key that matches its database.
@@ -32,22 +32,22 @@ function getCustomKey(inputs: unknown): unknown {
 }
 
 /** A restored front-end always uses the backup's key, so the user would wrongly believe that it was rotated. */
-function rejectIneffectiveRotation({ oldInputs, newInputs }: Inputs): void {
-  const before = generationsIn(oldInputs, generations);
-  const after = generationsIn(newInputs, generations);
+function rejectIneffectiveRotation({ oldInputs, newInputs }: HookInputs): void {
+  const before = readGenerations(oldInputs, generations);
+  const after = readGenerations(newInputs, generations);
   if (before[0] === after[0] && after.every((generation) => before.includes(generation))) return;
   const violation =
     "has no effect, because the front-end uses the key from the backup in `restore`. Distribute a custom key with `keyRotation.furtherSshPublicKeys`, and then replace `restore` with `credentials`.";
-  throw new GuardError("RotationHasNoEffect", errorMessage(property, after, violation));
+  throw new GuardError("RotationHasNoEffect", formatViolation(property, after, violation));
 }
 
-function checkCustomKey(privateKey: unknown, { oldInputs, oldOutputs }: Inputs): void {
-  const key = typeof privateKey === "string" ? publicKeyOf(privateKey) : undefined;
+function checkCustomKey(privateKey: unknown, { oldInputs, oldOutputs }: HookInputs): void {
+  const key = typeof privateKey === "string" ? derivePublicKey(privateKey) : undefined;
   // The constructor rejects an invalid key, and an unknown one is checked again in the update.
   if (key === undefined) return;
   const previous = getCustomKey(oldInputs);
   const active = stripComment(valueAt(oldOutputs, ["sshPublicKey"]));
-  if (key === active || (typeof previous === "string" && key === publicKeyOf(previous))) return;
+  if (key === active || (typeof previous === "string" && key === derivePublicKey(previous))) return;
   const distributed = arrayAt(oldInputs, ["keyRotation", "furtherSshPublicKeys"]).map(stripComment);
   const reason = distributed.includes(key)
     ? findDistributionGap(oldOutputs)
@@ -59,20 +59,20 @@ function checkCustomKey(privateKey: unknown, { oldInputs, oldOutputs }: Inputs):
   );
 }
 
-function checkGenerations({ oldInputs, newInputs, oldOutputs }: Inputs): void {
-  const before = generationsIn(oldInputs, generations);
-  const after = generationsIn(newInputs, generations);
+function checkGenerations({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
+  const before = readGenerations(oldInputs, generations);
+  const after = readGenerations(newInputs, generations);
   const [active] = after;
   if (active === undefined || active === before[0] || !before.includes(active)) return;
   const reason = findDistributionGap(oldOutputs);
   if (reason === undefined) return;
   const violation = `activates a key that the hypervisors may not accept, because ${reason}. Deploy ${JSON.stringify(before)} once more first.`;
-  throw new GuardError("KeyNotDistributed", errorMessage(property, after, violation));
+  throw new GuardError("KeyNotDistributed", formatViolation(property, after, violation));
 }
 
 /** Returns why hypervisors may lack the keys of the last deployment, or undefined if all have them. */
 function findDistributionGap(outputs: unknown): string | undefined {
-  if (hasFailed(outputs)) return "the last update didn't finish";
+  if (hasLastUpdateFailed(outputs)) return "the last update didn't finish";
   const hosts = arrayAt(outputs, ["hypervisorStates"]).filter(isMissingKeys);
   if (hosts.length === 0) return undefined;
   const names = hosts.map((host) => String(valueAt(host, ["name"]))).join(", ");

@@ -1,42 +1,44 @@
 import * as pulumi from "@pulumi/pulumi";
 import { findUnboundClaims, type LiveFrontEnd } from "../kubernetes";
 import { GuardError } from "../util";
-import { beforeChange, beforeUpdate, type Inputs, mergeHooks } from "../validation";
+import { beforeChange, beforeUpdate, type HookInputs, mergeHooks } from "../validation";
 import { checkBackupPassword } from "./backupPassword";
-import { checkClaimChange } from "./claimChange";
+import { checkImmutableClaimFields } from "./claimChange";
 import { checkDatabaseChange } from "./databaseChange";
 import { checkDataRemoval, listRemovableClaims, type RemovalInputs } from "./dataRemoval";
-import { checkExposure } from "./exposure";
+import { checkBackupExposure } from "./exposure";
 import { checkKeyRotation, checkPasswordRotation } from "./keyRotation";
-import { hasFailed } from "./lastDeployment";
+import { hasLastUpdateFailed } from "./lastDeployment";
 import { checkDatastoresRemoval, checkFederationRemoval } from "./removals";
 import { checkRestoreRemoval, type LastUpdate } from "./restoreChange";
-import { checkServerVersion } from "./serverVersion";
+import { checkDatabaseDowngrade } from "./serverVersion";
 import { checkSshKeyChange } from "./sshKeyChange";
 import { checkVersionChange } from "./versionChange";
 
 /** Each check throws to reject an update, or returns a warning. */
-const checks: readonly ((inputs: Inputs) => unknown)[] = [
+const checks: readonly ((inputs: HookInputs) => unknown)[] = [
   checkKeyRotation,
   checkPasswordRotation,
   checkSshKeyChange,
   checkBackupPassword,
   checkRestoreRemoval,
   checkVersionChange,
-  checkServerVersion,
+  checkDatabaseDowngrade,
   checkDatabaseChange,
   checkDatastoresRemoval,
   checkDataRemoval,
-  checkClaimChange,
+  checkImmutableClaimFields,
   checkFederationRemoval,
 ];
 
 /** Returns the messages with which the checks would reject an update, for the CLI's plan. */
-export function refusalsOf(inputs: Inputs): string[] {
-  return [...checks, checkExposure].flatMap((check) => runCheck(check, inputs).rejection ?? []);
+export function listUpdateRejections(inputs: HookInputs): string[] {
+  return [...checks, checkBackupExposure].flatMap(
+    (check) => runCheck(check, inputs).rejection ?? [],
+  );
 }
 
-function runCheck(check: (inputs: Inputs) => unknown, inputs: Inputs) {
+function runCheck(check: (inputs: HookInputs) => unknown, inputs: HookInputs) {
   try {
     return { warning: check(inputs) };
   } catch (error) {
@@ -45,7 +47,7 @@ function runCheck(check: (inputs: Inputs) => unknown, inputs: Inputs) {
 }
 
 /** Runs all checks and reports their rejections together, so that the user doesn't find them one update at a time. */
-export function checkAll(inputs: RemovalInputs): void {
+export function runUpdateChecks(inputs: RemovalInputs): void {
   const results = checks.map((check) => runCheck(check, inputs));
   const rejections = results.flatMap(({ rejection }) => rejection ?? []);
   if (rejections.length > 0) throw new GuardError("UpdateRejected", rejections.join("\n"));
@@ -62,10 +64,10 @@ export function createUpdateHooks(
   const { name } = frontEnd;
   return mergeHooks(
     beforeUpdate(`${name}-keeps-what-it-has`, async (inputs) => {
-      last.hasFinished = !hasFailed(inputs.oldOutputs);
+      last.hasFinished = !hasLastUpdateFailed(inputs.oldOutputs);
       const unboundClaims = await findUnboundClaims(frontEnd, listRemovableClaims(name));
-      checkAll({ ...inputs, unboundClaims });
+      runUpdateChecks({ ...inputs, unboundClaims });
     }),
-    beforeChange(`${name}-keeps-its-backups-secret`, checkExposure),
+    beforeChange(`${name}-keeps-its-backups-secret`, checkBackupExposure),
   );
 }

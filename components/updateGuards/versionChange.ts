@@ -1,25 +1,31 @@
 import { GuardError, isOutput } from "../util";
-import { comparedVersions, type Inputs, valueAt, errorMessage } from "../validation";
-import { databaseOf, hasFailed, hasOtherVolume, isRestoredAnew, sqlite } from "./lastDeployment";
+import { compareVersions, type HookInputs, valueAt, formatViolation } from "../validation";
+import {
+  describeDatabaseInput,
+  hasLastUpdateFailed,
+  hasOtherVolume,
+  isNewRestore,
+  sqlite,
+} from "./lastDeployment";
 
 /** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
-export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: Inputs): void {
+export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
   const [from, to] = [oldInputs, newInputs].map((inputs) => valueAt(inputs, ["version"]));
   if (typeof from !== "string" || typeof to !== "string") return;
-  if (hasFailed(oldOutputs) || hasOtherData(oldInputs, newInputs)) return;
+  if (hasLastUpdateFailed(oldOutputs) || hasOtherData(oldInputs, newInputs)) return;
   const force = valueAt(newInputs, ["restore", "force"]);
   // An Output is still unknown here. The restore checks the version later.
-  const isReplaced = isOutput(force) || (force === true && isRestoredAnew(oldInputs, newInputs));
+  const isReplaced = isOutput(force) || (force === true && isNewRestore(oldInputs, newInputs));
   if (isReplaced) return;
   if (isOlder(to, from)) {
     const violation = `is older than the deployed ${JSON.stringify(from)}, and the database can't be downgraded. Use "${from}" or newer, or roll back to a backup of ${to} with \`restore\` and \`force: true\`.`;
-    throw new GuardError("VersionDowngrade", errorMessage("version", to, violation));
+    throw new GuardError("VersionDowngrade", formatViolation("version", to, violation));
   }
   // OpenNebula's migrators form a chain without gaps, and each upgrade guide starts from the previous major version.
   const next = getMajor(from) + 1;
   if (getMajor(to) > next) {
     const violation = `skips major version ${next}, but OpenNebula upgrades a database only one major version at a time. Upgrade from "${from}" to the latest ${next}.x first.`;
-    throw new GuardError("MajorVersionSkipped", errorMessage("version", to, violation));
+    throw new GuardError("MajorVersionSkipped", formatViolation("version", to, violation));
   }
 }
 
@@ -27,7 +33,7 @@ export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: Inputs)
 function isOlder(version: string, other: string): boolean {
   const isExact = [version, other].every((candidate) => candidate.split(".").length === 3);
   const [a, b] = isExact ? [version, other] : [getSeries(version), getSeries(other)];
-  return comparedVersions(a, b) < 0;
+  return compareVersions(a, b) < 0;
 }
 
 function getSeries(version: string): string {
@@ -41,7 +47,7 @@ function getMajor(version: string): number {
 /** Returns true if the front-end switches to another volume or database, whose content is unknown. */
 function hasOtherData(oldInputs: unknown, newInputs: unknown): boolean {
   if (hasOtherVolume(oldInputs, newInputs)) return true;
-  const [from, to] = [databaseOf(oldInputs), databaseOf(newInputs)];
+  const [from, to] = [describeDatabaseInput(oldInputs), describeDatabaseInput(newInputs)];
   const isMigrated =
     from === sqlite && valueAt(newInputs, ["database", "migrateFrom"]) !== undefined;
   return from !== to && !isMigrated;

@@ -1,7 +1,7 @@
-import { claimName, findLive, type LiveFrontEnd } from "../kubernetes";
+import { getDataClaimName, findLive, type LiveFrontEnd } from "../kubernetes";
 import { describeReattachment, findReleasedVolume } from "../storage";
 import { GuardError, shell } from "../util";
-import { type Inputs, stringAt, valueAt } from "../validation";
+import { type HookInputs, stringAt, valueAt } from "../validation";
 
 /** A PVC as the cluster has it or, if the cluster can't be read, as the Pulumi state has it. */
 export interface ObservedClaim {
@@ -56,7 +56,7 @@ export function rejectTerminatingClaims(
 export async function rejectLostVolume(
   frontEnd: LiveFrontEnd,
   current: Observation,
-  { name: record = "", oldInputs, oldOutputs }: Inputs,
+  { name: record = "", oldInputs, oldOutputs }: HookInputs,
 ): Promise<void> {
   if (valueAt(oldOutputs, ["hasStarted"]) !== true) return;
   // Another namespace or `existingClaim` has no entry: the user chose another volume.
@@ -117,7 +117,7 @@ async function listOtherReleased(
   const volumes = (await (await frontEnd.cluster())?.list("PersistentVolume")) ?? [];
   const claims = [
     `${name}-datastores`,
-    claimName(`${name}-database`),
+    getDataClaimName(`${name}-database`),
     `${name}-backup`,
     `${name}-vm-backup`,
   ];

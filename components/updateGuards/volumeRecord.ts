@@ -1,21 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
-  claimName,
+  getDataClaimName,
   type Cluster,
   type DeclaredClaim,
   findLive,
-  objectPath,
+  getObjectPath,
   type Scope,
 } from "../kubernetes";
-import { startedMarkerName } from "../storage";
+import { getStartedMarkerName } from "../storage";
 import { GuardError } from "../util";
 import {
   beforeCreate,
   beforeUpdate,
-  knownValue,
+  awaitKnownString,
   mergeHooks,
   stringAt,
-  unknownText,
+  createUnknownString,
   valueAt,
 } from "../validation";
 import {
@@ -104,7 +104,7 @@ function listUids({ namespace, data }: Observation): Record<string, pulumi.Input
   return Object.fromEntries(
     data.map(({ name, uid = "", isPlanned }) => [
       `${namespace}/${name}`,
-      isPlanned ? unknownText() : uid,
+      isPlanned ? createUnknownString() : uid,
     ]),
   );
 }
@@ -119,21 +119,21 @@ function listVolumes({ data }: Observation): Record<string, string> {
 async function observe(scope: Scope, settings: VolumeRecordSettings): Promise<Observation> {
   const { replicas, storage, restore } = settings;
   const cluster = await scope.cluster();
-  const namespace = (await knownValue(scope.namespace)) ?? "";
+  const namespace = (await awaitKnownString(scope.namespace)) ?? "";
   const existing = storage.existingClaim && pulumi.output(storage.existingClaim);
   const declared = [...scope.claims, ...(existing ? [{ name: existing }] : [])];
   const observed = await Promise.all(declared.map((claim) => observeClaim(scope, claim)));
   const claims = observed.filter((claim) => claim !== undefined);
   const dataNames = existing
-    ? [await knownValue(existing)]
-    : Array.from({ length: replicas }, (_, ordinal) => claimName(scope.name, ordinal));
+    ? [await awaitKnownString(existing)]
+    : Array.from({ length: replicas }, (_, ordinal) => getDataClaimName(scope.name, ordinal));
   return {
     namespace,
     data: claims.filter(({ name }) => dataNames.includes(name)),
     terminating: claims.filter(({ isTerminating }) => isTerminating),
     clusterId: await readClusterId(cluster),
     restore:
-      restore && (await knownValue(pulumi.concat(restore.snapshot, " ", restore.asOf ?? ""))),
+      restore && (await awaitKnownString(pulumi.concat(restore.snapshot, " ", restore.asOf ?? ""))),
   };
 }
 
@@ -142,13 +142,13 @@ async function observeClaim(
   scope: Scope,
   claim: Pick<DeclaredClaim, "name"> & Partial<DeclaredClaim>,
 ): Promise<ObservedClaim | undefined> {
-  const name = await knownValue(claim.name);
+  const name = await awaitKnownString(claim.name);
   if (name === undefined) return undefined;
   const { status, object } = await findLive(scope, "PersistentVolumeClaim", name);
-  const isCreated = claim.id !== undefined && (await knownValue(claim.id)) === undefined;
+  const isCreated = claim.id !== undefined && (await awaitKnownString(claim.id)) === undefined;
   const isPlanned = isCreated && status !== "found" && pulumi.runtime.isDryRun();
   if (status === "unknown") {
-    const uid = (await knownValue(claim.uid ?? "")) || undefined;
+    const uid = (await awaitKnownString(claim.uid ?? "")) || undefined;
     return { name, uid, isMissing: isPlanned, isPlanned };
   }
   const volumeName = stringAt(object, ["spec", "volumeName"]);
@@ -168,13 +168,13 @@ async function readClusterId(cluster: Cluster | undefined): Promise<string | und
 
 /** Lets the pod start on an empty volume. Replacing the record is how a user requests a new cloud. */
 async function removeStartedMarker(scope: Scope): Promise<void> {
-  const [cluster, namespace] = [await scope.cluster(), await knownValue(scope.namespace)];
+  const [cluster, namespace] = [await scope.cluster(), await awaitKnownString(scope.namespace)];
   if (pulumi.runtime.isDryRun() || !cluster || !namespace) return;
-  const name = startedMarkerName(scope.name);
+  const name = getStartedMarkerName(scope.name);
   if ((await cluster.find("ConfigMap", name, namespace)).status !== "found") return;
   const { object } = await cluster.find("StatefulSet", scope.name, namespace);
   if (valueAt(object, ["status", "readyReplicas"])) return;
-  const { status } = await cluster.request("DELETE", objectPath("ConfigMap", name, namespace));
+  const { status } = await cluster.request("DELETE", getObjectPath("ConfigMap", name, namespace));
   if (status >= 300 && status !== 404) {
     throw new GuardError(
       "StartedMarkerNotDeleted",

@@ -7,7 +7,7 @@ export { CodedError, type ErrorCode, GuardError, hasErrorCode } from "./errors";
 export { containsUnknowns, isOutput } from "./outputChecks";
 export { shell } from "./shellQuote";
 export { repairStackTrace } from "./stackTraceWorkaround";
-export { comparedVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
+export { compareVersions, isAtLeast, isNewerThanTested, newestTestedVersion } from "./versions";
 
 /** Name of this package, as in its package.json. */
 export const packageName = "opennebula-kubernetes";
@@ -28,10 +28,10 @@ export function packageRoot(from: string = __dirname): string {
   }
   return packageRoot(parent);
 }
-export { comparable, nearestName } from "./nearestName";
-export { unreadSettings } from "./unknownConfigKeys";
+export { normalizeName, findNearestName } from "./nearestName";
+export { findUnknownConfigKeys } from "./unknownConfigKeys";
 
 /** Reads a JSON file under docker/ that is shared with the image's scripts. */
-export function imageTable(file: string): unknown {
+export function readImageJson(file: string): unknown {
   return JSON.parse(readFileSync(join(packageRoot(), "docker", file), "utf8"));
 }

@@ -1,5 +1,5 @@
 import { distance } from "fastest-levenshtein";
-import { comparable, nearestName } from "./nearestName";
+import { normalizeName, findNearestName } from "./nearestName";
 
 /** Configuration keys of the Pulumi Kubernetes provider. */
 const kubernetesKeys: readonly string[] = [
@@ -25,18 +25,21 @@ const kubernetesKeys: readonly string[] = [
 ];
 
 /** A Pulumi configuration namespace and the keys that it supports. */
-export interface Reader {
+export interface ConfigNamespace {
   readonly prefix: string;
   readonly settings: readonly string[];
 }
 
-const kubernetes: Reader = { prefix: "kubernetes", settings: kubernetesKeys };
+const kubernetes: ConfigNamespace = { prefix: "kubernetes", settings: kubernetesKeys };
 
 /**
  * Returns a message for each configuration key that is ignored because its namespace or name is mistyped. Without
  * `project`, only the keys of the Kubernetes provider are checked.
  */
-export function unreadSettings(keys: readonly string[], project?: Reader): string[] {
+export function findUnknownConfigKeys(
+  keys: readonly string[],
+  project?: ConfigNamespace,
+): string[] {
   return keys.flatMap((key) => {
     const suggestion = suggestKey(key, project);
     return suggestion === undefined || suggestion === key
@@ -45,25 +48,26 @@ export function unreadSettings(keys: readonly string[], project?: Reader): strin
   });
 }
 
-function suggestKey(key: string, project: Reader | undefined): string | undefined {
+function suggestKey(key: string, project: ConfigNamespace | undefined): string | undefined {
   const [prefix = "", name = ""] = key.split(/:(.*)/s);
   // The component rejects unknown keys in its namespace itself, with a better hint.
   if (prefix === project?.prefix) return undefined;
-  const toProjectKey = (suggestion = nearestName(name, project?.settings ?? []) ?? name): string =>
-    `${project?.prefix ?? ""}:${suggestion}`;
+  const toProjectKey = (
+    suggestion = findNearestName(name, project?.settings ?? []) ?? name,
+  ): string => `${project?.prefix ?? ""}:${suggestion}`;
   if (prefix === kubernetes.prefix) {
     if (kubernetesKeys.includes(name)) return undefined;
     if (project?.settings.includes(name)) return toProjectKey(name);
-    const nearest = nearestName(name, kubernetesKeys);
+    const nearest = findNearestName(name, kubernetesKeys);
     return nearest === undefined ? undefined : `${prefix}:${nearest}`;
   }
   if (project !== undefined && isSimilar(prefix, project.prefix)) return toProjectKey();
   if (isSimilar(prefix, kubernetes.prefix)) {
-    return `${kubernetes.prefix}:${nearestName(name, kubernetesKeys) ?? name}`;
+    return `${kubernetes.prefix}:${findNearestName(name, kubernetesKeys) ?? name}`;
   }
   return project?.settings.includes(name) && name !== "name" ? toProjectKey(name) : undefined;
 }
 
 function isSimilar(input: string, prefix: string): boolean {
-  return distance(comparable(input), comparable(prefix)) <= prefix.length / 4;
+  return distance(normalizeName(input), normalizeName(prefix)) <= prefix.length / 4;
 }

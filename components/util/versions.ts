@@ -3,11 +3,11 @@ export const newestTestedVersion = "7.4";
 
 /** Returns true if a version belongs to a later release series than the newest tested one. */
 export function isNewerThanTested(version: string): boolean {
-  return comparedVersions(version.split(".", 2).join("."), newestTestedVersion) > 0;
+  return compareVersions(version.split(".", 2).join("."), newestTestedVersion) > 0;
 }
 
 /** Compares two versions like a sort comparator. Missing components count as 0. */
-export function comparedVersions(left: string, right: string): number {
+export function compareVersions(left: string, right: string): number {
   const [a, b] = [left, right].map((text) => text.split(".").map(Number));
   const differences = [0, 1, 2].map((index) => (a?.[index] ?? 0) - (b?.[index] ?? 0));
   return differences.find((difference) => difference !== 0) ?? 0;
@@ -15,5 +15,5 @@ export function comparedVersions(left: string, right: string): number {
 
 /** Returns true if a version is `minimum` or later. */
 export function isAtLeast(version: string, minimum: string): boolean {
-  return comparedVersions(version, minimum) >= 0;
+  return compareVersions(version, minimum) >= 0;
 }

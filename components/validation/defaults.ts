@@ -1,4 +1,4 @@
-import { typeAt } from "./schema";
+import { getInputType } from "./schema";
 
 /** Splits a doc comment into its "Default: …." sentence and the remaining text. */
 export function splitDefault(text: string): { meaning: string; value: string | undefined } {
@@ -8,7 +8,7 @@ export function splitDefault(text: string): { meaning: string; value: string | u
 }
 
 /** Parses a documented default if it is a literal. Returns undefined if it is prose. */
-export function literal(text: string | undefined): unknown {
+export function parseDefaultLiteral(text: string | undefined): unknown {
   return text !== undefined && /^("[^"]*"|[0-9]+|true|false)$/.test(text)
     ? JSON.parse(text)
     : undefined;
@@ -16,6 +16,6 @@ export function literal(text: string | undefined): unknown {
 
 /** Returns true if a value equals the documented default of the input at a path such as "showback.enabled". */
 export function isDefault(path: string, value: unknown): boolean {
-  const { description = "" } = typeAt(path) ?? {};
-  return value !== undefined && literal(splitDefault(description).value) === value;
+  const { description = "" } = getInputType(path) ?? {};
+  return value !== undefined && parseDefaultLiteral(splitDefault(description).value) === value;
 }

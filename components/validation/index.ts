@@ -1,14 +1,14 @@
 // Input validation: schema checks, rules for single values, and problem reporting.
 export * from "./rules/addresses";
-export { certificateInput, certificateRule, pemText } from "./rules/certificates";
-export { isDefault, literal, splitDefault } from "./defaults";
+export { certificateInput, certificateRule, normalizePem } from "./rules/certificates";
+export { isDefault, parseDefaultLiteral, splitDefault } from "./defaults";
 export * from "./deferred";
 export * from "./resourceHooks";
 export * from "./inputs";
 export * from "./rules/names";
-export { comparedVersions, isAtLeast } from "../util";
+export { compareVersions, isAtLeast } from "../util";
 export * from "./problems";
 export * from "./rules/quantity";
-export { rangeList } from "./rules/cidrRanges";
-export { argsSpec, referredType, typeAt, type TypeSpec } from "./schema";
-export { checkShape } from "./validateSchema";
+export { createCidrMatcher } from "./rules/cidrRanges";
+export { getArgsSpec, resolveTypeRef, getInputType, type TypeSpec } from "./schema";
+export { validateSchema } from "./validateSchema";

@@ -2,14 +2,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { CodedError } from "../util";
 import { checkWhenKnown, isDeferred } from "./deferred";
 import {
-  errorMessage,
+  formatViolation,
   type InputRule,
   type Problems,
   type Rule,
-  secretErrorMessage,
+  formatSecretViolation,
 } from "./problems";
 import { withoutFinalDot } from "./rules/addresses";
-import { typeAt } from "./schema";
+import { getInputType } from "./schema";
 
 /**
  * Validates and normalizes a string input, and marks it as secret if required. A plain value is checked immediately. A
@@ -24,20 +24,20 @@ export function checkInput(
   const {
     rule,
     isAddress = false,
-    written = isAddress ? withoutFinalDot : (text: string) => text,
-    isSecret = secretArguments.includes(property),
+    normalize = isAddress ? withoutFinalDot : (text: string) => text,
+    isSecret = secretInputPaths.includes(property),
     mayBeEmpty = false,
   } = typeof ruleOrOptions === "function" ? { rule: ruleOrOptions } : ruleOrOptions;
   if (!isDeferred(input)) {
     problems.check(property, input, rule, isSecret);
-    const text = rule(input) === undefined ? written(input) : input;
+    const text = rule(input) === undefined ? normalize(input) : input;
     return isSecret ? pulumi.secret(text) : text;
   }
   const output: pulumi.Output<unknown> = pulumi.output(isSecret ? pulumi.secret(input) : input);
-  if (!mayBeEmpty) return checkDeferredInput(property, output, rule).apply(written);
+  if (!mayBeEmpty) return checkDeferredInput(property, output, rule).apply(normalize);
   const orEmpty = output.apply((value) => value ?? "");
   const ruleUnlessEmpty: Rule<string> = (text) => (text === "" ? undefined : rule(text));
-  return checkDeferredInput(property, orEmpty, ruleUnlessEmpty).apply(written);
+  return checkDeferredInput(property, orEmpty, ruleUnlessEmpty).apply(normalize);
 }
 
 /** Validates a string Output when it resolves. The returned Output fails if the value violates the rule. */
@@ -53,8 +53,8 @@ export function checkDeferredInput(
     throw new CodedError(
       "InvalidInput",
       isSecret
-        ? secretErrorMessage(property, violation ?? "")
-        : errorMessage(property, value, violation ?? ""),
+        ? formatSecretViolation(property, violation ?? "")
+        : formatViolation(property, value, violation ?? ""),
     );
   });
 }
@@ -62,13 +62,13 @@ export function checkDeferredInput(
 /**
  * Returns a string Output that is unknown in a preview. The SDK's type declarations don't expose its `unknown` value.
  */
-export function unknownText(): pulumi.Output<string> {
+export function createUnknownString(): pulumi.Output<string> {
   const unknown: unknown = Reflect.get(pulumi, "unknown");
   return pulumi.output({ unknown }).apply((holder) => String(holder.unknown));
 }
 
 /** Paths of the inputs that are always secret. They are encrypted in the Pulumi state and never appear in messages. */
-export const secretArguments: readonly string[] = [
+export const secretInputPaths: readonly string[] = [
   "credentials.oneadminPassword",
   "credentials.sshPrivateKey",
   "credentials.sshHostKey",
@@ -147,7 +147,7 @@ function checkField(problems: Problems, property: string, value: unknown, rule: 
 }
 
 function expectsString(property: string): boolean {
-  const type = typeAt(property.replaceAll(/\[\d+\]/g, ""));
+  const type = getInputType(property.replaceAll(/\[\d+\]/g, ""));
   const { type: name = "string" } = (property.endsWith("]") ? type?.items : type) ?? {};
   return name === "string";
 }

@@ -13,7 +13,7 @@ export interface InputRule {
   /** Whether the value is a DNS name or address, whose trailing dot is removed. */
   readonly isAddress?: boolean;
   /** Converts a valid value to the form that Kubernetes requires. Default: unchanged. */
-  readonly written?: (text: string) => string;
+  readonly normalize?: (text: string) => string;
   /** Whether the value is secret. Default: true if `secretInputPaths` lists the input. */
   readonly isSecret?: boolean;
   /** Whether an Output may resolve to no value, like a missing output of another stack. The value then becomes "". */
@@ -65,8 +65,8 @@ export class Problems {
     code: ProblemCode = "Invalid",
   ): void {
     const message = this.hidesValues
-      ? secretErrorMessage(propertyPath, violation)
-      : errorMessage(propertyPath, value, violation);
+      ? formatSecretViolation(propertyPath, violation)
+      : formatViolation(propertyPath, value, violation);
     this.problems.push({ code, propertyPath, message });
   }
 
@@ -76,7 +76,7 @@ export class Problems {
     if (violation === undefined) return;
     if (!isSecret) this.add(propertyPath, value, violation);
     else {
-      const message = secretErrorMessage(propertyPath, violation);
+      const message = formatSecretViolation(propertyPath, violation);
       this.problems.push({ code: "Invalid", propertyPath, message });
     }
   }
@@ -116,12 +116,12 @@ function formatEntryName(args: object, { propertyPath, message }: Problem): stri
 }
 
 /** Formats a violation as `path: value violation`. */
-export function errorMessage(property: string, value: unknown, violation: Violation): string {
+export function formatViolation(property: string, value: unknown, violation: Violation): string {
   return `${property}: ${formatValue(value)} ${violation}`;
 }
 
 /** Formats a violation without revealing the value. */
-export function secretErrorMessage(property: string, violation: Violation): string {
+export function formatSecretViolation(property: string, violation: Violation): string {
   return `${property}: the value (not shown) ${violation}`;
 }
 

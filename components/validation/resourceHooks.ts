@@ -3,11 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { containsUnknowns, isOutput } from "../util";
 
 /** The arguments of a resource hook. Secrets are unwrapped here, so they must not appear in messages. */
-export type Inputs = Pick<pulumi.ResourceHookArgs, "oldInputs" | "newInputs" | "oldOutputs"> &
+export type HookInputs = Pick<pulumi.ResourceHookArgs, "oldInputs" | "newInputs" | "oldOutputs"> &
   Partial<Pick<pulumi.ResourceHookArgs, "name">>;
 
 /** Throws to reject a change. Pulumi runs it in the preview and again in the update. */
-export type Guard = (inputs: Inputs) => unknown;
+export type Guard = (inputs: HookInputs) => unknown;
 
 /** Returns a hook that runs a guard before a resource is updated in place. */
 export function beforeUpdate(name: string, guard: Guard): pulumi.ResourceHookBinding {
@@ -39,13 +39,13 @@ export function mergeHooks(
 }
 
 function createHook(name: string, guard: Guard): pulumi.ResourceHook {
-  const hook = async (args: Inputs): Promise<void> => {
+  const hook = async (args: HookInputs): Promise<void> => {
     const { name: resource, oldInputs, newInputs, oldOutputs } = args;
     await guard({
       name: resource,
-      oldInputs: await plainValues(oldInputs),
-      newInputs: await plainValues(newInputs),
-      oldOutputs: await plainValues(oldOutputs),
+      oldInputs: await unwrapProperties(oldInputs),
+      newInputs: await unwrapProperties(newInputs),
+      oldOutputs: await unwrapProperties(oldOutputs),
     });
   };
   // In a plugin, `pulumi.log` and `isDryRun` only work in the async context of the construction.
@@ -85,7 +85,7 @@ function onlyWithEngine(binding: () => pulumi.ResourceHookBinding): pulumi.Resou
  * Unwraps the properties that a hook receives, so that they can be compared. The SDK wraps each property that contains
  * a secret in an Output. A property that isn't fully known yet remains an Output.
  */
-export async function plainValues(
+export async function unwrapProperties(
   properties: object | undefined,
 ): Promise<Record<string, unknown>> {
   const entries = Object.entries(properties ?? {}).map(
@@ -143,7 +143,7 @@ export function arrayAt(value: unknown, path: readonly string[]): unknown[] {
 }
 
 /** Awaits a string input. Unlike `apply`, this also settles in a preview, with undefined if the value is unknown. */
-export async function knownValue(
+export async function awaitKnownString(
   input: pulumi.Input<string | undefined>,
 ): Promise<string | undefined> {
   const { input: serialized }: Record<string, unknown> = await pulumi.runtime.serializeProperties(

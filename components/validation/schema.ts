@@ -37,7 +37,7 @@ function loadSchema(): Schema {
 }
 
 /** Returns the schema of the component's inputs. */
-export function argsSpec(): ObjectSpec {
+export function getArgsSpec(): ObjectSpec {
   const resource = loadSchema().resources[componentType];
   if (resource === undefined) {
     throw new Error(
@@ -48,21 +48,21 @@ export function argsSpec(): ObjectSpec {
 }
 
 /** Resolves a `$ref` of the schema. */
-export function referredType(reference: string): ObjectSpec | undefined {
+export function resolveTypeRef(reference: string): ObjectSpec | undefined {
   return loadSchema().types[reference.replace("#/types/", "")];
 }
 
 /** Returns the type of the input at a path such as "backup.repository.s3". Paths omit list indexes. */
-export function typeAt(path: string): TypeSpec | undefined {
+export function getInputType(path: string): TypeSpec | undefined {
   return path.split(".").reduce<TypeSpec | undefined>((type, key) => {
-    const { properties = {} } = type === undefined ? {} : (membersOf(type) ?? {});
+    const { properties = {} } = type === undefined ? {} : (getObjectType(type) ?? {});
     return Object.hasOwn(properties, key) ? properties[key] : undefined;
   }, {});
 }
 
 /** Returns the object type of a value or of its list elements. The empty type stands for the component's inputs. */
-export function membersOf(type: TypeSpec): ObjectSpec | undefined {
+export function getObjectType(type: TypeSpec): ObjectSpec | undefined {
   const { $ref = type.items?.$ref } = type;
-  if ($ref !== undefined) return referredType($ref);
-  return type.type === undefined && type.items === undefined ? argsSpec() : undefined;
+  if ($ref !== undefined) return resolveTypeRef($ref);
+  return type.type === undefined && type.items === undefined ? getArgsSpec() : undefined;
 }

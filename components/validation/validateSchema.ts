@@ -1,9 +1,9 @@
-import { nearestName } from "../util";
+import { findNearestName } from "../util";
 import { checkWhenKnown, isDeferred } from "./deferred";
 import { describeMissingInput } from "./hints/requiredProperty";
 import { joinPath, suggestProperty } from "./hints/unknownProperty";
 import type { Problems } from "./problems";
-import { argsSpec, type ObjectSpec, referredType, type TypeSpec } from "./schema";
+import { getArgsSpec, type ObjectSpec, resolveTypeRef, type TypeSpec } from "./schema";
 
 /** Inputs for which "" is a value: the value of a setting, and the fields of Kubernetes types. */
 const allowsEmptyString =
@@ -31,8 +31,8 @@ const decimalCommaHint = "In a decimal number, use a dot instead of a comma.";
  * Validates the names and types of the inputs against schema.json, since stack configuration files and other languages
  * bypass TypeScript's checks. Returns the inputs without null and empty strings, which mean "unset" as in Helm values.
  */
-export function checkShape<T extends object>(problems: Problems, args: T): T {
-  return checkObject(problems, "", args, argsSpec()) as T;
+export function validateSchema<T extends object>(problems: Problems, args: T): T {
+  return checkObject(problems, "", args, getArgsSpec()) as T;
 }
 
 function checkObject(problems: Problems, path: string, object: object, spec: ObjectSpec): object {
@@ -123,7 +123,7 @@ function checkReference(
   value: unknown,
   reference: string,
 ): unknown {
-  const spec = referredType(reference);
+  const spec = resolveTypeRef(reference);
   if (spec === undefined) return value;
   if (spec.enum !== undefined) {
     checkEnum(
@@ -148,7 +148,7 @@ function checkEnum(
 ): void {
   const literals = allowed.map((member) => JSON.stringify(member));
   if (literals.includes(JSON.stringify(value))) return;
-  const nearest = typeof value === "string" ? nearestName(value, allowed) : undefined;
+  const nearest = typeof value === "string" ? findNearestName(value, allowed) : undefined;
   const hint = nearest === undefined ? "" : ` Did you mean "${nearest}"?`;
   problems.add(path, value, `must be one of ${literals.join(", ")}.${hint}`, "NotSupported");
 }
@@ -166,7 +166,7 @@ function checkArray(
       .map((item, index) => checkValue(problems, `${path}[${index}]`, item, items))
       .filter((item) => item !== undefined);
   }
-  const { properties, required = [] } = referredType(items.$ref ?? "") ?? {};
+  const { properties, required = [] } = resolveTypeRef(items.$ref ?? "") ?? {};
   const entry = required.map((name) => `${name}: …`).join(", ") || "…";
   rejectType(
     problems,

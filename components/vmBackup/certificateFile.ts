@@ -36,7 +36,7 @@ export function getCertificatePath({
  * Returns the bucket's custom CA certificate for restic, if any, as a `remotes` file so that it reaches every
  * hypervisor. The file is stored in a Secret, because its content may be a Pulumi secret.
  */
-export function certificateFile(
+export function buildVmBackupCaFiles(
   vmBackup: { readonly repository: { readonly s3?: S3Bucket } } | undefined,
 ) {
   const content = vmBackup?.repository.s3?.caCertificate;

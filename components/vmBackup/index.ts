@@ -1,5 +1,5 @@
 // VM backups through OpenNebula's backup jobs: repository, schedule and restore tests.
-export { certificateFile } from "./certificateFile";
+export { buildVmBackupCaFiles } from "./certificateFile";
 export { createVmBackup } from "./jobs";
 export {
   resolveVmBackup,

@@ -1,21 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type CopiedFrontEnd, type CopySource, createCopy } from "../backupReplication";
+import {
+  type ReplicationDependencies,
+  type ReplicationSource,
+  createReplicationJobs,
+} from "../backupReplication";
 import {
   createCronJob,
   createJob,
-  cronJobSpec,
+  buildCronJobSpec,
   type JobArgs,
-  jobSpec,
+  buildJobSpec,
   type Runtime,
 } from "../image";
-import { createSecret, type Scope, secretVolume, spread } from "../kubernetes";
-import { emptyIfAuto, type Network } from "../network";
-import { sshClientMounts, sshClientVolumes } from "../pod";
+import { createSecret, type Scope, buildSecretVolume, spreadSchedule } from "../kubernetes";
+import { omitAutoAddress, type Network } from "../network";
+import { sshClientMounts, buildSshClientVolumes } from "../pod";
 import { type DriverLocation, getCertificatePath } from "./certificateFile";
 import type { VmBackupSettings } from "./vmBackup";
 
 /** Front-end resources that the VM backup Jobs depend on. */
-interface VmBackupDependencies extends CopiedFrontEnd {
+interface VmBackupDependencies extends ReplicationDependencies {
   readonly network: Pick<Network, "pod" | "hostname">;
   /** Passwords of the front-end's backups. `password` is empty if those backups are disabled. */
   readonly backups: {
@@ -25,7 +29,7 @@ interface VmBackupDependencies extends CopiedFrontEnd {
   /** Repository password to use if front-end backups are disabled. */
   readonly machinesPassword: pulumi.Output<string> | undefined;
   /** Volume with all generated passwords, because a secondary repository may use an earlier one. */
-  readonly keptPasswords: Pick<CopySource, "volumes" | "volumeMounts">;
+  readonly keptPasswords: Pick<ReplicationSource, "volumes" | "volumeMounts">;
 }
 
 const component = "vm-backup";
@@ -53,8 +57,15 @@ export function createVmBackup(
   const buildJob = (task: string): JobArgs => buildTaskJobArgs(task, secret, frontEnd);
   createJob(scope, `${name}-vm-backup`, runtime, { ...buildJob("settings"), deadline: 570 });
   const scheduleTask = (resource: string, schedule: string, task: string): void => {
-    const staggeredSchedule = spread(schedule, pulumi.interpolate`${scope.namespace}/${name}`);
-    const spec = cronJobSpec(scope, staggeredSchedule, jobSpec(scope, runtime, buildJob(task)));
+    const staggeredSchedule = spreadSchedule(
+      schedule,
+      pulumi.interpolate`${scope.namespace}/${name}`,
+    );
+    const spec = buildCronJobSpec(
+      scope,
+      staggeredSchedule,
+      buildJobSpec(scope, runtime, buildJob(task)),
+    );
     createCronJob(scope, resource, component, spec);
   };
   const { trial, copy } = vmBackup;
@@ -64,7 +75,7 @@ export function createVmBackup(
     scheduleTask(`${name}-vm-trial`, trial.schedule, `trial ${trial.timeoutSeconds}`);
   }
   const { previousPassword } = frontEnd.backups;
-  createCopy(scope, runtime, copy, frontEnd, {
+  createReplicationJobs(scope, runtime, copy, frontEnd, {
     role: "vm-backup-copy",
     passwords: [password, previousPassword].filter((value) => value !== undefined),
     primary: s3 === undefined ? { frontEnd: "/var/lib/one/vm-backup/repositories" } : { s3 },
@@ -89,7 +100,7 @@ function buildTaskJobArgs(
       { name: "OPENNEBULA_TASK", value: task },
     ],
     requests: { cpu: "10m", memory: "32Mi" },
-    volumes: [...sshClientVolumes(configuration), secretVolume("settings", secret)],
+    volumes: [...buildSshClientVolumes(configuration), buildSecretVolume("settings", secret)],
     volumeMounts: [
       ...sshClientMounts,
       { name: "settings", mountPath: "/etc/opennebula/vm-backup", readOnly: true },
@@ -111,7 +122,7 @@ function createSettingsSecret(
     machines: onlyMarked ? "marked" : "all",
     timeoutSeconds,
     ...(s3 === undefined
-      ? { server: emptyIfAuto(network.hostname) }
+      ? { server: omitAutoAddress(network.hostname) }
       : { s3: { ...s3, ...(s3.caCertificate && { caCertificate: certificatePath }) } }),
   });
   const data = { "settings.json": pulumi.secret(settings) };

@@ -1,13 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 import {
   type BackupCopy,
-  type CopySettings,
-  resolveCopy,
-  resolvePlace,
+  type ReplicationSettings,
+  resolveReplication,
+  resolveBackupTarget,
 } from "../backupReplication";
 import { scheduleRule } from "../kubernetes";
 import type { S3Bucket } from "../network";
-import { AccessMode, resolveOwnVolume, type VolumeSettings } from "../storage";
+import { AccessMode, resolveVolumeStrictly, type VolumeSettings } from "../storage";
 import {
   checkFields,
   isAtLeast,
@@ -87,7 +87,7 @@ export interface VmBackupSettings extends WithDefaults<
   "schedule" | "keepLast" | "timeoutSeconds" | "onlyMarked"
 > {
   readonly repository: { readonly volume?: VolumeSettings; readonly s3?: S3Bucket };
-  readonly copy?: CopySettings;
+  readonly copy?: ReplicationSettings;
   readonly trial: Required<VmBackupTrial>;
 }
 
@@ -118,7 +118,7 @@ export function resolveVmBackup(
       timeoutSeconds: wholeNumberRule("a timeout", 600, 80_000, "seconds"),
     }),
     repository: resolveVmRepository(problems, repository, related),
-    copy: resolveCopy(problems, "vmBackup.copy", vmBackup.copy),
+    copy: resolveReplication(problems, "vmBackup.copy", vmBackup.copy),
     trial: {
       enabled: true,
       schedule: "H 5 * * *",
@@ -155,12 +155,12 @@ function resolveVmRepository(
     problems.addWithoutValue(`${path}.s3.existingServiceAccount`, violation, "NotSupported");
   }
   const settings =
-    volume && resolveOwnVolume(problems, `${path}.volume`, { size: "100Gi", ...volume });
+    volume && resolveVolumeStrictly(problems, `${path}.volume`, { size: "100Gi", ...volume });
   const isShared =
     settings?.existingClaim !== undefined || settings?.accessMode === AccessMode.ReadWriteMany;
   if (settings !== undefined && replicas > 1 && !isShared) {
     const violation = `cannot be mounted by ${replicas} replicas. Use "ReadWriteMany" with a StorageClass that supports it, or use \`s3\`.`;
     problems.add(`${path}.volume.accessMode`, settings.accessMode, violation, "Conflict");
   }
-  return { volume: settings, ...resolvePlace(problems, path, { volume, s3 }) };
+  return { volume: settings, ...resolveBackupTarget(problems, path, { volume, s3 }) };
 }

@@ -1,4 +1,4 @@
-import { claimVolume, objectMetadata, type Scope } from "../kubernetes";
+import { buildClaimVolume, buildObjectMetadata, type Scope } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { createClaim } from "../storage";
 import type { VmBackupSettings } from "./vmBackup";
@@ -13,13 +13,13 @@ export function createVmBackupVolume(
   const volume = vmBackup?.repository.volume;
   if (volume === undefined) return {};
   const resource = `${scope.name}-${name}`;
-  const claim = createClaim(scope, resource, objectMetadata(resource, scope), {
+  const claim = createClaim(scope, resource, buildObjectMetadata(resource, scope), {
     volume,
     property: "vmBackup.repository.volume.size",
     retain: true,
   });
   return {
-    volumes: [claimVolume(name, claim)],
+    volumes: [buildClaimVolume(name, claim)],
     sshd: { volumeMounts: [{ name, mountPath: "/var/lib/one/vm-backup" }] },
   };
 }

@@ -1,8 +1,8 @@
-import { alertRules } from "../../components/metrics";
+import { buildAlertRules } from "../../components/metrics";
 import { resolveSettings } from "../../components/resolve";
 import { escapeTags, generatedPage, link } from "./markdown";
 
-type Rule = ReturnType<typeof alertRules>["groups"][number]["rules"][number];
+type Rule = ReturnType<typeof buildAlertRules>["groups"][number]["rules"][number];
 
 /** The page that helps with an alert, by a pattern of the alert's name. The first match wins. */
 const guides: readonly (readonly [RegExp, string, string])[] = [
@@ -40,7 +40,7 @@ export function listAllAlertRules(): Rule[] {
   const copy = { schedule: "0 * * * *" };
   const backup = settings.backup && { ...settings.backup, copy };
   const vmBackup = settings.vmBackup && { ...settings.vmBackup, copy };
-  const { groups } = alertRules("one/one", metrics.alerts, { ...settings, backup, vmBackup });
+  const { groups } = buildAlertRules("one/one", metrics.alerts, { ...settings, backup, vmBackup });
   return groups.flatMap(({ rules }) => rules);
 }
 

@@ -1,6 +1,6 @@
-import { verbs } from "../../cli/commands/registry";
+import { commandRegistry } from "../../cli/commands/registry";
 import { pulumi } from "../../cli/lib/pulumi/cli/runner";
-import type { Tools } from "../../cli/lib/pulumi/commandContext";
+import type { CommandContext } from "../../cli/lib/pulumi/commandContext";
 import { packageRoot } from "../../components/util";
 import { code, escapeTags, generatedPage, table } from "./markdown";
 
@@ -13,7 +13,7 @@ const optionLine = /^ {2}((?:-[a-z], )?--[a-z-]+(?: [A-Z]+)?) {2,}(\S.*)\n(?! {6
 /** Returns the CLI reference as Markdown, from each command's `--help`. */
 export async function cliReference(): Promise<string> {
   const helps = new Map<string, string>();
-  for (const command of Object.keys(verbs)) helps.set(command, await readHelp(command));
+  for (const command of Object.keys(commandRegistry)) helps.set(command, await readHelp(command));
   const shared = findSharedOptions(helps);
   const rows = [...shared.values()].map(({ option, description, commands }) => [
     code(option),
@@ -29,13 +29,13 @@ export async function cliReference(): Promise<string> {
 }
 
 async function readHelp(name: string): Promise<string> {
-  const context: Tools = {
-    place: { folder: packageRoot(), env: {} },
+  const context: CommandContext = {
+    execOptions: { cwd: packageRoot(), env: {} },
     pulumi,
-    rehearse: () => Promise.reject(new Error(`\`${name} --help\` must not run the program.`)),
-    say: () => undefined,
+    evaluate: () => Promise.reject(new Error(`\`${name} --help\` must not run the program.`)),
+    log: () => undefined,
   };
-  const command = await verbs[name]?.load();
+  const command = await commandRegistry[name]?.load();
   // `pulumi --help` is passed on to Pulumi. Without arguments, the command prints its own usage.
   const result = await command?.(name === "pulumi" ? [] : ["--help"], context);
   if (result?.code !== 0) throw new Error(`\`${name} --help\` failed: ${result?.text ?? ""}`);

@@ -1,5 +1,5 @@
 import { daemons, portTable } from "../../components/daemons";
-import { literal, splitDefault, type TypeSpec } from "../../components/validation";
+import { parseDefaultLiteral, splitDefault, type TypeSpec } from "../../components/validation";
 import { exportedDocstrings } from "./docComments";
 import { anchor, code, escapeTags, generatedPage, link, table } from "./markdown";
 import { readSchema, shortName } from "./schema";
@@ -163,7 +163,7 @@ function outputTable(properties: Properties, sources: Sources): string[] {
 
 function defaultText(value: string | undefined, meaning: string): string {
   if (value === undefined) return /\bunset\b/i.test(meaning) ? "see description" : "–";
-  return literal(value) === undefined ? value : code(value);
+  return parseDefaultLiteral(value) === undefined ? value : code(value);
 }
 
 function typeText(spec: PropertySpec, sources: Sources): string {

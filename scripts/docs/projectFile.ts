@@ -2,15 +2,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump } from "js-yaml";
 import { packageRoot } from "../../components/util";
-import { literal, splitDefault } from "../../components/validation";
-import { emptyCounts } from "../../stack/config";
+import { parseDefaultLiteral, splitDefault } from "../../components/validation";
+import { keysEnabledWhenEmpty } from "../../stack/config";
 import { type PropertySpec, readSchema, type Schema, shortName } from "./schema";
 
 const file = "Pulumi.yaml";
 
 // A declared key must have a value: an empty list of hypervisors is something else than none that are managed, no number
 // stands for the time that follows from `replicas`, and some empty groups ask for what they are called.
-const undeclared = ["hypervisors", "startTimeoutSeconds", ...emptyCounts];
+const undeclared = ["hypervisors", "startTimeoutSeconds", ...keysEnabledWhenEmpty];
 
 const nameKey = {
   description: "Name of the front-end; StatefulSet, Services and namespace are called so.",
@@ -39,7 +39,7 @@ function declared(key: string, spec: PropertySpec, types: Schema["types"]): obje
   // No types: Pulumi would refuse a wrong one without saying what to write, and the component says it.
   const { meaning, value } = splitDefault(description.replace(/\s+/g, " "));
   const members = Object.keys(types.get(shortName($ref ?? items?.$ref ?? ""))?.properties ?? {});
-  const known = literal(value) ?? firstValues[key];
+  const known = parseDefaultLiteral(value) ?? firstValues[key];
   return {
     description: [
       firstSentence(meaning),

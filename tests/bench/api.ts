@@ -1,9 +1,9 @@
 import { quantile } from "simple-statistics";
 import { answerOf, type RpcValue } from "../image/xmlRpc";
 import type { FrontEnd } from "../support/frontEnd";
-import { figure, repeated } from "./figure";
+import { formatFigure, repeat } from "./figure";
 import { measureSizes } from "./hypervisors";
-import type { Part } from "./run";
+import type { Benchmark } from "./run";
 
 /** API latency while hosts send monitoring data, compared with reading a single host. */
 export const part: Part = { runs: 1, measure };

@@ -1,6 +1,6 @@
-import { figure, repeated } from "./figure";
-import { printedBy } from "./load";
-import type { Part } from "./run";
+import { formatFigure, repeat } from "./figure";
+import { runBenchmarkScript } from "./load";
+import type { Benchmark } from "./run";
 
 /** Duration of `check`, including the work on the hosts, compared with a cloud a tenth of the size. */
 export const part: Part = { runs: 5, measure };

@@ -1,6 +1,6 @@
-import { figure, repeated } from "./figure";
-import { printedBy } from "./load";
-import type { Part } from "./run";
+import { formatFigure, repeat } from "./figure";
+import { runBenchmarkScript } from "./load";
+import type { Benchmark } from "./run";
 
 /** CPU time to catalog replicated backups, compared with a tenth as many. */
 export const part: Part = { runs: 5, measure };

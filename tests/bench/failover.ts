@@ -8,11 +8,11 @@ import { Scenario } from "../support/nodeFaults/scenario";
 import { WriteLoad } from "../support/nodeFaults/writeLoad";
 import { Remains } from "../support/remains";
 import { workerNodesGap } from "../support/workerNodes";
-import { figure, measureRounds } from "./figure";
-import type { Part } from "./run";
+import { formatFigure, measureRounds } from "./figure";
+import type { Benchmark } from "./run";
 
 /** The time without writes when the leader's node fails or is drained, beside the loss of a single replica's pod. */
-export const part: Part = { runs: 5, measure };
+export const part: Benchmark = { runs: 5, measure };
 
 /** The interval between two writes, which is the resolution of the figures. */
 const writeMilliseconds = 200;
@@ -35,8 +35,8 @@ async function measure(runs: number): Promise<readonly string[]> {
     if (lost.length > 0) throw new Error(`acknowledged writes were lost: ${lost.join(", ")}`);
     const baseline = ["the pod of a single replica is deleted", only] as const;
     return [
-      figure("s", ["no writes after a power failure of the leader's node", power], baseline),
-      figure("s", ["no writes while the leader's node is drained", drain], baseline),
+      formatFigure("s", ["no writes after a power failure of the leader's node", power], baseline),
+      formatFigure("s", ["no writes while the leader's node is drained", drain], baseline),
     ];
   } finally {
     await remains.remove();

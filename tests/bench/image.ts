@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { docker } from "../support/docker";
 import { projectFolder } from "../support/projectFiles";
 import { packageArguments, type Repository, startRepository } from "../support/repository";
-import { figure, measureRounds, secondsOf } from "./figure";
-import type { Part } from "./run";
+import { formatFigure, measureRounds, measureSeconds } from "./figure";
+import type { Benchmark } from "./run";
 
 const context = join(projectFolder, "docker");
 const tags = {

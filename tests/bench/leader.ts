@@ -4,8 +4,8 @@ import { losePod } from "../support/kubectl";
 import { forMembers } from "../support/members";
 import { Writers } from "../support/writers";
 import { deletionByForce, Zone } from "../support/zone";
-import { figure, measureRounds } from "./figure";
-import type { Part } from "./run";
+import { formatFigure, measureRounds } from "./figure";
+import type { Benchmark } from "./run";
 
 /**
  * Write downtime after the leader of three pods is deleted, compared with a single pod. The fake oned replicates
@@ -36,7 +36,7 @@ async function measure(runs: number): Promise<readonly string[]> {
 async function deleteSinglePod(frontEnd: FrontEnd, writers: Writers): Promise<number> {
   const deleted = Date.now();
   await losePod(frontEnd.place("oned"));
-  const pause = (): number => Math.max(0, ...writers.pausesSince(deleted));
+  const pause = (): number => Math.max(0, ...writers.listPausesSince(deleted));
   const isBack = (): Promise<boolean> => Promise.resolve(pause() > 0);
   await eventually("writes are acknowledged", isBack, 180, 50);
   return pause();

@@ -4,8 +4,8 @@ import { kubectl } from "../support/kubectl";
 import { OutsideHost } from "../support/outsideHost";
 import { isReady } from "../support/pods";
 import { MonitorLog, Simulation } from "../support/simulation";
-import { figure, repeated } from "./figure";
-import type { Part } from "./run";
+import { formatFigure, repeat } from "./figure";
+import type { Benchmark } from "./run";
 
 /** Delivery of monitoring data from outside the cluster to the monitor daemon. */
 export const part: Part = { runs: 3, measure };

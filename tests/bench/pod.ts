@@ -4,8 +4,8 @@ import { docker, eventually } from "../support/docker";
 import { FrontEnd } from "../support/frontEnd";
 import { apply, kubectl, runIn } from "../support/kubectl";
 import type { Manifest } from "../support/rehearsed";
-import { figure, measureRounds, secondsOf } from "./figure";
-import type { Part } from "./run";
+import { formatFigure, measureRounds, measureSeconds } from "./figure";
+import type { Benchmark } from "./run";
 
 /** Time from pod creation to oned's first response, compared with oned alone. Both start on an initialized volume. */
 export const part: Part = { runs: 5, measure };

@@ -1,6 +1,6 @@
 import { BusyFrontEnd } from "../image/busyFrontEnd";
-import { figure, measureRounds, secondsOf } from "./figure";
-import type { Part } from "./run";
+import { formatFigure, measureRounds, measureSeconds } from "./figure";
+import type { Benchmark } from "./run";
 
 /** Restore of an incompressible 1 GB database, compared with copying the file. */
 export const part: Part = { runs: 3, measure };
@@ -17,18 +17,18 @@ async function measure(runs: number): Promise<readonly string[]> {
     const { restored, copied } = await measureRounds(runs, {
       restored: async () => {
         await frontEnd.loseVolume();
-        return secondsOf(async () => {
+        return measureSeconds(async () => {
           const { code, stderr } = await frontEnd.restore();
           if (code !== 0) throw new Error(stderr);
         });
       },
       copied: () =>
-        secondsOf(() =>
+        measureSeconds(() =>
           frontEnd.pod.asRoot("cp /pod/data/home/one.db /pod/copy && sync /pod/copy"),
         ),
     });
     const name = "restore of a database of 1 GB";
-    return [figure("s", [name, restored], ["copy of the file", copied])];
+    return [formatFigure("s", [name, restored], ["copy of the file", copied])];
   } finally {
     await frontEnd.end();
   }

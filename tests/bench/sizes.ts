@@ -1,7 +1,7 @@
-import { figure, repeated } from "./figure";
+import { formatFigure, repeat } from "./figure";
 import { measureSizes } from "./hypervisors";
-import { type Load, loadOf } from "./load";
-import type { Part } from "./run";
+import { type Load, measureLoad } from "./load";
+import type { Benchmark } from "./run";
 
 /** CPU and memory usage of a front-end with reporting hosts, compared with an idle front-end. */
 export const part: Part = { runs: 1, measure };

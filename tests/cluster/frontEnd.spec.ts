@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import type { StackStatus } from "../../cli/commands/status/frontEnd";
-import { lastBackupOf, type LastBackup } from "../../components/backup/lastBackup";
-import { listeningPorts } from "../../components/daemons/ports";
+import { parseLastBackup, type LastBackup } from "../../components/backup/lastBackup";
+import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";
 import { Client } from "../support/client";
 import { FrontEnd } from "../support/frontEnd";
@@ -48,7 +48,7 @@ describe("A front-end with a bundled database, accessed from inside the cluster"
 
   it("accepts connections on every TCP port of its Service and its pod's DNS name", async () => {
     const { version, reference } = frontEnd.image;
-    const ports = listeningPorts(resolveSettings("one", { version, image: { reference } }));
+    const ports = getListeningPorts(resolveSettings("one", { version, image: { reference } }));
     const tcp = ports.filter(({ protocol }) => protocol === "TCP").map(({ number }) => number);
     const pod = `${frontEnd.pod}.one-headless.${frontEnd.namespace}.svc.cluster.local`;
     expect(await client.unreachable(service(), tcp)).to.deep.equal([]);

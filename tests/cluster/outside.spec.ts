@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { listeningPorts } from "../../components/daemons/ports";
+import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";
 import { answerOf } from "../image/xmlRpc";
 import { freeAddress } from "../support/balancer";
@@ -26,7 +26,7 @@ describe("A front-end with a host outside the cluster", () => {
 
   it("accepts connections on every TCP port of the load balancer", async () => {
     const { version, reference } = view.frontEnd.image;
-    const ports = listeningPorts(resolveSettings("one", { version, image: { reference } }));
+    const ports = getListeningPorts(resolveSettings("one", { version, image: { reference } }));
     const tcp = ports.filter(({ protocol }) => protocol === "TCP").map(({ number }) => number);
     expect(await view.host.unreachable(view.address, tcp)).to.deep.equal([]);
   });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { rehearse } from "../../cli/lib/evaluate/evaluate";
+import { evaluateProgram } from "../../cli/lib/evaluate/evaluate";
 import { runCommand } from "../support/command";
 import { deploy, oneOf } from "../support/mocks";
 import { projectFolder } from "../support/projectFiles";
@@ -51,7 +51,7 @@ describe("somebody who isn't the cloud's administrator", () => {
     folder.write("index.js", program);
     symlinkSync(join(projectFolder, "node_modules"), folder.at("node_modules"));
     Object.assign(process.env, { GITHUB_TOKEN: "the-token", AWS_SECRET_ACCESS_KEY: "the-key" });
-    const failure = await rehearse({ cwd: folder.path, key: "a" }).catch(String);
+    const failure = await evaluateProgram({ cwd: folder.path, key: "a" }).catch(String);
     expect(failure).to.contain("undefinednot-shown-to-this-program");
   });
 

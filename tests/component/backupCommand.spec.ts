@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { backup } from "../../cli/commands/backup/command";
+import { runBackup } from "../../cli/commands/backup/command";
 import { isFrontEnd } from "../../cli/lib/kubernetes/frontEndLabels";
-import type { Answer } from "../../cli/lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
-import { objectAt } from "../../cli/lib/util/json";
+import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
+import { getObject } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack } from "../support/declaredStack";
 
 describe("npm run backup", () => {
   const { operation, cluster } = operationOnCluster();
-  let stack: RehearsedStack;
+  let stack: DesiredState;
 
   before(async () => {
     stack = await frontEndStack();
@@ -23,11 +23,11 @@ describe("npm run backup", () => {
   });
 
   /** Makes a backup whose Job ends so. */
-  function look(condition: { type: string; message?: string }, line = ""): Promise<Answer> {
+  function look(condition: { type: string; message?: string }, line = ""): Promise<CommandResult> {
     const conditions = [{ ...condition, status: "True" }];
     cluster.grows = (job) => ({ ...job, status: { conditions } });
     return operation.look(
-      (args, tools) => backup(args, tools, () => Promise.resolve()),
+      (args, tools) => runBackup(args, tools, () => Promise.resolve()),
       stack,
       line,
     );
@@ -47,7 +47,7 @@ describe("npm run backup", () => {
 
   it("says at once that a front-end is switched off", async () => {
     const set = cluster.objects.find(isFrontEnd) ?? {};
-    Object.assign(objectAt(set, "spec"), { replicas: 0 });
+    Object.assign(getObject(set, "spec"), { replicas: 0 });
     const { code, text } = await look({ type: "Failed" });
     expect([code, text]).to.deep.equal([
       1,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { chosenAddress } from "../../components/network/service/loadBalancer";
+import { selectIngressAddress } from "../../components/network/service/loadBalancer";
 import type { OpenNebulaArgs } from "../../index";
 import { itDeploys } from "../support/deploys";
 import { type Circumstances, deploy } from "../support/mocks";
@@ -28,7 +28,7 @@ describe("the address of the balancer", () => {
       [[{}], undefined],
       [undefined, undefined],
     ] as const) {
-      expect(chosenAddress({ loadBalancer: { ingress } })).to.equal(chosen);
+      expect(selectIngressAddress({ loadBalancer: { ingress } })).to.equal(chosen);
     }
   });
 

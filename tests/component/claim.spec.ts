@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { refuseShrinking } from "../../components/storage/claim";
+import { rejectShrinking } from "../../components/storage/claim";
 import { itDeploys } from "../support/deploys";
 
 const asked = (storage: string, accessMode = "ReadWriteOnce") => ({
@@ -79,7 +79,7 @@ describe("the claim of the datastores", () => {
 describe("a smaller claim", () => {
   const inputs = (storage: unknown) => ({ spec: { resources: { requests: { storage } } } });
   const step = (from: unknown, to: unknown) => () => {
-    refuseShrinking({ oldInputs: inputs(from), newInputs: inputs(to) });
+    rejectShrinking({ oldInputs: inputs(from), newInputs: inputs(to) });
   };
 
   it("is refused with a sentence that names the argument and what to do", () => {
@@ -97,7 +97,7 @@ describe("a smaller claim", () => {
     step("1Gi", "1024Mi")();
     step("1G", "1000M")();
     step("20Gi", undefined)();
-    refuseShrinking({ oldInputs: {}, newInputs: inputs("1Gi") });
-    refuseShrinking({ oldInputs: undefined, newInputs: undefined });
+    rejectShrinking({ oldInputs: {}, newInputs: inputs("1Gi") });
+    rejectShrinking({ oldInputs: undefined, newInputs: undefined });
   });
 });

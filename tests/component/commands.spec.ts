@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { verbs } from "../../cli/commands/registry";
-import { answerTo } from "../../cli/run";
+import { commandRegistry } from "../../cli/commands/registry";
+import { dispatch } from "../../cli/run";
 import { runCommand } from "../support/command";
 import { projectFolder } from "../support/projectFiles";
 import { PulumiStub } from "../support/pulumiStub";
@@ -26,16 +26,16 @@ describe("the opennebula-kubernetes CLI", () => {
     });
   }
 
-  for (const command of Object.keys(verbs)) {
+  for (const command of Object.keys(commandRegistry)) {
     it(`shows an example in the help of ${command}`, async () => {
       const context = {
-        place: { folder: projectFolder, env: {} },
+        execOptions: { cwd: projectFolder, env: {} },
         pulumi: new PulumiStub(),
-        rehearse: () => Promise.reject(new Error("--help must not evaluate the program")),
-        say: () => undefined,
+        evaluate: () => Promise.reject(new Error("--help must not evaluate the program")),
+        log: () => undefined,
       };
       // `pulumi --help` is forwarded to Pulumi.
-      const { text, code } = await answerTo(
+      const { text, code } = await dispatch(
         command === "pulumi" ? [command] : [command, "-h"],
         context,
       );

@@ -1,11 +1,11 @@
 import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { compare, type Comparison } from "../../cli/commands/diff/compare";
-import { jsonText } from "../../cli/commands/diff/renderJson";
-import { terminalText } from "../../cli/commands/diff/renderText";
-import type { Plan } from "../../cli/lib/plan/plan";
-import { markdownText } from "../../cli/lib/plan/render/markdown";
+import { compareRevisions, type CompareOptions } from "../../cli/commands/diff/compare";
+import { renderPlanJson } from "../../cli/commands/diff/renderJson";
+import { renderPlanText } from "../../cli/commands/diff/renderText";
+import type { StackPlan } from "../../cli/lib/plan/plan";
+import { renderPlanMarkdown } from "../../cli/lib/plan/render/markdown";
 import { DiffProject } from "../support/diffProject";
 import { texts } from "../support/plans";
 import { minimal } from "../support/scenarios";
@@ -35,8 +35,14 @@ describe("a comparison of two commits", function () {
     Object.assign(process.env, { PATH, TMPDIR: TMPDIR ?? "/tmp" });
   });
 
-  function compared(more: Partial<Comparison> = {}): Promise<Plan[]> {
-    return compare({ cwd: project.folder, base: "first", stacks: [], engine: false, ...more });
+  function compared(more: Partial<CompareOptions> = {}): Promise<StackPlan[]> {
+    return compareRevisions({
+      cwd: project.folder,
+      base: "first",
+      stacks: [],
+      engine: false,
+      ...more,
+    });
   }
 
   function config(oneadminPassword: string, secure: string, more: object = {}): string {
@@ -45,7 +51,7 @@ describe("a comparison of two commits", function () {
   }
 
   describe("with a plan of each stack", () => {
-    let plans: Plan[];
+    let plans: StackPlan[];
 
     before(async () => {
       project.write("Pulumi.dev.yaml", config(canaries[0], "v1:a:b"));
@@ -73,7 +79,11 @@ describe("a comparison of two commits", function () {
       expect(second).to.contain("A new front-end, one, is created");
     });
 
-    for (const [format, textOf] of Object.entries({ terminalText, markdownText, jsonText })) {
+    for (const [format, textOf] of Object.entries({
+      terminalText: renderPlanText,
+      markdownText: renderPlanMarkdown,
+      jsonText: renderPlanJson,
+    })) {
       it(`shows a secret as changed, and never its value (${format})`, () => {
         const text = textOf(plans);
         expect(text)
@@ -85,7 +95,7 @@ describe("a comparison of two commits", function () {
   });
 
   describe("of a program without a resource", () => {
-    const failure = async (more: Partial<Comparison> = {}): Promise<string> =>
+    const failure = async (more: Partial<CompareOptions> = {}): Promise<string> =>
       String(await compared(more).catch((reason: unknown) => reason));
 
     before(() => {

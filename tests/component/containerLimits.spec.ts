@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { asksForLimits } from "../../components/preflight/preflightPod";
+import { isMissingLimitsError } from "../../components/preflight/preflightPod";
 import type { OpenNebulaArgs } from "../../index";
 import { containersOf, templateOf, titleOf } from "../support/deploys";
 import { deploy } from "../support/mocks";
@@ -52,8 +52,10 @@ describe("limits for all containers", () => {
   it("are asked for where a quota refuses a pod without them", () => {
     const refusal =
       'pods "one-trial" is forbidden: failed quota: all: must specify limits.cpu for:';
-    expect(asksForLimits(refusal)).to.equal(true);
-    expect(asksForLimits('pods "one-trial" is forbidden: exceeded quota: all')).to.equal(false);
+    expect(isMissingLimitsError(refusal)).to.equal(true);
+    expect(isMissingLimitsError('pods "one-trial" is forbidden: exceeded quota: all')).to.equal(
+      false,
+    );
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { startStatements } from "../../components/database/login";
+import { buildDatabaseInitSql } from "../../components/database/login";
 import { itDeploys } from "../support/deploys";
 import { made } from "../support/providerAnswers";
 
@@ -90,9 +90,9 @@ describe("a database of the front-end's own", () => {
 
   it("brings in the passwords in use at its start, and grants only the database's names", () => {
     const native = "mysql_native_password USING PASSWORD";
-    const statements = startStatements(["Pw1"]);
+    const statements = buildDatabaseInitSql(["Pw1"]);
     expect(statements).to.contain(`ALTER USER 'oneadmin'@'%' IDENTIFIED VIA ${native}('Pw1');\n`);
-    expect(startStatements(["Pw2", "Pw1"])).to.contain(
+    expect(buildDatabaseInitSql(["Pw2", "Pw1"])).to.contain(
       `IDENTIFIED VIA ${native}('Pw2') OR ${native}('Pw1');\n`,
     );
     expect(statements).to.contain("GRANT ALL PRIVILEGES ON `opennebula\\_%`.* TO 'oneadmin'@'%';");

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { diff } from "../../cli/commands/diff/command";
-import type { Plan } from "../../cli/lib/plan/plan";
-import { type Answer, failureAnswer } from "../../cli/lib/pulumi/commandContext";
+import type { StackPlan } from "../../cli/lib/plan/plan";
+import { type CommandResult, toErrorResult } from "../../cli/lib/pulumi/commandContext";
 import { DiffProject } from "../support/diffProject";
-import { Forum } from "../support/forum";
+import { FakePullRequestApi } from "../support/forum";
 import { planOf, quietPlan, roleStep } from "../support/plans";
 import { temporaryFolder } from "../support/scratch";
 
@@ -23,15 +23,18 @@ describe("opennebula-diff", () => {
 
   /** The command's answer to a comparison that has been made, with what it says beside that. */
   async function run(
-    plans: readonly Plan[],
+    plans: readonly StackPlan[],
     flags: readonly string[],
     env: NodeJS.ProcessEnv = {},
     base = ["--base", "main"],
-  ): Promise<Answer & { said: string }> {
+  ): Promise<CommandResult & { said: string }> {
     const said: string[] = [];
-    const tools = { place: { folder, env }, say: (text: string) => void said.push(text) };
+    const tools = {
+      execOptions: { cwd: folder, env },
+      log: (text: string) => void said.push(text),
+    };
     const args = ["--cwd", project.folder, ...base, ...flags];
-    const answer = await diff(args, tools, () => Promise.resolve([...plans])).catch(failureAnswer);
+    const answer = await diff(args, tools, () => Promise.resolve([...plans])).catch(toErrorResult);
     return { ...answer, said: said.join() };
   }
 
@@ -67,7 +70,7 @@ describe("opennebula-diff", () => {
   it("says after a moment what it does", async () => {
     const told = new EventEmitter();
     const say = (text: string): boolean => text.endsWith("as it was in main.") && told.emit("it");
-    const tools = { place: { folder, env: {} }, say };
+    const tools = { execOptions: { cwd: folder, env: {} }, log: say };
     const args = ["--cwd", project.folder, "--base", "main"];
     expect((await diff(args, tools, () => once(told, "it").then(() => [quietPlan]))).code).to.equal(
       0,
@@ -93,12 +96,12 @@ describe("opennebula-diff", () => {
   });
 
   describe("with --comment", () => {
-    let forum: Forum;
+    let forum: FakePullRequestApi;
     let env: NodeJS.ProcessEnv;
     const summary = (): string => readFileSync(env["GITHUB_STEP_SUMMARY"] ?? "", "utf8");
 
     beforeEach(async () => {
-      forum = new Forum();
+      forum = new FakePullRequestApi();
       const event = join(folder, "event.json");
       writeFileSync(event, JSON.stringify({ pull_request: { number: 7 } }));
       await forum.start(event);
@@ -117,7 +120,7 @@ describe("opennebula-diff", () => {
     });
 
     it("writes the plan into the job's summary where a fork's token may not comment", async () => {
-      forum.refuses = 403;
+      forum.writeErrorStatus = 403;
       const { code, said } = await run([light], ["--comment", "github"], env);
       expect(code).to.equal(3);
       expect(said).to.contain("403").and.contain("The plan is in the job's summary.");

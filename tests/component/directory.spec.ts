@@ -2,8 +2,12 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Attempt } from "../../cli/lib/preflight/network/ldap";
-import { type LdapDirectory, resolveDirectory, serverEntry } from "../../components/login/ldap";
+import type { LdapTestResult } from "../../cli/lib/preflight/network/ldap";
+import {
+  type LdapDirectory,
+  resolveLdapDirectory,
+  buildLdapServerEntry,
+} from "../../components/login/ldap";
 import { Problems } from "../../components/validation";
 import { DirectoryServer } from "../support/directoryServer";
 import { projectFolder } from "../support/projectFiles";
@@ -21,9 +25,9 @@ describe("a login to OpenLDAP", () => {
     caFile: string,
   ): Promise<string> {
     const entries = directories.map(async (directory, place) => {
-      const settings = resolveDirectory(new Problems(), `ldap[${place}]`, directory, false);
+      const settings = resolveLdapDirectory(new Problems(), `ldap[${place}]`, directory, false);
       const trusted = directory.caCertificate === undefined ? undefined : caFile;
-      const json = await valueOf(serverEntry(settings, directory.hosts[0] ?? "", trusted));
+      const json = await valueOf(buildLdapServerEntry(settings, directory.hosts[0] ?? "", trusted));
       // Between braces, YAML takes no symbol of Ruby that begins with a colon.
       return `server ${place}: ${json.replaceAll(/":(\w+)"(:?)/g, "!ruby/symbol $1$2 ")}\n`;
     });
@@ -58,7 +62,7 @@ describe("a login to OpenLDAP", () => {
         `'${folder.write("none", "")}'`,
       );
       const lines = execFileSync("ruby", ["-e", packaged], { encoding: "utf8" }).trim().split("\n");
-      const found = lines.map((line) => (JSON.parse(line) as Attempt).failed);
+      const found = lines.map((line) => (JSON.parse(line) as LdapTestResult).failed);
       const wanted = [undefined, "login", "base", "certificate", "certificate", "connection"];
       expect(found, lines.join("\n")).to.deep.equal(wanted);
     } finally {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { doctor } from "../../cli/commands/doctor/command";
 import type { TitledFinding } from "../../cli/lib/preflight/result";
-import type { Answer } from "../../cli/lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { operationOnCluster } from "../support/apiStub";
 import { buildOf, frontEndStack, objectOf } from "../support/declaredStack";
 import { RegistryStub } from "../support/registryStub";
@@ -12,7 +12,7 @@ describe("npm run doctor", () => {
   const { operation, cluster } = operationOnCluster();
   let registry: RegistryStub;
   let host: string;
-  let stack: RehearsedStack;
+  let stack: DesiredState;
 
   before(async () => {
     registry = new RegistryStub();
@@ -20,7 +20,7 @@ describe("npm run doctor", () => {
     registry.images.push("7.4.0");
     const text = JSON.stringify(await frontEndStack());
     const reference = JSON.stringify(minimal.image.reference).slice(1, -1);
-    stack = JSON.parse(text.replaceAll(reference, `${host}/opennebula:7.4.0`)) as RehearsedStack;
+    stack = JSON.parse(text.replaceAll(reference, `${host}/opennebula:7.4.0`)) as DesiredState;
   });
   beforeEach(() => {
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
@@ -36,7 +36,7 @@ describe("npm run doctor", () => {
     registry.stop();
   });
 
-  function look(line = "", env: NodeJS.ProcessEnv = {}, declared = stack): Promise<Answer> {
+  function look(line = "", env: NodeJS.ProcessEnv = {}, declared = stack): Promise<CommandResult> {
     return operation.look(doctor, declared, line, env);
   }
 

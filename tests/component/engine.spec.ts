@@ -50,7 +50,7 @@ const checks: Readonly<Record<string, Check>> = {
   "a bundled database of an earlier release keeps its StatefulSet": (objects) =>
     objects
       .filter(({ object }) => object === "StatefulSet one-database")
-      .filter(({ lifecycle }) => !lifecycle?.ignored?.includes("spec.podManagementPolicy"))
+      .filter(({ lifecycle }) => !lifecycle?.ignoreChanges?.includes("spec.podManagementPolicy"))
       .map(({ object }) => object),
   "a pod starts after its account has got its rights": (objects, pods) =>
     objects

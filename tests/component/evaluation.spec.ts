@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
+import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { sideInProcess } from "../support/inProcess";
 import { stepNames } from "../support/plans";
 import { fixture } from "../support/projectFiles";
@@ -29,9 +29,9 @@ const derivingSteps: readonly [change: Partial<typeof derivingArgs>, steps: stri
 ];
 
 describe("values derived from generated names and outputs", () => {
-  let deployed: Side;
+  let deployed: StackSnapshot;
 
-  const evaluateWith = (args: object): Promise<Side> =>
+  const evaluateWith = (args: object): Promise<StackSnapshot> =>
     sideInProcess(derivingProgram, { "cloud:args": { ...derivingArgs, ...args } });
 
   before(async () => {
@@ -40,7 +40,7 @@ describe("values derived from generated names and outputs", () => {
 
   for (const [change, expected] of derivingSteps) {
     it(`change exactly when their source is replaced (${JSON.stringify(change)})`, async () => {
-      const steps = stepsBetween(deployed, await evaluateWith(change));
+      const steps = computeSteps(deployed, await evaluateWith(change));
       expect(stepNames({ steps })).to.deep.equal(expected);
     });
   }

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { summary } from "../../cli/commands/manifests/summary";
-import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
+import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { packageName } from "../../components/util";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
 import { rehearseFunction, rehearseHere } from "../support/inProcess";
@@ -14,7 +14,7 @@ const examples = join(projectFolder, "examples");
 const schema = readFileSync(join(projectFolder, "schema.json"), "utf8");
 
 /** Compares what a rehearsal shows with the reviewed text, which UPDATE_SNAPSHOTS=1 writes again. */
-function expectReviewed(name: string, rehearsal: Rehearsal): void {
+function expectReviewed(name: string, rehearsal: Evaluation): void {
   const file = join(projectFolder, "tests", "snapshots", `${name}.txt`);
   // Resources and outputs; names that end in a hash change with each script of the image.
   const [shown = ""] = summary(rehearsal, ".").split("\n\nKnown after");

@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import { up } from "../../cli/commands/up/command";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import type { JsonObject } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { rehearseFrontEnd } from "../support/declaredStack";
 
 describe("The first `up` of a front-end whose namespace `destroy` would delete", () => {
   const { operation, cluster } = operationOnCluster();
-  let stack: RehearsedStack;
+  let stack: DesiredState;
 
   before(async () => {
     stack = await rehearseFrontEnd({ backup: undefined, storage: { retain: false } });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ownBuildContext } from "../../components/image/buildContext";
+import { getPackagedBuildContext } from "../../components/image/buildContext";
 import { containersOf, itDeploys, templateOf } from "../support/deploys";
 import { deploy, oneOf } from "../support/mocks";
 import { made } from "../support/providerAnswers";
@@ -41,7 +41,7 @@ describe("an image", () => {
               OPENNEBULA_KEY: "https://downloads.opennebula.io/repo/repo2.key",
             },
             builderVersion: "BuilderBuildKit",
-            context: `.opennebula-kubernetes/docker-${ownBuildContext().digest.slice(0, 16)}`,
+            context: `.opennebula-kubernetes/docker-${getPackagedBuildContext().digest.slice(0, 16)}`,
             network: "host",
             platform: "linux/amd64",
           },

@@ -137,18 +137,19 @@ const resources: Readonly<Record<string, Check>> = {
     ),
   "a new size of a claim doesn't replace the StatefulSet": (objects) =>
     unless(
-      ({ lifecycle }) => lifecycle?.ignored?.includes("spec.volumeClaimTemplates") ?? false,
+      ({ lifecycle }) => lifecycle?.ignoreChanges?.includes("spec.volumeClaimTemplates") ?? false,
       objects.filter(({ object }) => object === "StatefulSet one"),
     ),
   "a pod that ended otherwise than declared is made again": (objects) =>
     unless(
-      ({ lifecycle }) => lifecycle?.replacing?.includes("status") ?? false,
+      ({ lifecycle }) => lifecycle?.replaceOnChanges?.includes("status") ?? false,
       objects.filter(({ inputs }) => inputs["status"] !== undefined),
     ),
   "the next pod or Job has another name, so that it's made before the old one is gone": (objects) =>
     unless(
       ({ inputs, lifecycle }) =>
-        at(inputs, "metadata.name") === undefined || lifecycle?.ignored?.includes("spec") === true,
+        at(inputs, "metadata.name") === undefined ||
+        lifecycle?.ignoreChanges?.includes("spec") === true,
       ofKind(objects, "Pod", "Job"),
     ),
   // Pulumi replaces a Secret or ConfigMap that keeps its name when its content changes, and with it what takes from it.

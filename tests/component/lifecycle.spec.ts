@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
-import { planBetween } from "../../cli/lib/plan/plan";
+import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
+import { computePlan } from "../../cli/lib/plan/plan";
 import { sideInProcess } from "../support/inProcess";
 import { stepNames, texts } from "../support/plans";
 import { lifecycleProgram, replacements } from "../support/replacements";
@@ -11,17 +11,17 @@ new core.v1.ServiceAccount("one", { metadata: { name: "one" } });
 `;
 
 describe("the plan for what a program says of replacements", () => {
-  let deployed: Side;
+  let deployed: StackSnapshot;
 
-  const sideWith = (text: string, folder = "files"): Promise<Side> =>
-    sideInProcess(lifecycleProgram, { "cloud:args": { text, folder } });
+  const sideWith = (text: string, folder = "files"): Promise<StackSnapshot> =>
+    sideInProcess(lifecycleProgram, { "cloud:args": { text, cwd: folder } });
 
   before(async () => {
     deployed = await sideWith("a");
   });
 
   it("names what is replaced, and what isn't, and why", async () => {
-    const plan = planBetween(deployed, await sideWith("b"));
+    const plan = computePlan(deployed, await sideWith("b"));
     expect(stepNames(plan)).to.deep.equal([...replacements.lifecycle].sort());
     expect(texts(plan)).to.include.members([
       "!Provider cluster is replaced (activeCluster).",
@@ -35,7 +35,7 @@ describe("the plan for what a program says of replacements", () => {
   });
 
   it("says of a provider that leads elsewhere what is made there", async () => {
-    const plan = planBetween(deployed, await sideWith("a", "others"));
+    const plan = computePlan(deployed, await sideWith("a", "others"));
     expect(stepNames(plan)).to.deep.equal([...replacements.moved].sort());
     expect(texts(plan)).to.include.members([
       "!Provider files is replaced (renderYamlToDirectory).",
@@ -44,13 +44,13 @@ describe("the plan for what a program says of replacements", () => {
   });
 
   it("is empty where nothing changes", async () => {
-    expect(planBetween(deployed, await sideWith("a")).steps).to.deep.equal([]);
+    expect(computePlan(deployed, await sideWith("a")).steps).to.deep.equal([]);
   });
 
   it("takes the settings of the provider that nobody declares from the stack's file", async () => {
-    const sideFor = (folder: string): Promise<Side> =>
+    const sideFor = (folder: string): Promise<StackSnapshot> =>
       sideInProcess(plainProgram, { "kubernetes:renderYamlToDirectory": folder });
-    const plan = planBetween(await sideFor("files"), await sideFor("others"));
+    const plan = computePlan(await sideFor("files"), await sideFor("others"));
     expect(texts(plan)).to.deep.equal([
       "!ServiceAccount one is replaced (its provider default differs in renderYamlToDirectory).",
     ]);

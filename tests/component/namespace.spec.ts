@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { refuseForeign } from "../../components/kubernetes/namespace";
+import { rejectUnmanagedNamespace } from "../../components/kubernetes/namespace";
 import { itDeploys } from "../support/deploys";
 import { deploy, oneOf } from "../support/mocks";
 import { minimal } from "../support/scenarios";
@@ -90,15 +90,15 @@ describe("what `destroy` is to leave from now on, or to delete", () => {
   }
 
   it("isn't a namespace that somebody else made", () => {
-    refuseForeign("one", { metadata: { labels } });
-    refuseForeign("one", { metadata: { labels: pulumi.output(labels) } });
+    rejectUnmanagedNamespace("one", { metadata: { labels } });
+    rejectUnmanagedNamespace("one", { metadata: { labels: pulumi.output(labels) } });
     for (const metadata of [
       {},
       { labels: {} },
       { labels: { ...labels, "app.kubernetes.io/instance": "two" } },
     ]) {
       expect(() => {
-        refuseForeign("one", { metadata });
+        rejectUnmanagedNamespace("one", { metadata });
       }).to.throw("`destroy` would delete it with everything in it. Set `createNamespace: false`");
     }
   });

@@ -1,11 +1,11 @@
 import { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { Plugin } from "../../cli/lib/evaluate/monitor/componentPlugin";
-import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
+import { ComponentPlugin } from "../../cli/lib/evaluate/monitor/componentPlugin";
+import { MockMonitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import { toStruct } from "../../cli/lib/evaluate/monitor/protoStruct";
-import { serve } from "../../cli/lib/evaluate/monitor/server";
-import type { Deployed } from "../../cli/lib/evaluate/resources/resource";
+import { serveMonitor } from "../../cli/lib/evaluate/monitor/server";
+import type { ResourceResult } from "../../cli/lib/evaluate/resources/resource";
 import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 import { requestOf, siteOf } from "../support/resources";
@@ -15,21 +15,21 @@ const stack = requestOf("pulumi:pulumi:Stack", "p-s", { custom: false });
 
 describe("the component as a plugin", function () {
   this.timeout(60_000);
-  let monitor: Monitor;
-  let service: Awaited<ReturnType<typeof serve>>;
-  let plugin: Plugin;
+  let monitor: MockMonitor;
+  let service: Awaited<ReturnType<typeof serveMonitor>>;
+  let plugin: ComponentPlugin;
 
   before(async () => {
-    monitor = new Monitor(siteOf({ config: { "p:a": "b" } }));
-    service = await serve(monitor);
-    plugin = new Plugin(monitor.site, () => Promise.resolve(service.address));
+    monitor = new MockMonitor(siteOf({ config: { "p:a": "b" } }));
+    service = await serveMonitor(monitor);
+    plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(service.address));
   });
   after(() => {
     plugin.stop();
     service.close();
   });
 
-  function construct(inputs: object, ...aliases: Alias[]): Promise<Deployed> {
+  function construct(inputs: object, ...aliases: Alias[]): Promise<ResourceResult> {
     const message = new RegisterResourceRequest()
       .setType(componentType)
       .setName("one")
@@ -59,6 +59,6 @@ describe("the component as a plugin", function () {
   });
 
   it("doesn't construct components of other packages", () => {
-    expect(plugin.constructs({ type: "other:index:Front" })).to.equal(false);
+    expect(plugin.canConstruct({ type: "other:index:Front" })).to.equal(false);
   });
 });

@@ -3,7 +3,7 @@ import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { diff } from "../../cli/commands/diff/command";
-import type { Comparison } from "../../cli/commands/diff/compare";
+import type { CompareOptions } from "../../cli/commands/diff/compare";
 import { outputOf } from "../support/command";
 import { DiffProject } from "../support/diffProject";
 import { projectFolder } from "../support/projectFiles";
@@ -85,9 +85,9 @@ describe("the preview of a pull request", () => {
   });
 
   /** What the command compares when it is given these words. */
-  async function comparisonOf(words: readonly string[]): Promise<Comparison> {
-    const found: Comparison[] = [];
-    const tools = { place: { folder: project.folder, env: {} }, say: () => undefined };
+  async function comparisonOf(words: readonly string[]): Promise<CompareOptions> {
+    const found: CompareOptions[] = [];
+    const tools = { execOptions: { cwd: project.folder, env: {} }, log: () => undefined };
     const flags = words.slice(words.findIndex((word) => /^(opennebula-)?diff$/.test(word)) + 1, -1);
     const args = flags.filter((flag, i) => ![flag, flags[i - 1]].includes("--comment"));
     await diff([...args, "--cwd", project.folder], tools, (comparison) => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { progressLine, progressVariable, showProgress } from "../../components/progress";
+import { formatProgressLine, progressVariable, showProgress } from "../../components/progress";
 import { run } from "../support/mocks";
 import { temporaryFolder } from "../support/scratch";
 import { valueOf } from "../support/settle";
@@ -49,8 +49,8 @@ describe("what Jobs say while an update waits for them", () => {
     // A preview waits for no Job, and shows nothing.
     await components(true);
     const [one = "", two = ""] = await components(false);
-    const first = progressLine({ urn: "urn:a", parent: one, text: "preparing kvm1" });
-    const second = progressLine({ urn: "urn:b", parent: two, text: "restoring" });
+    const first = formatProgressLine({ urn: "urn:a", parent: one, text: "preparing kvm1" });
+    const second = formatProgressLine({ urn: "urn:b", parent: two, text: "restoring" });
     appendFileSync(file, first + second.slice(0, 10));
     while (shown.length < 1) await setTimeout(10);
     appendFileSync(file, second.slice(10));

@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { proxyVariables } from "../../components/image";
+import { buildProxyVariables } from "../../components/image";
 import { Authority } from "../support/authority";
 import { freeAddress, shut } from "../support/listen";
 import { Programs } from "../support/programs";
@@ -52,7 +52,7 @@ describe("squid as the proxy to the internet", () => {
   /** Who answers Ruby and curl, the programs that oned downloads with. */
   async function ways(address = "", trust: NodeJS.ProcessEnv = {}): Promise<string[]> {
     const except = ["127.0.1.0/24"];
-    const variables = await valueOf(proxyVariables({ url, except }, "localhost,127.0.0.1"));
+    const variables = await valueOf(buildProxyVariables({ url, except }, "localhost,127.0.0.1"));
     const env = { ...process.env, ...trust, ...variables };
     const script = "print Net::HTTP.get(URI(ARGV[0]))";
     const answers = [

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { document, summary } from "../../cli/commands/manifests/summary";
-import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
+import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { rehearseFunction, rehearseHere } from "../support/inProcess";
 import { fixture, projectFolder } from "../support/projectFiles";
 import { ownProgram } from "../support/rehearsed";
@@ -15,11 +15,11 @@ const createConfigMap = (data: pulumi.Input<object>, opts?: pulumi.CustomResourc
   new k8s.core.v1.ConfigMap("a", { metadata, data: data as Record<string, string> }, opts);
 };
 
-const getManifestText = ({ files }: Rehearsal, name: RegExp): string =>
+const getManifestText = ({ files }: Evaluation, name: RegExp): string =>
   files.find(({ file }) => name.test(file))?.text ?? "";
 
 /** Concatenates everything that is displayed or written. */
-function getAllOutput(found: Rehearsal): string {
+function getAllOutput(found: Evaluation): string {
   return [summary(found, "."), document(found, "."), ...found.files.map(({ text }) => text)].join();
 }
 
@@ -30,8 +30,8 @@ async function getFailureMessage(program: () => unknown, files = {}): Promise<st
 
 describe("offline evaluation of a program with many resource kinds", () => {
   const cwd = join(projectFolder, "tests", "fixtures", "everything");
-  let found: Rehearsal;
-  let open: Rehearsal;
+  let found: Evaluation;
+  let open: Evaluation;
 
   before(async () => {
     found = await rehearseHere({ cwd });
@@ -45,7 +45,7 @@ describe("offline evaluation of a program with many resource kinds", () => {
   });
 
   it("uses placeholders for secrets, and writes configured secrets on request", () => {
-    const data = (evaluation: Rehearsal): unknown =>
+    const data = (evaluation: Evaluation): unknown =>
       (load(getManifestText(evaluation, /-secret-/)) as { stringData: object }).stringData;
     const made = ["given", "harmless", "made", "private", "public", "token"].map((key) => [
       key,
@@ -171,7 +171,7 @@ describe("offline evaluation of a custom program", () => {
 });
 
 describe("offline evaluation of a front-end", () => {
-  const rehearse = (password: string, withSecrets = false): Promise<Rehearsal> => {
+  const rehearse = (password: string, withSecrets = false): Promise<Evaluation> => {
     const stack = `config:\n  image: { reference: "registry.example/one:7.4.0" }\n  credentials: { oneadminPassword: ${password} }\n`;
     const project = readFileSync(join(projectFolder, "Pulumi.yaml"), "utf8");
     const files = { "Pulumi.yaml": project, "Pulumi.dev.yaml": stack };
@@ -182,7 +182,7 @@ describe("offline evaluation of a front-end", () => {
     expect(getAllOutput(await rehearse("correct-horse-battery"))).not.to.contain("correct-horse");
     const shown = await rehearse("correct-horse-battery", true);
     expect(summary(shown, ".") + document(shown, ".")).not.to.contain("correct-horse");
-    const secret = (found: Rehearsal): string => getManifestText(found, /secret-.*credentials/);
+    const secret = (found: Evaluation): string => getManifestText(found, /secret-.*credentials/);
     expect(secret(shown)).to.contain("oneadmin-password: correct-horse-battery\n");
     const encrypted = await rehearse("{ secure: AAAB }", true);
     expect(secret(encrypted)).to.contain("oneadmin-password: placeholder-for-");

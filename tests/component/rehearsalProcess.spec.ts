@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { rehearse } from "../../cli/lib/evaluate/evaluate";
+import { evaluateProgram } from "../../cli/lib/evaluate/evaluate";
 import { expectRejection } from "../support/errors";
 import { RehearsalProject } from "../support/rehearsalProject";
 
@@ -29,7 +29,10 @@ describe("offline evaluation in a child process", () => {
   it("reports the full message of an error in an ES module", async () => {
     const program = `import "@pulumi/pulumi"; throw new Error("2 problems:\\n  - a at b\\n  - c");`;
     write({ "index.js": program, "package.json": '{ "type": "module" }' });
-    const { message } = await expectRejection(rehearse({ cwd: project.folder }), "ProgramFailed");
+    const { message } = await expectRejection(
+      evaluateProgram({ cwd: project.folder }),
+      "ProgramFailed",
+    );
     expect(message).to.equal("2 problems:\n  - a at b\n  - c");
   });
 
@@ -38,7 +41,7 @@ describe("offline evaluation in a child process", () => {
       "index.ts": `import * as pulumi from "@pulumi/pulumi";\npulumi.output(1).apply(() => { throw new Error("too late"); });\n`,
     });
     const fail = (traces: boolean) =>
-      expectRejection(rehearse({ cwd: project.folder, traces }), "ProgramFailed");
+      expectRejection(evaluateProgram({ cwd: project.folder, traces }), "ProgramFailed");
     expect((await fail(false)).message).to.equal("too late");
     expect((await fail(true)).message).to.match(/too late.*index\.ts:2.*applyHelperAsync/s);
   });
@@ -46,7 +49,7 @@ describe("offline evaluation in a child process", () => {
   it("serves the monitor to a TypeScript program under Pulumi's runner", async () => {
     const program = `import * as pulumi from "@pulumi/pulumi";\nexport const a: unknown = pulumi.output("b");\n`;
     write({ "index.ts": program });
-    const { outputs } = await rehearse({ cwd: project.folder });
+    const { outputs } = await evaluateProgram({ cwd: project.folder });
     expect(outputs).to.deep.equal({ a: "b" });
   });
 });

@@ -7,9 +7,9 @@ import { expect } from "chai";
 import { load } from "js-yaml";
 import { resolveSettings } from "../../components/resolve";
 import { packageRoot } from "../../components/util";
-import { argsSpec } from "../../components/validation";
+import { getArgsSpec } from "../../components/validation";
 import { readSchema } from "../../scripts/docs/schema";
-import { emptyCounts, readStackConfig } from "../../stack/config";
+import { keysEnabledWhenEmpty, readComponentConfig } from "../../stack/config";
 import { oneOf, run, type Deployment } from "../support/mocks";
 import { valueOf } from "../support/settle";
 import { at } from "../support/wire";
@@ -43,10 +43,10 @@ const defaults: Config = Object.fromEntries(
 
 const image = { reference: "registry.example.net/opennebula:7.4" };
 
-async function stackConfig(config: Config): Promise<ReturnType<typeof readStackConfig>> {
+async function stackConfig(config: Config): Promise<ReturnType<typeof readComponentConfig>> {
   const { result } = await run(() => {
     configure({ ...defaults, image, ...config });
-    return readStackConfig();
+    return readComponentConfig();
   });
   return result;
 }
@@ -89,10 +89,10 @@ describe("the built-in stack's configuration", () => {
   });
 
   it("has a key for every argument, plus only `name`", () => {
-    const { properties = {} } = argsSpec();
+    const { properties = {} } = getArgsSpec();
     // A declared key needs a default value, and these have none: an empty `hypervisors` list differs from an unset one,
     // the start timeout depends on the replica count, and `{}` enables each of the others.
-    const undeclared = ["hypervisors", "startTimeoutSeconds", ...emptyCounts];
+    const undeclared = ["hypervisors", "startTimeoutSeconds", ...keysEnabledWhenEmpty];
     expect([...Object.keys(declared), ...undeclared]).to.have.members([
       ...Object.keys(properties),
       "name",
@@ -116,7 +116,7 @@ describe("the built-in stack's configuration", () => {
   });
 
   it("treats an empty object as the component does", async () => {
-    const { properties = {} } = argsSpec();
+    const { properties = {} } = getArgsSpec();
     const none = await resolveArgs({});
     for (const [key, { type = "object" }] of Object.entries(properties)) {
       if (type !== "object" || key === "image" || key === "login") continue;
@@ -128,7 +128,7 @@ describe("the built-in stack's configuration", () => {
       }
     }
     const { args } = await stackConfig({});
-    expect(args).not.to.include.any.keys(...emptyCounts);
+    expect(args).not.to.include.any.keys(...keysEnabledWhenEmpty);
   });
 
   // A key with only a comment below it has no value. Accepting it would silently disable a feature such as backups.

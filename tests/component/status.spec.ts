@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { status } from "../../cli/commands/status/command";
+import { runStatus } from "../../cli/commands/status/command";
 import type { StackStatus } from "../../cli/commands/status/frontEnd";
-import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
-import type { Answer } from "../../cli/lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
+import { getName } from "../../cli/lib/kubernetes/objectMeta";
+import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, objectOf } from "../support/declaredStack";
 
 describe("npm run status", () => {
   const { operation, cluster } = operationOnCluster();
-  let stack: RehearsedStack;
+  let stack: DesiredState;
 
   before(async () => {
     stack = await frontEndStack();
@@ -22,8 +22,8 @@ describe("npm run status", () => {
     cluster.objects.push(...structuredClone(objects), objectOf("Pod", "one-0", { status }));
   }
 
-  function look(line = "", env: NodeJS.ProcessEnv = {}): Promise<Answer> {
-    return operation.look(status, stack, line, env);
+  function look(line = "", env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
+    return operation.look(runStatus, stack, line, env);
   }
 
   it("shows a front-end that is as its stack's file says", async () => {
@@ -41,7 +41,7 @@ describe("npm run status", () => {
 
   it("judges a change as an update does, which leaves the load balancer's first pod as it is", async () => {
     deploy();
-    for (const object of cluster.objects.filter((one) => nameOf(one) === "one-first-endpoint")) {
+    for (const object of cluster.objects.filter((one) => getName(one) === "one-first-endpoint")) {
       if (object["kind"] === "Pod") object["spec"] = { containers: [{ name: "other" }] };
       if (object["kind"] === "Role") object["rules"] = [];
     }

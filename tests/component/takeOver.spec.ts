@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { up } from "../../cli/commands/up/command";
-import { idOf } from "../../cli/lib/adopt/providerState/kubernetesObjects";
-import { kindOf, nameOf } from "../../cli/lib/kubernetes/objectMeta";
-import type { Answer } from "../../cli/lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../cli/lib/util/json";
+import { getProviderObjectId } from "../../cli/lib/adopt/providerState/kubernetesObjects";
+import { getKind, getName } from "../../cli/lib/kubernetes/objectMeta";
+import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
+import { type JsonObject, getObject, getObjects, getString } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, rehearseFrontEnd, withPlainTemplates } from "../support/declaredStack";
 import { deployedObjects, kept, uid } from "../support/deployedObjects";
@@ -12,7 +12,7 @@ import { deployedObjects, kept, uid } from "../support/deployedObjects";
 describe("`up` on a stack whose state is lost", () => {
   const { operation, cluster } = operationOnCluster();
   const { pulumi } = operation;
-  let stack: RehearsedStack;
+  let stack: DesiredState;
 
   before(async () => {
     stack = await frontEndStack();
@@ -27,15 +27,16 @@ describe("`up` on a stack whose state is lost", () => {
   });
 
   /** Fills the cluster with what a stack declares. */
-  function deploy(stack: RehearsedStack): void {
+  function deploy(stack: DesiredState): void {
     cluster.objects.push(...deployedObjects(stack));
   }
 
-  const upWith = (line: string, declared: RehearsedStack | Error = stack): Promise<Answer> =>
+  const upWith = (line: string, declared: DesiredState | Error = stack): Promise<CommandResult> =>
     operation.look(up, declared, line);
   const frontEnd = (): JsonObject =>
-    cluster.objects.find((item) => kindOf(item) === "StatefulSet" && nameOf(item) === "one") ?? {};
-  const resources = (): JsonObject[] => objectsAt(pulumi.imported, "deployment", "resources");
+    cluster.objects.find((item) => getKind(item) === "StatefulSet" && getName(item) === "one") ??
+    {};
+  const resources = (): JsonObject[] => getObjects(pulumi.imported, "deployment", "resources");
 
   it("adopts the front-end with its passwords and keys, then runs the update", async () => {
     const { code, text } = await upWith("--yes");
@@ -44,9 +45,9 @@ describe("`up` on a stack whose state is lost", () => {
       /this front-end is running: one in namespace one \(OpenNebula 7\.4\.0, /,
     );
     const named = (name: string): JsonObject =>
-      resources().find((item) => textAt(item, "urn")?.endsWith(`::${name}`)) ?? {};
+      resources().find((item) => getString(item, "urn")?.endsWith(`::${name}`)) ?? {};
     const secret = (name: string, output: string): string | undefined =>
-      textAt(named(name), "outputs", output, "plaintext");
+      getString(named(name), "outputs", output, "plaintext");
     expect(secret("one-password", "result")).to.equal('"the-password-that-users-know"');
     expect(secret("one-backup-password", "result")).to.equal('"the-password-of-the-backups"');
     expect(secret("one-ssh-key", "privateKeyOpenssh")).to.contain("PRIVATE KEY");
@@ -59,12 +60,12 @@ describe("`up` on a stack whose state is lost", () => {
     const known = new Set<string>();
     for (const item of resources()) {
       const [urn = "", parent, provider] = ["urn", "parent", "provider"].map((key) =>
-        textAt(item, key),
+        getString(item, key),
       );
       for (const needed of [parent, provider]) {
         if (needed !== undefined) expect(known, `${urn} needs ${needed}`).to.include(needed);
       }
-      known.add(urn).add(`${urn}::${textAt(item, "id") ?? ""}`);
+      known.add(urn).add(`${urn}::${getString(item, "id") ?? ""}`);
     }
     const open = JSON.stringify(resources(), (key, value: unknown) =>
       key === "plaintext" ? undefined : value,
@@ -87,7 +88,7 @@ describe("`up` on a stack whose state is lost", () => {
     await upWith("--yes", replicated);
     expectSameFields();
     const pvcs = resources()
-      .map((item) => textAt(item, "id") ?? "")
+      .map((item) => getString(item, "id") ?? "")
       .filter((id) => id.includes("/data-one-"));
     expect(pvcs).to.have.members(["one/data-one-0", "one/data-one-1", "one/data-one-2"]);
     const missing = (replicated.registrations ?? []).filter(
@@ -99,16 +100,18 @@ describe("`up` on a stack whose state is lost", () => {
   });
 
   function expectSameFields(): void {
-    const objects = new Map(cluster.objects.map((item) => [`${kindOf(item)} ${idOf(item)}`, item]));
+    const objects = new Map(
+      cluster.objects.map((item) => [`${getKind(item)} ${getProviderObjectId(item)}`, item]),
+    );
     const compared = resources().filter(
       (item) =>
-        textAt(item, "type")?.startsWith("kubernetes:") &&
-        kindOf(objectAt(item, "inputs")) !== "Secret",
+        getString(item, "type")?.startsWith("kubernetes:") &&
+        getKind(getObject(item, "inputs")) !== "Secret",
     );
     for (const item of compared) {
-      const id = textAt(item, "id") ?? "";
-      const { metadata: _, ...declared } = objectAt(item, "inputs");
-      const { metadata: __, ...live } = objects.get(`${kindOf(declared)} ${id}`) ?? {};
+      const id = getString(item, "id") ?? "";
+      const { metadata: _, ...declared } = getObject(item, "inputs");
+      const { metadata: __, ...live } = objects.get(`${getKind(declared)} ${id}`) ?? {};
       expect(declared, id).to.deep.equal(withPlainTemplates(live));
     }
     expect(compared).to.have.length.greaterThan(20);
@@ -146,13 +149,13 @@ describe("`up` on a stack whose state is lost", () => {
 
   it("schedules orphaned objects for deletion, except PVCs", async () => {
     const copyObject = (kind: string): JsonObject => {
-      const item = cluster.objects.find((object) => kindOf(object) === kind) ?? {};
-      const metadata = { ...objectAt(item, "metadata"), name: `left-${kind.toLowerCase()}` };
+      const item = cluster.objects.find((object) => getKind(object) === kind) ?? {};
+      const metadata = { ...getObject(item, "metadata"), name: `left-${kind.toLowerCase()}` };
       return { ...item, metadata };
     };
     cluster.objects.push(copyObject("ConfigMap"), copyObject("PersistentVolumeClaim"));
     await upWith("--yes");
-    const left = resources().filter((item) => textAt(item, "urn")?.includes("::left-"));
+    const left = resources().filter((item) => getString(item, "urn")?.includes("::left-"));
     expect(left.map(({ id }) => id)).to.deep.equal(["one/left-configmap"]);
   });
 
@@ -160,8 +163,9 @@ describe("`up` on a stack whose state is lost", () => {
     const plain = await rehearseFrontEnd({ ...{ backup: undefined } });
     cluster.objects.length = 0;
     deploy(plain);
-    const secret = structuredClone(cluster.objects.find((item) => kindOf(item) === "Secret")) ?? {};
-    Object.assign(objectAt(secret, "metadata"), { name: "one-backup-passwords" });
+    const secret =
+      structuredClone(cluster.objects.find((item) => getKind(item) === "Secret")) ?? {};
+    Object.assign(getObject(secret, "metadata"), { name: "one-backup-passwords" });
     cluster.objects.push(secret);
     await upWith("--yes", plain);
     expect(resources().map(({ id }) => id)).not.to.include("one/one-backup-passwords");
@@ -188,14 +192,14 @@ describe("`up` on a stack whose state is lost", () => {
     [
       "another field manager",
       () => {
-        objectAt(frontEnd(), "metadata")["managedFields"] = [{ manager: "argocd-controller" }];
+        getObject(frontEnd(), "metadata")["managedFields"] = [{ manager: "argocd-controller" }];
       },
       /was deployed by argocd-controller, not by Pulumi/,
     ],
     [
       "Helm",
       () => {
-        objectAt(frontEnd(), "metadata", "labels")["app.kubernetes.io/managed-by"] = "Helm";
+        getObject(frontEnd(), "metadata", "labels")["app.kubernetes.io/managed-by"] = "Helm";
       },
       /is managed by Helm\. Give this stack's front-end another name or namespace/,
     ],
@@ -238,7 +242,7 @@ describe("`up` on a stack whose state is lost", () => {
   it("detects the lost database after `refresh` has removed it from the state", async () => {
     await upWith("--yes");
     cluster.objects.length = 0;
-    const left = resources().filter((item) => !textAt(item, "type")?.startsWith("kubernetes:"));
+    const left = resources().filter((item) => !getString(item, "type")?.startsWith("kubernetes:"));
     pulumi.backends["https://cloud"] = { dev: { resources: left } };
     expect((await upWith("--yes")).text).to.match(/^Namespace one is gone, and with it the/);
     expect((await upWith("--yes --new-cloud")).code).to.equal(0);

@@ -1,16 +1,16 @@
 import { expect } from "chai";
-import { noBarePods } from "../../components/kubernetes";
-import { reasonIn } from "../../components/preflight/preflightJob";
+import { noBarePodsVariable } from "../../components/kubernetes";
+import { findJobFailureReason } from "../../components/preflight/preflightJob";
 import { expectObjects } from "../support/deploys";
 import { deploy } from "../support/mocks";
 import { minimal } from "../support/scenarios";
 
 describe("a front-end where each pod needs a controller", () => {
   beforeEach(() => {
-    process.env[noBarePods] = "true";
+    process.env[noBarePodsVariable] = "true";
   });
   afterEach(() => {
-    Reflect.deleteProperty(process.env, noBarePods);
+    Reflect.deleteProperty(process.env, noBarePodsVariable);
   });
 
   it("is tried in a Job, and has one behind its Service at first", async () => {
@@ -41,7 +41,10 @@ describe("why a Job's test failed", () => {
   const pod = `${place}containers with unready status: [front-end]`;
   const image = "registry.example.net/one:7.4.1";
   const told = (...states: string[]): string | undefined =>
-    reasonIn(["5 errors occurred:", pod, ...states.map((state) => `${pod}${state}`)], image);
+    findJobFailureReason(
+      ["5 errors occurred:", pod, ...states.map((state) => `${pod}${state}`)],
+      image,
+    );
 
   it("is in the cluster's words, and not in those about its end", () => {
     const pull = `[ErrImagePull] failed to pull "${image}": not found`;
@@ -55,7 +58,7 @@ describe("why a Job's test failed", () => {
   it("is a sentence about what is missing", () => {
     const missing =
       'tls.certificateSecret: the namespace has no Secret "a"; make it, or name another.';
-    expect(reasonIn([`${place}[Error] ${missing}`], image)).to.equal(
+    expect(findJobFailureReason([`${place}[Error] ${missing}`], image)).to.equal(
       `${missing} Nothing that runs was stopped.`,
     );
   });

@@ -1,8 +1,12 @@
 import { expect } from "chai";
-import { asksForController } from "../../components/kubernetes";
-import type { Terminated } from "../../components/preflight/containerState";
-import { unknownArguments } from "../../components/preflight/imageApiVersion";
-import { ageViolation, imagesIn, violationFor } from "../../components/preflight/podResult";
+import { isBarePodRejection } from "../../components/kubernetes";
+import type { TerminatedState } from "../../components/preflight/containerState";
+import { listUnsupportedInputs } from "../../components/preflight/imageApiVersion";
+import {
+  findOutdatedImage,
+  listWorkloadImages,
+  findContainerFailure,
+} from "../../components/preflight/podResult";
 import { itDeploys } from "../support/deploys";
 import { minimal } from "../support/scenarios";
 
@@ -76,7 +80,7 @@ describe("the test pod of what a new one needs", () => {
   const spec = { containers: [{ name: "front-end", image }] };
   const words = { "front-end": "image.reference" };
   const told = (state: object, images = [image]): string | undefined =>
-    violationFor(
+    findContainerFailure(
       images,
       { spec, status: { containerStatuses: [{ name: "front-end", state }] } },
       words,
@@ -91,22 +95,22 @@ describe("the test pod of what a new one needs", () => {
     expect(told({ terminated: foreign })).to.contain("exec format error");
     expect(told({ terminated: { exitCode: 137, reason: "OOMKilled" } })).to.contain("OOMKilled");
     const late = { phase: "Failed", message: "Pod was active longer than the deadline" };
-    expect(violationFor([image], { spec, status: late }, words)).to.contain("deadline");
+    expect(findContainerFailure([image], { spec, status: late }, words)).to.contain("deadline");
     const missing = 'tls.certificateSecret: the namespace has no Secret "cert".\n';
     expect(told({ terminated: { exitCode: 66, message: missing } })).to.match(/^tls.cert.*"cert"/);
   });
 
   it("lets pass what runs, what isn't known yet, and what a transform gave another image", () => {
     expect(told({ terminated: { exitCode: 0, reason: "Completed" } })).to.equal(undefined);
-    expect(violationFor([image], {}, words)).to.equal(undefined);
+    expect(findContainerFailure([image], {}, words)).to.equal(undefined);
     const waiting = { reason: "ErrImagePull", message: "not found" };
     expect(told({ waiting }, ["mirror.example.net/one:7.4.1"])).to.equal(undefined);
   });
 
   it("has an argument refused that the image is too old for, when its number is known", () => {
-    const age = (args: object, terminated?: Terminated): string | undefined => {
+    const age = (args: object, terminated?: TerminatedState): string | undefined => {
       const containerStatuses = [{ name: "front-end", state: { terminated } }];
-      return ageViolation([image], { spec, status: { containerStatuses } }, args);
+      return findOutdatedImage([image], { spec, status: { containerStatuses } }, args);
     };
     const lease = { recovery: { lease: true } };
     const second = { exitCode: 0, message: "interface 2\n" };
@@ -120,29 +124,32 @@ describe("the test pod of what a new one needs", () => {
 
   it("knows what is given, in lists too", () => {
     const hosts = { hypervisors: [{ name: "a" }, { sshPort: 2022 }] };
-    expect(unknownArguments(1, hosts)).to.deep.equal(["hypervisors.sshPort"]);
-    expect(unknownArguments(1, { vmBackup: { timeoutSeconds: 0 } })).to.have.length(1);
+    expect(listUnsupportedInputs(1, hosts)).to.deep.equal(["hypervisors.sshPort"]);
+    expect(listUnsupportedInputs(1, { vmBackup: { timeoutSeconds: 0 } })).to.have.length(1);
     const none = {
       hypervisors: [],
       recovery: false,
       restore: { asOf: "" },
       backup: { copy: null },
     };
-    expect(unknownArguments(1, none)).to.deep.equal([]);
+    expect(listUnsupportedInputs(1, none)).to.deep.equal([]);
   });
 
   it("finds every image of a workload", () => {
     const template = { spec: { initContainers: [{ image: "a" }], containers: [{ image: "b" }] } };
-    expect(imagesIn({ spec: { template } })).to.deep.equal(["a", "b"]);
-    expect(imagesIn({ spec: { jobTemplate: { spec: { template } } } })).to.deep.equal(["a", "b"]);
-    expect(imagesIn({ data: {} })).to.deep.equal([]);
+    expect(listWorkloadImages({ spec: { template } })).to.deep.equal(["a", "b"]);
+    expect(listWorkloadImages({ spec: { jobTemplate: { spec: { template } } } })).to.deep.equal([
+      "a",
+      "b",
+    ]);
+    expect(listWorkloadImages({ data: {} })).to.deep.equal([]);
   });
 });
 
 describe("a cluster that takes no pod without a controller", () => {
   it("is told from one that refuses it for another reason", () => {
     const refusal = 'admission webhook "validate.kyverno.svc-fail" denied the request: ';
-    expect(asksForController(`${refusal}Bare Pods are not allowed.`)).to.equal(true);
-    expect(asksForController(`${refusal}no image of this registry`)).to.equal(false);
+    expect(isBarePodRejection(`${refusal}Bare Pods are not allowed.`)).to.equal(true);
+    expect(isBarePodRejection(`${refusal}no image of this registry`)).to.equal(false);
   });
 });

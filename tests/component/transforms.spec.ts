@@ -2,10 +2,10 @@ import { ConfigMap } from "@pulumi/kubernetes/core/v1";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
+import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { rehearseFunction } from "../support/inProcess";
 
-function dataIn({ files }: Rehearsal): unknown {
+function dataIn({ files }: Evaluation): unknown {
   return (load(files[0]?.text ?? "") as { data?: unknown }).data;
 }
 
@@ -62,12 +62,12 @@ describe("the rehearsal of a resource that a program transforms", () => {
       expect(map?.secretOutputs).to.deep.equal(["key"]);
       expect(map?.aliases[0]).to.include({ name: "old" });
       expect(map?.lifecycle).to.deep.equal({
-        ignored: ["a"],
-        replacing: ["b.*"],
+        ignoreChanges: ["a"],
+        replaceOnChanges: ["b.*"],
         trigger: { c: [1] },
-        replacedWith: [other?.urn],
+        replaceWith: [other?.urn],
         deletedWith: other?.urn,
-        deletedFirst: false,
+        deleteBeforeReplace: false,
         isProtected: true,
         isRetained: false,
       });

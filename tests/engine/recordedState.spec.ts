@@ -7,9 +7,9 @@ import {
   isObject,
   type Json,
   type JsonObject,
-  objectsAt,
-  replaceIn,
-  textAt,
+  getObjects,
+  replaceDeep,
+  getString,
 } from "../../cli/lib/util/json";
 import { changesOf } from "../support/changes";
 import { kubectl, listOf } from "../support/kubectl";
@@ -125,9 +125,9 @@ describe("the recorded state of the last release", function () {
 
 /** One manager for all objects but those that others have made, so that one command applies them. */
 function withFewManagers(text: string): string {
-  const shared = objectsAt(JSON.parse(text) as Json, "deployment", "resources")
-    .filter((one) => textAt(one, "type")?.endsWith("Patch"))
-    .map((one) => textAt(one, "outputs", "__fieldManager"));
+  const shared = getObjects(JSON.parse(text) as Json, "deployment", "resources")
+    .filter((one) => getString(one, "type")?.endsWith("Patch"))
+    .map((one) => getString(one, "outputs", "__fieldManager"));
   return text.replaceAll(/pulumi-kubernetes-[0-9a-f]{8}/g, (manager) =>
     shared.includes(manager) ? manager : "pulumi-kubernetes-recorded",
   );
@@ -135,16 +135,16 @@ function withFewManagers(text: string): string {
 
 /** The objects that a state declares, and who has to apply them: Pulumi changes fields of its own only. Its Jobs have ended. */
 function objectsOf({ deployment }: Deployment): { manager: string; object: JsonObject }[] {
-  return objectsAt(deployment as Json, "resources")
-    .filter((one) => /^kubernetes:(?!batch)/.test(textAt(one, "type") ?? ""))
+  return getObjects(deployment as Json, "resources")
+    .filter((one) => /^kubernetes:(?!batch)/.test(getString(one, "type") ?? ""))
     .filter(({ external }) => external !== true)
     .map((one) => ({
-      manager: textAt(one, "outputs", "__fieldManager") ?? "pulumi",
-      object: asObject(replaceIn(one["inputs"] ?? null, clearText)),
+      manager: getString(one, "outputs", "__fieldManager") ?? "pulumi",
+      object: asObject(replaceDeep(one["inputs"] ?? null, clearText)),
     }));
 }
 
 function clearText(part: Json): Json | undefined {
-  const secret = textAt(part, "plaintext");
+  const secret = getString(part, "plaintext");
   return secret === undefined ? undefined : (JSON.parse(secret) as Json);
 }

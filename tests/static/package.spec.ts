@@ -2,7 +2,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, relative } from "node:path";
 import { expect } from "chai";
-import { ownBuildContext } from "../../components/image/buildContext";
+import { getPackagedBuildContext } from "../../components/image/buildContext";
 import { outputOf, runCommand } from "../support/command";
 import { projectFolder } from "../support/projectFiles";
 import { temporaryFolder } from "../support/scratch";
@@ -61,7 +61,7 @@ describe("npm package", () => {
   it("has the same image build context as a clone", () => {
     const sources = files.filter((path) => /^docker[/](?![.])/.test(path));
     expect(sources.map((path) => path.slice("docker/".length)).sort()).to.deep.equal(
-      ownBuildContext().files.map(({ path }) => path),
+      getPackagedBuildContext().files.map(({ path }) => path),
     );
   });
 

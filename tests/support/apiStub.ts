@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Api } from "../../cli/lib/kubernetes/client";
+import { KubeApi } from "../../cli/lib/kubernetes/client";
 import {
   isObject,
   type Json,
   type JsonObject,
-  objectAt,
-  textAt,
-  valueAt,
+  getObject,
+  getString,
+  getValue,
 } from "../../cli/lib/util/json";
 import { Stub } from "./listen";
 import { kubeconfigOf, Operation } from "./operation";
@@ -50,9 +50,9 @@ export class ApiStub extends Stub {
   }
 
   /** A client of it. */
-  api(): Promise<Api> {
+  api(): Promise<KubeApi> {
     const kubeconfig = JSON.parse(kubeconfigOf(this.address)) as JsonObject;
-    return Api.open({ kubeconfig, context: "sample", server: this.address });
+    return KubeApi.open({ kubeconfig, context: "sample", server: this.address });
   }
 
   protected override answer(
@@ -61,7 +61,7 @@ export class ApiStub extends Stub {
     body: string,
   ): void {
     const answer = this.answerTo(request.method ?? "", request.url ?? "", body);
-    const code = valueAt(answer, "code");
+    const code = getValue(answer, "code");
     const status = typeof code === "number" ? code : 200;
     response.writeHead(status, { "content-type": "application/json" });
     response.end(JSON.stringify(answer));
@@ -87,7 +87,7 @@ export class ApiStub extends Stub {
   }
 
   private review(review: JsonObject): JsonObject {
-    const attributes = objectAt(objectAt(review, "spec"), "resourceAttributes");
+    const attributes = getObject(getObject(review, "spec"), "resourceAttributes");
     return { ...review, status: { allowed: !this.denies(attributes) } };
   }
 
@@ -117,7 +117,7 @@ export class ApiStub extends Stub {
       const items = all.filter((object) => isLabelled(object, labels));
       return { kind: `${kind}List`, apiVersion, metadata: {}, items };
     }
-    const found = all.find((object) => objectAt(object, "metadata")["name"] === name);
+    const found = all.find((object) => getObject(object, "metadata")["name"] === name);
     if (found === undefined && method === "PATCH" && this.makesApplied) {
       return this.made(JSON.parse(text) as JsonObject, new URLSearchParams());
     }
@@ -159,11 +159,11 @@ function resourceList(apiVersion: string): JsonObject {
 }
 
 function namespaceOf(object: JsonObject): string | undefined {
-  return textAt(objectAt(object, "metadata"), "namespace");
+  return getString(getObject(object, "metadata"), "namespace");
 }
 
 function isLabelled(object: JsonObject, selector: string): boolean {
-  const labels = objectAt(objectAt(object, "metadata"), "labels");
+  const labels = getObject(getObject(object, "metadata"), "labels");
   return selector
     .split(",")
     .filter((part) => part !== "")

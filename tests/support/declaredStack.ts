@@ -1,13 +1,13 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { ImageBuild } from "../../cli/lib/evaluate/resources/imageBuilds";
-import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
+import { getName } from "../../cli/lib/kubernetes/objectMeta";
 import {
-  type DeclaredResource,
-  type RehearsedStack,
-  rehearsedStack,
+  type DesiredResource,
+  type DesiredState,
+  evaluateDesiredState,
 } from "../../cli/lib/pulumi/desiredState";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../cli/lib/util/json";
+import { type JsonObject, getObject, getObjects, getString } from "../../cli/lib/util/json";
 import type { OpenNebulaArgs } from "../../index";
 import { kinds } from "./apiStub";
 import { Operation } from "./operation";
@@ -15,22 +15,20 @@ import { projectFolder } from "./projectFiles";
 import { minimal } from "./scenarios";
 
 /** A stack that declares these objects, each with a name of its own. */
-export function stackOf(...objects: JsonObject[]): RehearsedStack {
+export function stackOf(...objects: JsonObject[]): DesiredState {
   return { provider: {}, resources: objects.map((object) => resourceOf(object)), images: [] };
 }
 
-let rehearsed: Promise<RehearsedStack> | undefined;
+let rehearsed: Promise<DesiredState> | undefined;
 
 /** The rehearsal of a front-end with load balancer, hypervisor and backups; made once. */
-export async function frontEndStack(): Promise<RehearsedStack> {
+export async function frontEndStack(): Promise<DesiredState> {
   rehearsed ??= rehearseFrontEnd();
   return structuredClone(await rehearsed);
 }
 
 /** The same, with further arguments; made each time. */
-export async function rehearseFrontEnd(
-  more: Partial<OpenNebulaArgs> = {},
-): Promise<RehearsedStack> {
+export async function rehearseFrontEnd(more: Partial<OpenNebulaArgs> = {}): Promise<DesiredState> {
   const operation = new Operation();
   const args = {
     ...minimal,
@@ -43,19 +41,19 @@ export async function rehearseFrontEnd(
   const program = operation.write("program/index.js", text);
   symlinkSync(join(projectFolder, "node_modules"), join(operation.folder, "node_modules"));
   const request = { stack: "dev", cwd: operation.folder, program, json: false, requiredEngine: "" };
-  return rehearsedStack(request);
+  return evaluateDesiredState(request);
 }
 
 /** A resource that declares an object. */
 export function resourceOf(
   object: JsonObject,
-  more: Partial<DeclaredResource> = {},
-): DeclaredResource {
-  const version = textAt(object, "apiVersion") ?? "";
+  more: Partial<DesiredResource> = {},
+): DesiredResource {
+  const version = getString(object, "apiVersion") ?? "";
   const group = version.includes("/") ? version : `core/${version}`;
   return {
-    type: `kubernetes:${group}:${textAt(object, "kind") ?? ""}`,
-    name: nameOf(object) ?? "",
+    type: `kubernetes:${group}:${getString(object, "kind") ?? ""}`,
+    name: getName(object) ?? "",
     existing: false,
     isUnnamed: false,
     ignored: [],
@@ -101,8 +99,8 @@ export function buildOf(name: string, push = true): ImageBuild {
 
 /** An object without the kinds of its claims, which the cluster adds and no program declares. */
 export function withPlainTemplates(object: JsonObject): JsonObject {
-  const claims = objectsAt(object, "spec", "volumeClaimTemplates");
+  const claims = getObjects(object, "spec", "volumeClaimTemplates");
   if (claims.length === 0) return object;
   const volumeClaimTemplates = claims.map(({ apiVersion: _, kind: __, ...claim }) => claim);
-  return { ...object, spec: { ...objectAt(object, "spec"), volumeClaimTemplates } };
+  return { ...object, spec: { ...getObject(object, "spec"), volumeClaimTemplates } };
 }

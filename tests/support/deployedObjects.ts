@@ -1,6 +1,6 @@
-import { kindOf } from "../../cli/lib/kubernetes/objectMeta";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
-import { type JsonObject, mapObject, objectAt } from "../../cli/lib/util/json";
+import { getKind } from "../../cli/lib/kubernetes/objectMeta";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
+import { type JsonObject, mapObject, getObject } from "../../cli/lib/util/json";
 import { sampleKeys } from "./sampleKeys";
 
 /** The uid of each object. */
@@ -16,19 +16,19 @@ export const kept: Readonly<Record<string, string>> = {
 /** A declared object as Pulumi's provider has left it in the cluster. */
 function deployed(object: JsonObject): JsonObject {
   const { stringData, ...rest } = object;
-  const data = mapObject(objectAt({ stringData: stringData ?? {} }, "stringData"), (_, key) =>
+  const data = mapObject(getObject({ stringData: stringData ?? {} }, "stringData"), (_, key) =>
     Buffer.from(kept[key] ?? "other").toString("base64"),
   );
   // As the provider creates objects since 4.29. tests/unit/cli/lib/adopt/fieldManagers.spec.ts covers the other forms.
   const manager = { manager: "pulumi-kubernetes", operation: "Update" };
   const managedFields = [{ ...manager, time: "2026-12-01T10:00:00Z" }];
-  const metadata = { ...objectAt(object, "metadata"), uid, managedFields };
+  const metadata = { ...getObject(object, "metadata"), uid, managedFields };
   // What is declared as data has keys that are made of real passwords.
-  return { ...rest, ...(kindOf(object) === "Secret" && { data }), metadata };
+  return { ...rest, ...(getKind(object) === "Secret" && { data }), metadata };
 }
 
 /** What a cluster has after the deployment of a stack. Its generated names are others than the rehearsal's. */
-export function deployedObjects({ resources }: RehearsedStack): JsonObject[] {
+export function deployedObjects({ resources }: DesiredState): JsonObject[] {
   const objects = structuredClone(resources).flatMap(({ object }) =>
     object ? [deployed(object)] : [],
   );

@@ -11,16 +11,16 @@ interface Comment {
 }
 
 /** A fake GitHub and GitLab API for the comments of one pull request. */
-export class Forum extends Stub {
-  readonly comments: Comment[] = [{ id: 1, body: "looks good", ...by("reviewer") }];
+export class FakePullRequestApi extends Stub {
+  readonly comments: Comment[] = [{ id: 1, body: "looks good", ...buildAuthor("reviewer") }];
   /** The write requests received so far. */
   readonly requests: string[] = [];
   /** Head commit of the pull request, if the API reports one. */
   head: string | undefined;
   /** HTTP status with which write requests fail. */
-  refuses: number | undefined;
+  writeErrorStatus: number | undefined;
   /** Number of upcoming requests to reject with a rate limit error. */
-  busy = 0;
+  rateLimitedRequests = 0;
   /** Environment variables of a GitHub Actions job and of a GitLab CI job. */
   github: Record<string, string> = {};
   gitlab: Record<string, string> = {};
@@ -30,13 +30,13 @@ export class Forum extends Stub {
     response: ServerResponse,
     requestBody: string,
   ): void {
-    if (this.busy > 0) {
-      this.busy -= 1;
+    if (this.rateLimitedRequests > 0) {
+      this.rateLimitedRequests -= 1;
       response.writeHead(403, { "retry-after": "0" }).end('{"message":"rate limit"}');
       return;
     }
     const result = this.answerTo(request.method ?? "", request.url ?? "", requestBody);
-    const status = result === undefined ? (this.refuses ?? 422) : 200;
+    const status = result === undefined ? (this.writeErrorStatus ?? 422) : 200;
     response.writeHead(status).end(JSON.stringify(result ?? { message: "no room" }));
   }
 
@@ -54,11 +54,11 @@ export class Forum extends Stub {
     this.requests.push(`${method} ${pathname}`);
     const { body } = JSON.parse(requestBody) as { body: string };
     // GitHub's maximum comment length.
-    if (this.refuses !== undefined || body.length > 65_536) return undefined;
+    if (this.writeErrorStatus !== undefined || body.length > 65_536) return undefined;
     const id = Number(pathname.split("/").at(-1));
     const found = this.comments.find((comment) => comment.id === id);
     if (found !== undefined && method !== "POST") return Object.assign(found, { body });
-    this.comments.push({ id: this.comments.length + 1, body, ...by("robot[bot]") });
+    this.comments.push({ id: this.comments.length + 1, body, ...buildAuthor("robot[bot]") });
     return this.comments.at(-1);
   }
 
@@ -86,6 +86,6 @@ export class Forum extends Stub {
 }
 
 /** Builds the author fields of a comment for both platforms. */
-export function by(name: string): Pick<Comment, "user" | "author"> {
+export function buildAuthor(name: string): Pick<Comment, "user" | "author"> {
   return { user: { login: name }, author: { username: name } };
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { startStatements } from "../../components/database/login";
+import { buildDatabaseInitSql } from "../../components/database/login";
 import type { OpenNebulaArgs } from "../../index";
 import { Authority } from "./authority";
 import { addressAnnotation, freeAddress } from "./balancer";
@@ -90,7 +90,7 @@ export class FrontEnd {
     const { databasePassword: password, address, monitorKey } = this;
     if (name.startsWith("one-database-login")) return { username: "oneadmin", password };
     if (name.startsWith("one-database-")) {
-      return { password, "start.sql": startStatements([password]) };
+      return { password, "start.sql": buildDatabaseInitSql([password]) };
     }
     if (name.includes("-monitor-key")) return { "private-key": monitorKey.privateKey };
     return name === `${this.name}-tls`

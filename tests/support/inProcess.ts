@@ -4,27 +4,27 @@ import { join, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
 import {
-  type Evaluate,
-  type Rehearsal,
-  type RehearsalOptions,
-  rehearse,
+  type ProgramRunner,
+  type Evaluation,
+  type EvaluationOptions,
+  evaluateProgram,
 } from "../../cli/lib/evaluate/evaluate";
-import { Monitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
+import { MockMonitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import { runInProcess } from "../../cli/lib/evaluate/runtime/inProcess";
-import { type Side, sideOf } from "../../cli/lib/plan/compare/snapshot";
+import { type StackSnapshot, createSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import * as ownPackage from "../../index";
 import { projectFolder } from "./projectFiles";
 import { temporaryFolder } from "./scratch";
 import { settle, withOwnState } from "./settle";
 
 /** Runs a program in the process of the tests, which has the SDKs loaded. */
-export function evaluating(program?: () => unknown): Evaluate {
+export function evaluating(program?: () => unknown): ProgramRunner {
   return async (launch) => {
-    const { folder, config, secretKeys } = launch;
-    const monitor = new Monitor(launch);
-    const load = program ?? (() => exportsOf(resolve(folder, launch.program)));
+    const { cwd, config, secretKeys } = launch;
+    const monitor = new MockMonitor(launch);
+    const load = program ?? (() => exportsOf(resolve(cwd, launch.program)));
     const before = process.cwd();
-    process.chdir(folder);
+    process.chdir(cwd);
     try {
       const { errors } = await withOwnState(() => {
         pulumi.runtime.setAllConfig({ ...config }, [...secretKeys]);
@@ -49,20 +49,20 @@ function exportsOf(file: string): unknown {
 }
 
 /** Rehearses a project's own program, without a process for it. */
-export function rehearseHere(options: RehearsalOptions): Promise<Rehearsal> {
-  return rehearse(options, evaluating());
+export function rehearseHere(options: EvaluationOptions): Promise<Evaluation> {
+  return evaluateProgram(options, evaluating());
 }
 
 /** Rehearses a function as the program of a project of its own; without one, what the options name. */
 export function rehearseFunction(
   program: (() => unknown) | undefined,
   files: Readonly<Record<string, string>> = {},
-  options: RehearsalOptions = {},
-): Promise<Rehearsal> {
+  options: EvaluationOptions = {},
+): Promise<Evaluation> {
   const cwd = temporaryFolder();
   const all = { "Pulumi.yaml": "name: sample\nruntime: nodejs\n", ...files };
   for (const [name, text] of Object.entries(all)) writeFileSync(join(cwd, name), text);
-  return rehearse({ cwd, ...options }, evaluating(program));
+  return evaluateProgram({ cwd, ...options }, evaluating(program));
 }
 
 const key = "key";
@@ -74,13 +74,13 @@ const key = "key";
 export async function sideInProcess(
   program: string | (() => unknown),
   config: object = {},
-): Promise<Side> {
+): Promise<StackSnapshot> {
   const files = {
     "Pulumi.yaml": "name: cloud\nruntime: nodejs\n",
     "Pulumi.dev.yaml": JSON.stringify({ config }),
   };
   const run = typeof program === "string" ? runScript.bind(undefined, program) : program;
-  return sideOf(await rehearseFunction(run, files, { key }), {}, key);
+  return createSnapshot(await rehearseFunction(run, files, { key }), {}, key);
 }
 
 function runScript(source: string): void {

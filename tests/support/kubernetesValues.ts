@@ -1,4 +1,4 @@
-import type { Values } from "./ruleTable";
+import type { RuleCases } from "./ruleTable";
 
 const stringOfLength = (length: number): string => "a".repeat(length);
 
@@ -153,10 +153,10 @@ export const kubernetesValues = {
       ...["192.0.2.0/-1", "192.0.2.0/", "/24", "192.0.2.0 /24", "any"],
     ],
   },
-} satisfies Readonly<Record<string, Values<string>>>;
+} satisfies Readonly<Record<string, RuleCases<string>>>;
 
 /** Node ports inside and outside the default range. 0 lets Kubernetes choose. */
-export const nodePortValues: Values<number> = {
+export const nodePortValues: RuleCases<number> = {
   allowed: [0, 30000, 30001, 31124, 31633, 32000, 32766, 32767],
   refused: [-1, 1, 22, 80, 4124, 29999, 32768, 40000, 65535, 65536],
 };

@@ -8,7 +8,7 @@ import { withOwnState } from "./settle";
 /** Returns the guards' client for a stub API server. */
 export async function connectToStub({ address }: ApiStub): Promise<Cluster> {
   const settings = { kubeconfig: kubeconfigOf(address) };
-  return new Cluster(await openRestClient(settings, { folder: ".", env: {} }));
+  return new Cluster(await openRestClient(settings, { cwd: ".", env: {} }));
 }
 
 /** Returns front-end "one" in namespace "one" of a stub API server. */

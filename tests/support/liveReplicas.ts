@@ -1,5 +1,5 @@
-import { nameOf } from "../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, objectAt } from "../../cli/lib/util/json";
+import { getName } from "../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, getObject } from "../../cli/lib/util/json";
 import { readReplicas, type Replica } from "../../components/replicas";
 import type { ObjectReader } from "../../components/replicas/objects";
 import { objectOf } from "./declaredStack";
@@ -78,7 +78,7 @@ export function buildLocalVolume(claim: string, node: string): JsonObject[] {
 /** Builds the pods, and the given objects with a healthy node for each pod that they lack. */
 export function buildCluster(pods: readonly PodState[], ...objects: JsonObject[]): JsonObject[] {
   const nodes = pods.map((_, ordinal) => buildNode(`n${ordinal}`));
-  const missing = nodes.filter((node) => !objects.some((each) => nameOf(each) === nameOf(node)));
+  const missing = nodes.filter((node) => !objects.some((each) => getName(each) === getName(node)));
   return [...pods.map((pod, ordinal) => buildPod(ordinal, pod)), ...objects, ...missing];
 }
 
@@ -87,13 +87,13 @@ export function createReader(objects: readonly JsonObject[], isNamespaced = fals
   const list = (_: string, kind: string): Promise<JsonObject[]> => {
     const found = objects.filter((object) => object["kind"] === kind);
     const isForbidden =
-      isNamespaced && found.some((each) => !("namespace" in objectAt(each, "metadata")));
+      isNamespaced && found.some((each) => !("namespace" in getObject(each, "metadata")));
     const error = Object.assign(new Error("forbidden"), { code: 403 });
     return isForbidden ? Promise.reject(error) : Promise.resolve(found);
   };
   return {
     list,
-    find: async ({ kind, name }) => (await list("", kind)).find((each) => nameOf(each) === name),
+    find: async ({ kind, name }) => (await list("", kind)).find((each) => getName(each) === name),
   };
 }
 

@@ -1,6 +1,10 @@
 import { expect } from "chai";
-import type { Subject } from "../../cli/lib/preflight/context";
-import { about, type Finding, findingLines } from "../../cli/lib/preflight/result";
+import type { PreflightContext } from "../../cli/lib/preflight/context";
+import {
+  addSubject,
+  type PreflightFinding,
+  formatPreflightFindings,
+} from "../../cli/lib/preflight/result";
 import type { JsonObject } from "../../cli/lib/util/json";
 import { type ApiStub, clusterForEach, type Refused } from "./apiStub";
 import { stackOf } from "./declaredStack";
@@ -25,7 +29,9 @@ export type Look = readonly [
 /** Tests one of the doctor's looks at a cluster. */
 export function doctorSays(
   subject: string,
-  find: (subject: Subject) => readonly Finding[] | Promise<readonly Finding[]>,
+  find: (
+    subject: PreflightContext,
+  ) => readonly PreflightFinding[] | Promise<readonly PreflightFinding[]>,
   looks: readonly Look[],
 ): void {
   describe(`doctor, ${subject}`, () => {
@@ -39,8 +45,8 @@ export function doctorSays(
         if (denies !== undefined) stub.denies = denies;
         stub.objects.push(...[typeof there === "function" ? await there() : there].flat());
         const stack = stackOf(...[declared].flat());
-        const text = findingLines(
-          about(subject, ...(await find({ api: await stub.api(), stack }))),
+        const text = formatPreflightFindings(
+          addSubject(subject, ...(await find({ api: await stub.api(), stack }))),
         );
         if (said === "") expect(text).to.equal("");
         else expect(text).to.match(said);

@@ -5,8 +5,8 @@ import type {
   RegisterResourceHookRequest,
   RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { requestOf } from "../../cli/lib/evaluate/monitor/registration";
-import { className, type Request } from "../../cli/lib/evaluate/resources/resource";
+import { toResourceRequest } from "../../cli/lib/evaluate/monitor/registration";
+import { getResourceClass, type ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
 import { answer, answerToCall, type World } from "./providerAnswers";
 import { temporaryFolder } from "./scratch";
@@ -14,7 +14,7 @@ import { settle } from "./settle";
 import { covered, opened, type JsonObject } from "./wire";
 
 /** A resource as the program registered it, with `[secret]` in the place of each secret input. */
-export interface Recorded extends Request {
+export interface Recorded extends ResourceRequest {
   /** Id of the existing object that it takes over; "" if it makes one. */
   readonly importId: string;
   /** URNs of what must be there first. */
@@ -142,7 +142,7 @@ function recordRegistrations(resources: Recorded[], made: string[]): void {
   const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (message, callback) => {
-    const request = requestOf(message);
+    const request = toResourceRequest(message);
     resources.push({
       ...request,
       dependencies: message.getDependenciesList(),
@@ -151,7 +151,7 @@ function recordRegistrations(resources: Recorded[], made: string[]): void {
       open: opened(request.inputs),
     });
     return register(message, (...answer) => {
-      made.push(`${className(request.type)} ${request.name}`);
+      made.push(`${getResourceClass(request.type)} ${request.name}`);
       callback(...answer);
     });
   };

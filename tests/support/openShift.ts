@@ -1,5 +1,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../cli/lib/util/json";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+  getValue,
+} from "../../cli/lib/util/json";
 import { ApiStub } from "./apiStub";
 
 export const userRange = "openshift.io/sa.scc.uid-range";
@@ -42,17 +48,17 @@ export class OpenShift extends ApiStub {
       return;
     }
     this.denies = (wanted) =>
-      !this.isUsable(textAt(wanted, "name") ?? "", maker, textAt(wanted, "namespace") ?? "");
+      !this.isUsable(getString(wanted, "name") ?? "", maker, getString(wanted, "namespace") ?? "");
     this.refuses = () => (body.includes('"kind":"Pod"') ? this.refusal(maker, body) : undefined);
     super.answer(request, response, body);
   }
 
   private refusal(maker: string, body: string) {
     const pod = JSON.parse(body) as JsonObject;
-    const home = textAt(pod, "metadata", "namespace") ?? "";
-    const namespace = this.objects.find((one) => textAt(one, "metadata", "name") === home);
+    const home = getString(pod, "metadata", "namespace") ?? "";
+    const namespace = this.objects.find((one) => getString(one, "metadata", "name") === home);
     if (namespace === undefined) return { code: 404, message: `namespaces "${home}" not found` };
-    const range = textAt(namespace, "metadata", "annotations", userRange) ?? "";
+    const range = getString(namespace, "metadata", "annotations", userRange) ?? "";
     // Without the range, which a controller adds to new namespaces, each pod has to wait.
     if (range === "") return refused(`unable to find annotation ${userRange}`);
     const problems = constraints.map((one) =>
@@ -78,7 +84,7 @@ function refused(reason: string) {
 function problemsOf({ name, users, allowsHost }: Constraint, pod: JsonObject, range: string) {
   const [first = 0, count = 0] = range.split("/").map(Number);
   const last = first + count - 1;
-  const context = objectAt(pod, "spec", "securityContext");
+  const context = getObject(pod, "spec", "securityContext");
   const group = Number(context["fsGroup"] ?? first);
   const found: string[] = [];
   // Of the range, only the first number is allowed for a group.
@@ -86,12 +92,12 @@ function problemsOf({ name, users, allowsHost }: Constraint, pod: JsonObject, ra
     const value = `[]int64{${group}}: ${group}`;
     found.push(`.spec.securityContext.fsGroup: Invalid value: ${value} is not an allowed group`);
   }
-  if (!allowsHost && valueAt(pod, "spec", "hostNetwork") === true) {
+  if (!allowsHost && getValue(pod, "spec", "hostNetwork") === true) {
     const reason = "Invalid value: true: Host network is not allowed to be used";
     found.push(`.spec.securityContext.hostNetwork: ${reason}`);
   }
-  for (const [index, container] of objectsAt(pod, "spec", "containers").entries()) {
-    const own = valueAt(container, "securityContext", "runAsUser") ?? context["runAsUser"];
+  for (const [index, container] of getObjects(pod, "spec", "containers").entries()) {
+    const own = getValue(container, "securityContext", "runAsUser") ?? context["runAsUser"];
     const user = Number(own ?? first);
     const at = `.containers[${index}].runAsUser: Invalid value: ${user}`;
     const isWithin = user >= first && user <= last;

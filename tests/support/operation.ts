@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import {
-  type Answer,
-  type Command,
-  failureAnswer,
-  type Tools,
+  type CommandResult,
+  type CommandHandler,
+  toErrorResult,
+  type CommandContext,
 } from "../../cli/lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../cli/lib/pulumi/desiredState";
-import { answerTo } from "../../cli/run";
+import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
+import { dispatch } from "../../cli/run";
 import { PulumiStub } from "./pulumiStub";
 import { Scratch, temporaryFolder } from "./scratch";
 
@@ -50,7 +50,7 @@ export class Operation {
   async run(line: string, env: NodeJS.ProcessEnv = {}): Promise<Outcome> {
     const said: string[] = [];
     try {
-      const { code, text } = await answerTo(line.split(" "), this.tools(env, said));
+      const { code, text } = await dispatch(line.split(" "), this.tools(env, said));
       return { code, text, said: said.join("\n") };
     } catch (error) {
       return { said: String(error) };
@@ -59,24 +59,28 @@ export class Operation {
 
   /** Runs a command that looks at a stack, whose program declares this, or fails. */
   look(
-    command: Command,
-    stack: RehearsedStack | Error,
+    command: CommandHandler,
+    stack: DesiredState | Error,
     line = "",
     env: NodeJS.ProcessEnv = {},
-  ): Promise<Answer> {
+  ): Promise<CommandResult> {
     const tools = this.tools(env, this.said, stack);
-    return command(line === "" ? [] : line.split(" "), tools).catch(failureAnswer);
+    return command(line === "" ? [] : line.split(" "), tools).catch(toErrorResult);
   }
 
-  private tools(env: NodeJS.ProcessEnv, said: string[], stack?: RehearsedStack | Error): Tools {
+  private tools(
+    env: NodeJS.ProcessEnv,
+    said: string[],
+    stack?: DesiredState | Error,
+  ): CommandContext {
     return {
-      place: { folder: this.folder, env: { ...this.env, ...env } },
+      execOptions: { cwd: this.folder, env: { ...this.env, ...env } },
       pulumi: this.pulumi,
-      rehearse: () =>
+      evaluate: () =>
         stack === undefined || stack instanceof Error
           ? Promise.reject(stack ?? new Error("this verb needs no rehearsal"))
           : Promise.resolve(stack),
-      say: (text) => void said.push(text),
+      log: (text) => void said.push(text),
     };
   }
 }

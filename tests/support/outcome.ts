@@ -1,6 +1,6 @@
-import { changesBelow } from "../../cli/lib/plan/frontEndChange";
-import type { Plan } from "../../cli/lib/plan/plan";
-import type { PlanItemCode, Sentence } from "../../cli/lib/plan/planItem";
+import { getFieldChanges } from "../../cli/lib/plan/frontEndChange";
+import type { StackPlan } from "../../cli/lib/plan/plan";
+import type { PlanItemCode, PlanItem } from "../../cli/lib/plan/planItem";
 import { read } from "./kubectl";
 import { answers } from "./reachability";
 
@@ -16,15 +16,15 @@ const codesByEffect: Readonly<Record<string, readonly PlanItemCode[]>> = {
 };
 
 /** Returns true if the test client loses the API. No source range in the tests includes the client's address. */
-function announcesDowntime(item: Sentence): boolean {
-  const ranges = changesBelow(item.about[0], "spec.loadBalancerSourceRanges");
+function announcesDowntime(item: PlanItem): boolean {
+  const ranges = getFieldChanges(item.steps[0], "spec.loadBalancerSourceRanges");
   const blocksClient = item.code === "ServiceChanged" && ranges.some(({ after }) => after);
   return item.code === "StatefulSetReplaced" || item.restart !== undefined || blocksClient;
 }
 
 /** Lists the effects that a plan announces. A rerun of the enrollment Job appears only in the plan's steps. */
-export function promised(plan: Plan): string[] {
-  const items = plan.chapters.flatMap((section) => section.sentences);
+export function listAnnouncedEffects(plan: StackPlan): string[] {
+  const items = plan.sections.flatMap((section) => section.items);
   const rerunsEnrollment = plan.steps.some(
     ({ kind, name, operation }) =>
       kind === "Job" && name.endsWith("-hypervisors") && operation === "replace",
@@ -39,10 +39,10 @@ export function promised(plan: Plan): string[] {
 }
 
 /** The UIDs, size and version of a front-end's objects, keyed by the effect that changes each value. */
-export type Identities = Readonly<Record<string, string>>;
+export type ObjectIdentities = Readonly<Record<string, string>>;
 
 /** Reads a front-end's current identities from the cluster. */
-export async function identitiesOf(name: string, namespace = name): Promise<Identities> {
+export async function readIdentities(name: string, namespace = name): Promise<ObjectIdentities> {
   const namespaceFlags = ["-n", namespace];
   const readUid = (...object: string[]): Promise<string> =>
     read("{..metadata.uid}", ...namespaceFlags, ...object);
@@ -61,33 +61,33 @@ export async function identitiesOf(name: string, namespace = name): Promise<Iden
 }
 
 /** Returns the front-end's load balancer IP address. */
-export function addressOf(name: string): Promise<string> {
+export function readLoadBalancerIp(name: string): Promise<string> {
   return read("{.status.loadBalancer.ingress[0].ip}", "service", name, "-n", name);
 }
 
 /** Polls the API continuously and measures the longest outage. */
-export class Client {
-  private longest = 0;
-  private asking = true;
-  private readonly ended: Promise<void>;
+export class ApiPoller {
+  private longestOutageMs = 0;
+  private isPolling = true;
+  private readonly finished: Promise<void>;
 
   constructor(address: string, port = 2633) {
-    this.ended = this.ask(address, port);
+    this.finished = this.poll(address, port);
   }
 
   /** Stops polling and returns the longest outage in seconds. */
   async stop(): Promise<number> {
-    this.asking = false;
-    await this.ended;
-    return this.longest / 1000;
+    this.isPolling = false;
+    await this.finished;
+    return this.longestOutageMs / 1000;
   }
 
-  private async ask(address: string, port: number): Promise<void> {
+  private async poll(address: string, port: number): Promise<void> {
     let last = performance.now();
-    while (this.asking) {
+    while (this.isPolling) {
       const isAvailable = await answers(address, port, 1);
       const now = performance.now();
-      this.longest = Math.max(this.longest, now - last);
+      this.longestOutageMs = Math.max(this.longestOutageMs, now - last);
       if (isAvailable) last = now;
       await new Promise((resolve) => setTimeout(resolve, 100));
     }

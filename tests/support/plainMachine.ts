@@ -1,9 +1,9 @@
 import { chmodSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import {
-  type HostPackages,
-  hostScript,
-  packagesScript,
+  type HostSetupOptions,
+  buildHostSetupScript,
+  buildPackageInstallScript,
 } from "../../components/hypervisors/hostScript";
 import { type CommandResult, runCommand } from "./command";
 import { scratchForEach } from "./scratch";
@@ -11,7 +11,7 @@ import { valueOf } from "./settle";
 
 const keys = { inUse: { publicKey: "" }, valid: ["ssh-rsa AAAAfirst", "ssh-ed25519 AAAAsecond"] };
 
-const packages: HostPackages = {
+const packages: HostSetupOptions = {
   version: "7.4.1",
   packageRepository: "https://mirror.example.net/it's one/",
   packageKey: "https://mirror.example.net/repo2.key",
@@ -71,12 +71,12 @@ export class PlainMachine {
 
   /** Runs the script there. */
   private async run(
-    more: Partial<HostPackages> = {},
+    more: Partial<HostSetupOptions> = {},
     hostname = "one.example.net",
   ): Promise<CommandResult> {
     const secrets = { ssh: keys, host: { ...keys, valid: ["ssh-ed25519 AAAAhost"] } };
     const script = await valueOf(
-      hostScript({ ...packages, ...more }, { hostname } as never, secrets as never),
+      buildHostSetupScript({ ...packages, ...more }, { hostname } as never, secrets as never),
     );
     return this.execute(script);
   }
@@ -99,19 +99,19 @@ export class PlainMachine {
 
   /** Installs only the packages, as `quickstart` does before the whole script comes. */
   async installsPackages(): Promise<void> {
-    const { code, stdout } = await this.execute(packagesScript(packages));
+    const { code, stdout } = await this.execute(buildPackageInstallScript(packages));
     expect(code, stdout).to.equal(0);
   }
 
   /** Runs it, which has to go well; answers with what it says. */
-  async succeeds(more?: Partial<HostPackages>, hostname?: string): Promise<string> {
+  async succeeds(more?: Partial<HostSetupOptions>, hostname?: string): Promise<string> {
     const { code, stdout, stderr } = await this.run(more, hostname);
     expect(code, stdout + stderr).to.equal(0);
     return stdout;
   }
 
   /** Runs it in vain; answers with the exit code and its last words. */
-  async fails(more?: Partial<HostPackages>): Promise<string> {
+  async fails(more?: Partial<HostSetupOptions>): Promise<string> {
     const { code, stdout } = await this.run(more);
     return `${code} ${stdout.trimEnd().split("\n").at(-1) ?? ""}`;
   }

@@ -16,8 +16,8 @@ export function describePlanItems(topic: string, cases: readonly PlanItemCase[])
   describe(`plan items for ${topic}`, () => {
     for (const [change, before, after, ...codes] of cases) {
       it(`reports ${change} as ${codes.join(", ")}`, () => {
-        const items = changeOf(before, after).chapters.flatMap((section) => section.sentences);
-        expect(items.map((item) => `${item.grave ? "!" : ""}${item.code ?? ""}`)).to.deep.equal(
+        const items = changeOf(before, after).sections.flatMap((section) => section.items);
+        expect(items.map((item) => `${item.destructive ? "!" : ""}${item.code}`)).to.deep.equal(
           codes,
         );
       });

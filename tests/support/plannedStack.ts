@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dump, load } from "js-yaml";
-import { evaluate } from "../../cli/commands/diff/compare";
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import { evaluateSnapshot } from "../../cli/commands/diff/compare";
+import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { isObject } from "../../cli/lib/util/json";
 import { packageName } from "../../components/util";
 import type { Storage } from "../../index";
@@ -103,8 +103,8 @@ export class PlannedStack {
   }
 
   /** What is declared now, as a comparison of two commits sees it. */
-  side(): Promise<Side> {
-    return evaluate(this.project.folder, "test", "key");
+  side(): Promise<StackSnapshot> {
+    return evaluateSnapshot(this.project.folder, "test", "key");
   }
 
   async end(): Promise<void> {

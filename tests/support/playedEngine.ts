@@ -1,12 +1,12 @@
 import { isDeletedFirst } from "../../cli/lib/plan/compare/cascade";
-import { stepsBetween } from "../../cli/lib/plan/compare/computeSteps";
-import type { Declared, Side } from "../../cli/lib/plan/compare/snapshot";
-import type { Step } from "../../cli/lib/plan/compare/step";
+import { computeSteps } from "../../cli/lib/plan/compare/computeSteps";
+import type { SnapshotResource, StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
+import type { PlanStep } from "../../cli/lib/plan/compare/step";
 import { at, isObject } from "./wire";
 
 /** A resource in the state. Another one of the same name has another identity. */
 export interface Kept {
-  readonly declared: Declared;
+  readonly declared: SnapshotResource;
   readonly id: string;
 }
 
@@ -27,10 +27,10 @@ export class PlayedEngine {
   constructor(private readonly changed: Changed) {}
 
   /** Does an update, whose step of that number fails; 0 is for none. Returns why it ended early. */
-  up(after: Side, failing = 0): string | undefined {
+  up(after: StackSnapshot, failing = 0): string | undefined {
     const resources = [...this.state.values()].map(({ declared }) => declared);
     const steps = new Map(
-      stepsBetween({ ...after, resources }, after).flatMap((step) =>
+      computeSteps({ ...after, resources }, after).flatMap((step) =>
         step.after ? [[step.after.key, step] as const] : [],
       ),
     );
@@ -61,11 +61,11 @@ export class PlayedEngine {
   }
 
   /** Forgets what somebody has deleted in the cluster, as `up --refresh` does. */
-  refresh(isGone: (one: Declared) => boolean): void {
+  refresh(isGone: (one: SnapshotResource) => boolean): void {
     for (const [key, { declared }] of this.state) if (isGone(declared)) this.state.delete(key);
   }
 
-  private put(declared: Declared, step: Step | undefined): void {
+  private put(declared: SnapshotResource, step: PlanStep | undefined): void {
     const key = step?.before?.key ?? declared.key;
     const former = this.state.get(key);
     const isReplaced = former !== undefined && step?.operation === "replace";
@@ -80,7 +80,7 @@ export class PlayedEngine {
     if (isReplaced && !isDeletedFirst(step)) this.replaced.push(former);
   }
 
-  private removeRest({ resources }: Side, begin: (what: string) => void): void {
+  private removeRest({ resources }: StackSnapshot, begin: (what: string) => void): void {
     const declared = new Set(resources.map(({ key }) => key));
     const gone = [...this.state].filter(([key]) => !declared.has(key)).reverse();
     for (const one of [...this.replaced]) {
@@ -97,9 +97,9 @@ export class PlayedEngine {
 }
 
 /** The inputs with the former values of what `ignoreChanges` names. */
-function withIgnored(before: Declared, after: Declared): Declared {
+function withIgnored(before: SnapshotResource, after: SnapshotResource): SnapshotResource {
   const inputs = structuredClone(after.inputs);
-  for (const path of after.lifecycle?.ignored ?? []) {
+  for (const path of after.lifecycle?.ignoreChanges ?? []) {
     const [last = "", ...parents] = path.split(".").reverse();
     const place = parents.length === 0 ? inputs : at(inputs, parents.reverse().join("."));
     const former = at(before.inputs, path);

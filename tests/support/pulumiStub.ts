@@ -1,7 +1,13 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import type { Observed, Place, Pulumi, Result, Watch } from "../../cli/lib/pulumi/cli/runner";
+import type {
+  ObserveResult,
+  ExecOptions,
+  PulumiCli,
+  ProcessResult,
+  ObserveOptions,
+} from "../../cli/lib/pulumi/cli/runner";
 import { hasPassphrase } from "../../cli/lib/pulumi/state/localBackend";
-import { type JsonObject, objectsAt } from "../../cli/lib/util/json";
+import { type JsonObject, getObjects } from "../../cli/lib/util/json";
 import { begins } from "./engineEvents";
 
 /** A stack as a backend has it. */
@@ -23,7 +29,7 @@ export interface StubStack {
 }
 
 /** Plays Pulumi's command line, with backends and their stacks. */
-export class PulumiStub implements Pulumi {
+export class PulumiStub implements PulumiCli {
   /** Commands of which the user sees the output. */
   readonly ran: string[] = [];
   /** Variables of the newest of these. */
@@ -41,7 +47,7 @@ export class PulumiStub implements Pulumi {
     up: [changeOf("create", false)],
   };
   /** Ends when an update has done its work. */
-  working: (place: Place) => Promise<void> = () => Promise.resolve();
+  working: (place: ExecOptions) => Promise<void> = () => Promise.resolve();
   /** The stack that is selected. */
   selected: string | undefined;
   /** Secrets that were set, by their paths. */
@@ -53,9 +59,13 @@ export class PulumiStub implements Pulumi {
   /** What Pulumi prints of a preview or an update. */
   output = "";
   /** Answers everything else that is asked, such as with an error. */
-  answer: Result | undefined;
+  answer: ProcessResult | undefined;
 
-  ask([command = "", ...args]: readonly string[], { env }: Place, input = ""): Promise<Result> {
+  query(
+    [command = "", ...args]: readonly string[],
+    { env }: ExecOptions,
+    input = "",
+  ): Promise<ProcessResult> {
     if (command === "version") return Promise.resolve(printed(`v${this.version}`));
     if (command === "stack" && args[0] === "--show-name" && this.selected !== undefined) {
       return Promise.resolve(printed(this.selected));
@@ -84,7 +94,7 @@ export class PulumiStub implements Pulumi {
     [command, ...args]: readonly string[],
     env: NodeJS.ProcessEnv,
     input: string,
-  ): Result {
+  ): ProcessResult {
     if (command === "config" && args[0] === "set") {
       this.typed[args.at(-3) ?? ""] = input;
       return printed("");
@@ -108,7 +118,7 @@ export class PulumiStub implements Pulumi {
     }
     if (args[0] === "import") {
       this.imported = JSON.parse(input) as JsonObject;
-      Object.assign(stack, { resources: objectsAt(this.imported, "deployment", "resources") });
+      Object.assign(stack, { resources: getObjects(this.imported, "deployment", "resources") });
     }
     const isShown = args.includes("--show-secrets");
     if (isShown && isSealed(stack, env)) return hidden;
@@ -118,7 +128,7 @@ export class PulumiStub implements Pulumi {
     return printed(args[0] === "export" ? stateOf(stack) : "");
   }
 
-  private onTag([action, name = "", value = ""]: readonly string[]): Result {
+  private onTag([action, name = "", value = ""]: readonly string[]): ProcessResult {
     const known = this.tags[name];
     if (action === "set") this.tags[name] = value;
     if (action === "rm") Reflect.deleteProperty(this.tags, name);
@@ -126,7 +136,7 @@ export class PulumiStub implements Pulumi {
     return { code: isFound ? 0 : 1, stdout: `${known ?? ""}\n`, stderr: "" };
   }
 
-  run(args: readonly string[], { env }: Place): Promise<number> {
+  run(args: readonly string[], { env }: ExecOptions): Promise<number> {
     this.ran.push(args.join(" "));
     this.env = env;
     const stacks = this.stacksFor(env) ?? {};
@@ -136,12 +146,12 @@ export class PulumiStub implements Pulumi {
 
   async observe(
     args: readonly string[],
-    place: Place,
-    { hear = () => undefined }: Watch,
-  ): Promise<Observed> {
+    place: ExecOptions,
+    { onEvent = () => undefined }: ObserveOptions,
+  ): Promise<ObserveResult> {
     const code = await this.run(args, place);
     const isPreview = args[0] === "preview";
-    this.events[isPreview ? "preview" : "up"].forEach(hear);
+    this.events[isPreview ? "preview" : "up"].forEach(onEvent);
     if (!isPreview) await this.working(place);
     return { code, output: this.output };
   }
@@ -165,7 +175,7 @@ export function changeOf(op: "create" | "same" | "update", planning: boolean): E
   return begins({ op, type, name: "sample", planning, inputs: [inputs, inputs] });
 }
 
-function printed(value: unknown): Result {
+function printed(value: unknown): ProcessResult {
   const stdout = typeof value === "string" ? value : JSON.stringify(value, null, 2);
   return { code: 0, stdout: `${stdout}\n`, stderr: "" };
 }
@@ -174,7 +184,7 @@ function configOf(
   { config = {} }: StubStack,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-): Result {
+): ProcessResult {
   const shown = (value: string | { readonly secret: string }, isAsked: boolean): JsonObject => {
     if (typeof value === "string") return { value, secret: false };
     return isAsked ? { value: value.secret, secret: true } : { secret: true };
@@ -197,7 +207,7 @@ function tableOf(
   { variables = {} }: StubStack,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-): Result {
+): ProcessResult {
   const isShown = args.includes("--show-secrets");
   if (isShown && !hasPassphrase(env)) return hidden;
   const rows = Object.entries(variables).map(([name, value]) => {

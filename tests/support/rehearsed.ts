@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { load } from "js-yaml";
-import { stackNames } from "../../cli/lib/evaluate/config/stackConfig";
+import { listStackNames } from "../../cli/lib/evaluate/config/stackConfig";
 import { readProject } from "../../cli/lib/yaml/projectFile";
 import { rehearseHere } from "./inProcess";
 import { projectFolder } from "./projectFiles";
@@ -52,7 +52,7 @@ export function shippedStacks(): RehearsedStack[] {
     .filter((folder) => !existsSync(join(folder, "package.json")))
     .filter((folder) => readProject(folder).language === "nodejs");
   return [
-    ...stackNames(readProject(projectFolder)).map((stack) => ({
+    ...listStackNames(readProject(projectFolder)).map((stack) => ({
       title: `stack ${stack}`,
       folder: projectFolder,
       stack,

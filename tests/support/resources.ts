@@ -1,15 +1,19 @@
-import type { Rehearsal } from "../../cli/lib/evaluate/evaluate";
-import type { Site } from "../../cli/lib/evaluate/monitor/mockMonitor";
-import type { Registration, Request } from "../../cli/lib/evaluate/resources/resource";
+import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
+import type { EvaluationContext } from "../../cli/lib/evaluate/monitor/mockMonitor";
+import type { Registration, ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
 
 /** A stack that is rehearsed, in the usual form but for what is named. */
-export function siteOf(more: Partial<Site> = {}): Site {
-  const none = { folder: ".", config: {}, secretKeys: [], withSecrets: false };
+export function siteOf(more: Partial<EvaluationContext> = {}): EvaluationContext {
+  const none = { cwd: ".", config: {}, secretKeys: [], withSecrets: false };
   return { project: { name: "p" }, stack: "s", ...none, ...more };
 }
 
 /** A resource on its way to the monitor, in the usual form but for what is named. */
-export function requestOf(type: string, name: string, more: Partial<Request> = {}): Request {
+export function requestOf(
+  type: string,
+  name: string,
+  more: Partial<ResourceRequest> = {},
+): ResourceRequest {
   const none = {
     parent: "",
     provider: "",
@@ -31,7 +35,7 @@ export function registrationOf(
 }
 
 /** A rehearsal that found nothing but what is named. */
-export function rehearsalOf(more: Partial<Rehearsal> = {}): Rehearsal {
+export function rehearsalOf(more: Partial<Evaluation> = {}): Evaluation {
   return {
     project: "cloud",
     projectFolder: "/cloud",

@@ -3,16 +3,16 @@ import type { Rule } from "../../components/validation/problems";
 import { type LooseArgs, problemsOf } from "./refusals";
 
 /** Valid values, including edge cases, and invalid values. */
-export interface Values<T> {
+export interface RuleCases<T> {
   readonly allowed: readonly T[];
   readonly refused: readonly T[];
 }
 
 /** Defines a suite for a rule. Each violation must complete a sentence that starts with the value. */
-export function itDecides<T>(
+export function describeRule<T>(
   subject: string,
   rule: Rule<T>,
-  { allowed, refused }: Values<T>,
+  { allowed, refused }: RuleCases<T>,
 ): void {
   describe(subject, () => {
     for (const value of allowed) {

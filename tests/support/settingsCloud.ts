@@ -1,5 +1,10 @@
-import { type Declared, fingerprint, kindOf, type Side } from "../../cli/lib/plan/compare/snapshot";
-import { refusalsOf } from "../../components/updateGuards";
+import {
+  type SnapshotResource,
+  fingerprintSecret,
+  getResourceKind,
+  type StackSnapshot,
+} from "../../cli/lib/plan/compare/snapshot";
+import { listUpdateRejections } from "../../components/updateGuards";
 import { DatabaseLogins } from "./databaseLogins";
 import { KeptData, type Pod } from "./keptData";
 import { type Kept, PlayedEngine } from "./playedEngine";
@@ -10,7 +15,7 @@ import { at, type Json, type JsonObject, textAt, textsAt } from "./wire";
 
 /** A key of one's own, as a Secret shows it. */
 const { privateKey: ownKey, publicKey: ownPublicKey } = sampleKeys.pkcs1;
-const ownMark = textAt(fingerprint(`${ownKey.trim()}\n`, "key"), "secret-fingerprint");
+const ownMark = textAt(fingerprintSecret(`${ownKey.trim()}\n`, "key"), "secret-fingerprint");
 
 /** A cluster and a hypervisor that keep what each `up` of one front-end leaves, and the promises that it breaks. */
 export class SettingsCloud {
@@ -50,13 +55,13 @@ export class SettingsCloud {
   }
 
   /** Changes the settings to `args`, of which the program makes `side`. Returns why that was refused or failed. */
-  up(args: JsonObject, side: Side, { failing, isOff = false, ...events }: Events): string {
+  up(args: JsonObject, side: StackSnapshot, { failing, isOff = false, ...events }: Events): string {
     const { isSaved, isDestroyed, isNamespaceGone } = events;
     if (isDestroyed) this.destroy();
     if (isNamespaceGone) this.loseNamespace();
     const { args: oldInputs, outputs: oldOutputs, running } = this;
     const inputs = { name: "one", oldInputs, newInputs: args, oldOutputs };
-    const [refusal] = oldInputs === undefined ? [] : refusalsOf(inputs);
+    const [refusal] = oldInputs === undefined ? [] : listUpdateRejections(inputs);
     if (refusal !== undefined) return `refused: ${refusal}`;
     if (JSON.stringify(args) !== JSON.stringify(oldInputs)) this.outputs = {};
     [this.args, this.isOff] = [args, isOff];
@@ -120,8 +125,8 @@ export class SettingsCloud {
     }
   }
 
-  private put({ name, type, inputs }: Declared, isNew: boolean): void {
-    const kind = kindOf({ type, inputs });
+  private put({ name, type, inputs }: SnapshotResource, isNew: boolean): void {
+    const kind = getResourceKind({ type, inputs });
     const place = ["namespace", "name"].map((key) => textAt(inputs, `metadata.${key}`)).join("/");
     const isMade = isNew && !type.endsWith("Patch");
     if (kind === "PersistentVolumeClaim") this.claim(place, inputs, isMade);
@@ -145,7 +150,7 @@ export class SettingsCloud {
   }
 
   private remove({ declared: { name: resource, type, inputs, lifecycle } }: Kept): void {
-    const kind = kindOf({ type, inputs });
+    const kind = getResourceKind({ type, inputs });
     if (lifecycle?.isRetained === true) return;
     if (type.endsWith(":SecretPatch")) this.keptPasswords.delete(this.keptIn(resource));
     if (!/^(Namespace|PersistentVolumeClaim)$/.test(kind)) return;
@@ -207,7 +212,7 @@ export class SettingsCloud {
 
   private declared(kind: string, name: string): JsonObject | undefined {
     const all = [...this.engine.state.values()].map(({ declared }) => declared);
-    return all.find((one) => kindOf(one) === kind && one.name === name)?.inputs;
+    return all.find((one) => getResourceKind(one) === kind && one.name === name)?.inputs;
   }
 
   /** Which key or password is in a Secret: its identity in the state, or what people have given. */
@@ -217,7 +222,8 @@ export class SettingsCloud {
     if (made !== undefined) return this.identity(made);
     const given = textAt(mark, "secret-fingerprint");
     if (given === ownMark) return ownPublicKey;
-    const isIt = (one: string) => textAt(fingerprint(one, "key"), "secret-fingerprint") === given;
+    const isIt = (one: string) =>
+      textAt(fingerprintSecret(one, "key"), "secret-fingerprint") === given;
     return [...this.given].find(isIt) ?? given;
   }
 

@@ -1,4 +1,4 @@
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
+import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import { OpenNebula } from "../../index";
 import { chances, oneOf, someOf } from "./chances";
 import { sideInProcess } from "./inProcess";
@@ -78,14 +78,14 @@ function argumentsOf(choice: Choice): JsonObject {
   return JSON.parse(JSON.stringify(args)) as JsonObject;
 }
 
-const sides = new Map<string, Promise<Side | string>>();
+const sides = new Map<string, Promise<StackSnapshot | string>>();
 
 /** What holds data, and what opens something: the comparison of the rest would take most of the time. */
 const kinds =
   /:(OpenNebula|Namespace|NamespacePatch|PersistentVolumeClaim|PersistentVolumeClaimPatch|Secret|SecretPatch|StatefulSet|Job|CronJob|ConfigMap|RandomPassword|PrivateKey)$/;
 
 /** What the program declares with these arguments, or why they are refused. */
-function declaredBy(args: JsonObject): Promise<Side | string> {
+function declaredBy(args: JsonObject): Promise<StackSnapshot | string> {
   const key = JSON.stringify(args);
   const found =
     sides.get(key) ??

@@ -1,4 +1,4 @@
-import type { Declared, Side } from "../../cli/lib/plan/compare/snapshot";
+import type { SnapshotResource, StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 
@@ -6,8 +6,8 @@ import { componentType } from "../../components/util";
 export function declared(
   key: string,
   inputs: JsonObject = {},
-  more: Partial<Declared> = {},
-): Declared {
+  more: Partial<SnapshotResource> = {},
+): SnapshotResource {
   const [chain = "", name = ""] = key.split("::");
   const type = chain.slice(chain.lastIndexOf("$") + 1);
   return { key, type, name, inputs, aliases: [], ...more };
@@ -17,12 +17,12 @@ export function declared(
 export const frontEnd = declared(`${componentType}::one`, {}, { frontEnd: "one" });
 
 /** One side of a comparison. */
-export function sideOf(...resources: Declared[]): Side {
+export function sideOf(...resources: SnapshotResource[]): StackSnapshot {
   return { project: "cloud", stack: "dev", resources, encrypted: {} };
 }
 
 /** A Kubernetes object of the front-end. */
-export function objectIn(kind: string, inputs: JsonObject = {}, name = "one"): Declared {
+export function objectIn(kind: string, inputs: JsonObject = {}, name = "one"): SnapshotResource {
   const key = `${componentType}$kubernetes:core/v1:${kind}::${name}`;
   return declared(key, { kind, ...inputs }, { frontEnd: "one" });
 }

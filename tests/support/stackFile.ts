@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
 import { readProject } from "../../cli/lib/yaml/projectFile";
 import { resolveSettings } from "../../components/resolve";
-import { readStackConfig as readArguments } from "../../stack/config";
+import { readComponentConfig as readArguments } from "../../stack/config";
 import { projectFolder } from "./projectFiles";
 import { type Scratch, scratchForEach } from "./scratch";
 
@@ -22,7 +22,7 @@ export async function answerToFile(folder: Scratch, text: string): Promise<strin
   );
   folder.write("Pulumi.dev.yaml", stackFile(text));
   try {
-    const project = { ...readProject(projectFolder), stackFolder: folder.path };
+    const project = { ...readProject(projectFolder), stackConfigDir: folder.path };
     const { values, secretKeys } = readStackConfig(project, "dev");
     pulumi.runtime.setAllConfig(values, [...secretKeys]);
     const { name, args } = readArguments();

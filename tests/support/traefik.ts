@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
-import { ingressSpec } from "../../components/sunstone/sunstone";
+import { buildIngressSpec } from "../../components/sunstone/sunstone";
 import type { CertificateFiles } from "./authority";
 import { freeAddress } from "./listen";
 import { Programs } from "./programs";
@@ -12,7 +12,7 @@ export type EntryPoint = readonly string[];
 
 /** What leads to a server: the paths that Sunstone's Ingress has. */
 async function routes(host: string, server: string, certificate: object): Promise<string> {
-  const { rules = [] } = await valueOf(ingressSpec("one", host, true, { annotations: {} }));
+  const { rules = [] } = await valueOf(buildIngressSpec("one", host, true, { annotations: {} }));
   const paths = rules.flatMap(({ http }) => http?.paths ?? []);
   const routers = paths.map(({ path = "", pathType }, place) => {
     const way = pathType === "Prefix" ? "PathPrefix" : "Path";

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import type { Side } from "../../cli/lib/plan/compare/snapshot";
-import { changesBelow } from "../../cli/lib/plan/frontEndChange";
-import { planBetween } from "../../cli/lib/plan/plan";
+import type { StackSnapshot } from "../../cli/lib/plan/compare/snapshot";
+import { getFieldChanges } from "../../cli/lib/plan/frontEndChange";
+import { computePlan } from "../../cli/lib/plan/plan";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
 import { sideInProcess } from "./inProcess";
 import { texts } from "./plans";
@@ -33,7 +33,7 @@ interface FurtherChange extends TypicalChange {
 }
 
 /** The front-end's name and position in the resource tree. */
-export interface FrontEndPlace {
+export interface FrontEndPosition {
   /** Default: "one". */
   readonly name?: string;
   /** The previous name, declared as an alias. */
@@ -46,7 +46,7 @@ export interface FrontEndPlace {
 
 /** A rename of the front-end, or a move to another parent. */
 interface TypicalMove extends Pick<TypicalChange, "title" | "plan"> {
-  readonly place: FrontEndPlace;
+  readonly place: FrontEndPosition;
   readonly args?: Partial<OpenNebulaArgs>;
 }
 
@@ -63,7 +63,10 @@ export const {
 } = load(fixture("typical-changes.yaml")) as Changes;
 
 /** Evaluates a program whose front-end has the base inputs merged with `args`. */
-export function sideWith(args: object, position: FrontEndPlace = {}): Promise<Side> {
+export function snapshotWith(
+  args: object,
+  position: FrontEndPosition = {},
+): Promise<StackSnapshot> {
   const { name = "one", formerName, below, wasAbove } = position;
   return sideInProcess(() => {
     const parent = below ? new pulumi.ComponentResource("cloud:index:Cloud", below) : undefined;
@@ -76,14 +79,14 @@ export function sideWith(args: object, position: FrontEndPlace = {}): Promise<Si
 }
 
 /** Asserts that the plan announces a restart exactly if the pod template changes, and names each changed input. */
-export function expectAllSaid(before: Side, after: Side): void {
-  const plan = planBetween(before, after);
-  const items = plan.chapters.flatMap((section) => section.sentences);
+export function expectCompletePlan(before: StackSnapshot, after: StackSnapshot): void {
+  const plan = computePlan(before, after);
+  const items = plan.sections.flatMap((section) => section.items);
   if (items.some(({ code }) => code === "UpdateRejected")) return;
   const text = texts(plan).join("\n");
   const findStep = (kind: string) =>
     plan.steps.find((step) => step.kind === kind && step.name === "one");
-  const restarts = changesBelow(findStep("StatefulSet"), "spec.template").length > 0;
+  const restarts = getFieldChanges(findStep("StatefulSet"), "spec.template").length > 0;
   expect(
     items.some(({ restart }) => restart !== undefined),
     text,

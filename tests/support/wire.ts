@@ -1,22 +1,28 @@
 import * as secrets from "../../cli/lib/evaluate/resources/secrets";
 import { unknownValue } from "../../cli/lib/evaluate/resources/signatures";
-import { asObject, isObject, type Json, type JsonObject, replaceIn } from "../../cli/lib/util/json";
+import {
+  asObject,
+  isObject,
+  type Json,
+  type JsonObject,
+  replaceDeep,
+} from "../../cli/lib/util/json";
 
 export { isObject, type Json, type JsonObject };
 
 /** Says where a value isn't known yet. */
 function withUnknown(value: Json): JsonObject {
-  return asObject(replaceIn(value, (part) => (part === unknownValue ? "[unknown]" : undefined)));
+  return asObject(replaceDeep(value, (part) => (part === unknownValue ? "[unknown]" : undefined)));
 }
 
 /** The value with `[secret]` in the place of each secret. */
 export function covered(value: JsonObject): JsonObject {
-  return withUnknown(secrets.covered(value, "[secret]"));
+  return withUnknown(secrets.maskSecrets(value, "[secret]"));
 }
 
 /** The value with each secret in the clear. */
 export function opened(value: JsonObject): JsonObject {
-  return withUnknown(secrets.revealed(value));
+  return withUnknown(secrets.revealSecrets(value));
 }
 
 /**

@@ -146,7 +146,7 @@ export class Zone {
     await this.leader(lost);
     const leader = secondsSince(asked);
     await writers.advance(1);
-    return { leader, writes: Math.max(0, ...writers.pausesSince(asked)) };
+    return { leader, writes: Math.max(0, ...writers.listPausesSince(asked)) };
   }
 
   /** What the databases of so many pods hold of users, as a checksum each. */

@@ -3,7 +3,7 @@ import { dirname, join, posix } from "node:path";
 import { runInNewContext } from "node:vm";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { verbs } from "../../cli/commands/registry";
+import { commandRegistry } from "../../cli/commands/registry";
 import { resolveSettings } from "../../components/resolve";
 import { packageName } from "../../components/util";
 import type { OpenNebulaArgs } from "../../index";
@@ -144,7 +144,7 @@ describe("The handwritten pages", () => {
   it("name CLI commands that exist", () => {
     const named = matches(all, /npx opennebula-kubernetes ([a-z][a-z-]*)/g);
     expect(named).not.to.be.empty;
-    expect(Object.keys(verbs)).to.include.members(named);
+    expect(Object.keys(commandRegistry)).to.include.members(named);
   });
 
   it("name inputs that exist", () => {

@@ -1,13 +1,13 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
-import { usageOf } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/help";
 import { commandName } from "../../lib/args/parse";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
-import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { inOneLine } from "../../lib/terminal/output";
-import { sizeText } from "../../lib/util/text";
-import { backUp, type BackupMade } from "./runBackup";
+import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { toSingleLine } from "../../lib/terminal/output";
+import { formatMebibytes } from "../../lib/util/text";
+import { backUpFrontEnds, type BackupRun } from "./runBackup";
 
 const declaration = {
   name: "backup",
@@ -21,27 +21,27 @@ Exit codes: 0 all backups succeeded, 1 a backup failed or the cluster is unreach
 } as const;
 
 /** Runs the `backup` command. `pause` is the delay between polls of a Job. */
-export async function backup(
+export async function runBackup(
   args: readonly string[],
-  tools: Tools,
+  tools: CommandContext,
   pause: () => Promise<void> = () => setTimeout(1000),
-): Promise<Answer> {
-  const options = await readOptions(declaration, args, tools);
-  if (options === undefined) return { text: usageOf(declaration), code: 0 };
+): Promise<CommandResult> {
+  const options = await parseStackOptions(declaration, args, tools);
+  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
   const { stack, cluster } = await openStack(options, tools);
-  tools.say(`Stack "${options.stack}": creating backups in ${cluster.name}.`);
-  const results = await backUp(cluster.api, stack, pause, tools.say);
+  tools.log(`Stack "${options.stack}": creating backups in ${cluster.name}.`);
+  const results = await backUpFrontEnds(cluster.api, stack, pause, tools.log);
   const code = results.every(({ reason }) => reason === undefined) ? 0 : 1;
   if (options.json) return { text: `${JSON.stringify(results, null, 2)}\n`, code };
-  return { text: backupLines(results), code };
+  return { text: formatBackupResults(results), code };
 }
 
 /** Formats one line per front-end. */
-export function backupLines(results: readonly BackupMade[]): string {
-  return results.map((result) => `${inOneLine(formatResult(result))}\n`).join("");
+export function formatBackupResults(results: readonly BackupRun[]): string {
+  return results.map((result) => `${toSingleLine(formatResult(result))}\n`).join("");
 }
 
-function formatResult({ name, namespace, job, backup, reason, cancelled }: BackupMade): string {
+function formatResult({ name, namespace, job, backup, reason, cancelled }: BackupRun): string {
   if (cancelled === true) return `${name}: the backup failed: ${reason ?? ""}`;
   if (reason !== undefined) {
     const log = shell`kubectl -n ${namespace} logs job/${job}`;
@@ -49,7 +49,7 @@ function formatResult({ name, namespace, job, backup, reason, cancelled }: Backu
   }
   const { snapshot, time = "now", size, added } = backup;
   if (snapshot === undefined) return `${name}: Job ${job} created a backup.`;
-  const total = size === undefined ? "" : `, ${sizeText(size)} in total`;
-  const growth = added === undefined ? "" : `, ${sizeText(added)} new`;
+  const total = size === undefined ? "" : `, ${formatMebibytes(size)} in total`;
+  const growth = added === undefined ? "" : `, ${formatMebibytes(added)} new`;
   return `${name}: backup ${snapshot} from ${time}${total}${growth}`;
 }

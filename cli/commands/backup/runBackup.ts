@@ -1,22 +1,22 @@
 import type { LastBackup } from "../../../components/backup";
 import { CodedError, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { backupStatus, jobStatus } from "../../lib/frontend/jobResults";
-import { awaitJob, jobOf } from "../../lib/frontend/jobs";
+import { parseBackupResult, getJobStatus } from "../../lib/frontend/jobResults";
+import { pollJob, buildJobFromCronJob } from "../../lib/frontend/jobs";
 import { SchedulingCheck } from "../../lib/frontend/jobScheduling";
 import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
-import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import { instanceOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
-import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
-import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
-import { inOneLine } from "../../lib/terminal/output";
+import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMeta";
+import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";
+import { toSingleLine } from "../../lib/terminal/output";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, valueAt } from "../../lib/util/json";
+import { type JsonObject, getValue } from "../../lib/util/json";
 
 /** The result of an on-demand backup of one front-end. */
-export interface BackupMade {
+export interface BackupRun {
   /** Name of the front-end. */
   readonly name: string;
   readonly namespace: string;
@@ -31,16 +31,17 @@ export interface BackupMade {
 }
 
 /** Backs up each front-end of a stack with a Job from its backup CronJob, and waits for the Jobs. */
-export async function backUp(
-  api: Api,
-  stack: RehearsedStack,
+export async function backUpFrontEnds(
+  api: KubeApi,
+  stack: DesiredState,
   pause: () => Promise<void>,
   log: Log = () => undefined,
-): Promise<BackupMade[]> {
-  const { pairs } = await liveStack(api, stack.resources);
+): Promise<BackupRun[]> {
+  const { pairs } = await readLiveStack(api, stack.resources);
   const cronJobs = pairs.filter(
     ({ declared }) =>
-      kindOf(declared) === "CronJob" && nameOf(declared) === `${instanceOf(declared) ?? ""}-backup`,
+      getKind(declared) === "CronJob" &&
+      getName(declared) === `${getInstanceName(declared) ?? ""}-backup`,
   );
   if (cronJobs.length === 0) {
     const hint = `Set backup, then run ${commandName} up.`;
@@ -50,13 +51,13 @@ export async function backUp(
 }
 
 async function backUpFrontEnd(
-  api: Api,
-  { declared, live }: Pair,
-  pairs: readonly Pair[],
+  api: KubeApi,
+  { declared, live }: ObjectPair,
+  pairs: readonly ObjectPair[],
   pause: () => Promise<void>,
   log: Log,
-): Promise<BackupMade> {
-  const [name, namespace] = [instanceOf(declared) ?? "", namespaceOf(declared) ?? "default"];
+): Promise<BackupRun> {
+  const [name, namespace] = [getInstanceName(declared) ?? "", getNamespace(declared) ?? "default"];
   if (live === undefined) {
     throw new CodedError(
       "NotDeployed",
@@ -64,10 +65,10 @@ async function backUpFrontEnd(
     );
   }
   const frontEnd = pairs.find(
-    ({ live: object }) => object && isFrontEnd(object) && instanceOf(object) === name,
+    ({ live: object }) => object && isFrontEnd(object) && getInstanceName(object) === name,
   );
   // Fail early, because the Job would wait four minutes for the front-end's pod.
-  if (valueAt(frontEnd?.live, "spec", "replicas") === 0) {
+  if (getValue(frontEnd?.live, "spec", "replicas") === 0) {
     const command = shell`kubectl -n ${namespace} scale statefulset ${name} --replicas=1`;
     throw new CodedError(
       "ScaledToZero",
@@ -76,15 +77,15 @@ async function backUpFrontEnd(
   }
   const resultMap = pairs.find(
     (pair) =>
-      kindOf(pair.declared) === "ConfigMap" && pair.resource.name === `${name}-backup-result`,
+      getKind(pair.declared) === "ConfigMap" && pair.resource.name === `${name}-backup-result`,
   )?.live;
   const readLastBackup = async (): Promise<LastBackup> => {
-    const found = resultMap && (await api.find(addressOf(resultMap)));
-    return backupStatus(found) ?? {};
+    const found = resultMap && (await api.find(toObjectRef(resultMap)));
+    return parseBackupResult(found) ?? {};
   };
   await checkNodes(api, name, namespace, log);
   const before = await readLastBackup();
-  const job = addressOf(await api.create(jobOf(live)));
+  const job = toObjectRef(await api.create(buildJobFromCronJob(live)));
   const outcome = await waitForOutcome(api, job, pause, log);
   const backup = await readLastBackup();
   const reason = getFailureReason(outcome, before, backup);
@@ -93,7 +94,7 @@ async function backUpFrontEnd(
 }
 
 /** Warns about replicas on failed nodes. Throws if no leader is left, because the Job would wait for minutes. */
-async function checkNodes(api: Api, name: string, namespace: string, log: Log): Promise<void> {
+async function checkNodes(api: KubeApi, name: string, namespace: string, log: Log): Promise<void> {
   const replicas = await findReplicas(api, name, namespace);
   const outages = describeNodeOutages(replicas);
   if (outages.length > 0 && !replicas.some(({ isLeader }) => isLeader)) {
@@ -104,20 +105,20 @@ async function checkNodes(api: Api, name: string, namespace: string, log: Log): 
 }
 
 /** Waits for a Job to end. Deletes the Job if its pod can't run, so that it doesn't start hours later. */
-function waitForOutcome(api: Api, job: Address, pause: () => Promise<void>, log: Log) {
+function waitForOutcome(api: KubeApi, job: ObjectRef, pause: () => Promise<void>, log: Log) {
   const scheduling = new SchedulingCheck(api, job, (text) => {
-    log(inOneLine(text));
+    log(toSingleLine(text));
   });
   const check = async (live: JsonObject | undefined): Promise<JobOutcome | undefined> => {
     if (live === undefined) return { state: "deleted" };
-    const { state, reason = "the Job failed." } = jobStatus(live);
+    const { state, reason = "the Job failed." } = getJobStatus(live);
     if (state !== "running") return { state, reason };
     const failure = await scheduling.findFailure();
     if (failure === undefined) return undefined;
     await api.remove(job, "Background");
     return { state: "cancelled", reason: failure };
   };
-  return awaitJob(api, job, check, pause);
+  return pollJob(api, job, check, pause);
 }
 
 interface JobOutcome {

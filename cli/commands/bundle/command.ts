@@ -11,13 +11,18 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { option } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
-import { Shell } from "../../lib/pulumi/cli/subprocess";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { jsonOption, type Options, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { formatHelp } from "../../lib/args/help";
+import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import {
+  jsonOption,
+  type StackOptions,
+  parseStackOptions,
+  stackOption,
+} from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { sizeText } from "../../lib/util/text";
-import type { Contents } from "./contents";
+import { formatMebibytes } from "../../lib/util/text";
+import type { BundleManifest } from "./contents";
 import { writeBundle } from "./write";
 
 const declaration = {
@@ -34,18 +39,21 @@ project with its npm packages. See docs/getting-started/air-gapped.md.`,
 } as const;
 
 /** Runs the `bundle` command. */
-export async function bundle(args: readonly string[], tools: Tools): Promise<Answer> {
-  const options = await readOptions(declaration, args, tools);
-  if (options === undefined) return { text: usageOf(declaration), code: 0 };
+export async function bundle(
+  args: readonly string[],
+  tools: CommandContext,
+): Promise<CommandResult> {
+  const options = await parseStackOptions(declaration, args, tools);
+  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
   const out = resolve(
-    tools.place.folder,
+    tools.execOptions.cwd,
     options.out ?? join(options.cwd, "bundle", options.stack),
   );
   checkReplaceable(out);
   const contents = await writeAtomically(out, options, tools);
   if (options.json) return { text: `${JSON.stringify({ out, ...contents }, null, 2)}\n`, code: 0 };
   const sizes = readdirSync(out).map((file) => statSync(join(out, file)).size);
-  const size = sizeText(sizes.reduce((sum, bytes) => sum + bytes, 0));
+  const size = formatMebibytes(sizes.reduce((sum, bytes) => sum + bytes, 0));
   return {
     text: `Wrote the bundle to ${out} (${size}). Copy it to the air-gapped site, and run \`bash install\` there.\n`,
     code: 0,
@@ -72,11 +80,11 @@ function hasOtherFiles(directory: string): boolean {
 /** Writes the bundle to a temporary sibling directory, and renames it to `out` when it is complete. */
 async function writeAtomically(
   out: string,
-  options: Options,
-  { pulumi, place, rehearse, say }: Tools,
-): Promise<Contents> {
+  options: StackOptions,
+  { pulumi, execOptions: place, evaluate, log }: CommandContext,
+): Promise<BundleManifest> {
   const { cwd: project, stack: stackName } = options;
-  const stack = await rehearse(options);
+  const stack = await evaluate(options);
   mkdirSync(dirname(out), { recursive: true });
   const folder = mkdtempSync(`${out}.partial-`);
   chmodSync(folder, 0o755);
@@ -86,10 +94,10 @@ async function writeAtomically(
   };
   process.once("SIGINT", abort).once("SIGTERM", abort);
   try {
-    const execOptions = { folder: project, env: place.env };
-    const shell = new Shell(execOptions, controller.signal);
-    const request = { folder, project, stackName, stack };
-    const contents = await writeBundle(request, { pulumi, place: execOptions }, shell, say);
+    const execOptions = { cwd: project, env: place.env };
+    const shell = new ProcessRunner(execOptions, controller.signal);
+    const request = { directory: folder, project, stackName, stack };
+    const contents = await writeBundle(request, { pulumi, execOptions }, shell, log);
     controller.signal.throwIfAborted();
     // Check again, because files may have been added in the minutes that packing takes.
     checkReplaceable(out);

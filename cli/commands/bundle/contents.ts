@@ -11,7 +11,7 @@ export interface BundledImage {
 }
 
 /** Describes the contents of a bundle. `bundle --json` prints it. */
-export interface Contents {
+export interface BundleManifest {
   readonly stack: string;
   /** OS and architecture of the bundled binaries, as `uname -sm` prints them. */
   readonly platform: string;
@@ -23,7 +23,7 @@ export interface Contents {
 }
 
 /** Formats the `contents` file that `install` reads: one entry per line, starting with its kind. */
-export function contentsList({ stack, platform, plugins, images }: Contents): string {
+export function formatManifest({ stack, platform, plugins, images }: BundleManifest): string {
   const lines = [
     `stack ${stack}`,
     `platform ${platform}`,
@@ -35,16 +35,20 @@ export function contentsList({ stack, platform, plugins, images }: Contents): st
   return `${lines.join("\n")}\n`;
 }
 
-export function readmeText(contents: Contents): string {
+export function formatReadme(contents: BundleManifest): string {
   const { stack, platform, node, pulumi, plugins, images } = contents;
   const rows = [
     ["the project, with npm packages", `installed with Node ${node}`, "project.tar.gz"],
     ["Pulumi", pulumi, "pulumi.tar.gz"],
-    ...plugins.map(({ name, version }) => [`Pulumi plugin ${name}`, version, pluginArchive(name)]),
+    ...plugins.map(({ name, version }) => [
+      `Pulumi plugin ${name}`,
+      version,
+      getPluginArchiveName(name),
+    ]),
     ...images.map(({ name, platform: imagePlatform }) => [
       `image ${name}`,
       imagePlatform,
-      imageArchive(name),
+      getImageArchiveName(name),
     ]),
   ];
   return `# OpenNebula front-end for an air-gapped installation
@@ -60,11 +64,11 @@ Replace the argument with the registry from which your cluster pulls images. \`i
 ${rows.map((row) => `| ${row.join(" | ")} |\n`).join("")}`;
 }
 
-export function pluginArchive(name: string): string {
+export function getPluginArchiveName(name: string): string {
   return `plugin-${name}.tar.gz`;
 }
 
 /** Returns the file name of an image's archive. Some file systems don't allow colons. */
-export function imageArchive(name: string): string {
+export function getImageArchiveName(name: string): string {
   return `${name.replace(":", "-")}.tar.gz`;
 }

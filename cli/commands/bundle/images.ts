@@ -1,7 +1,7 @@
-import { nameAndTag } from "../../../components/image";
+import { splitNameAndTag } from "../../../components/image";
 import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../lib/util/json";
+import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 
 /** An image that pods of a stack use. */
 export interface UsedImage {
@@ -18,10 +18,10 @@ export interface UsedImage {
 }
 
 /** Lists the images of all pod templates in a stack. */
-export function usedImages({ resources, images }: RehearsedStack): UsedImage[] {
+export function listUsedImages({ resources, images }: DesiredState): UsedImage[] {
   const found = new Map<string, UsedImage>();
   for (const container of resources.flatMap(({ object = {} }) => listContainers(object))) {
-    const reference = textAt(container, "image") ?? "";
+    const reference = getString(container, "image") ?? "";
     found.set(reference, {
       reference,
       setting: container["name"] === "server" ? "database.bundled.reference" : "image.reference",
@@ -34,15 +34,16 @@ export function usedImages({ resources, images }: RehearsedStack): UsedImage[] {
 }
 
 function listContainers(object: JsonObject): JsonObject[] {
-  const spec = objectAt(object, "spec");
-  return [spec, objectAt(spec, "jobTemplate", "spec")]
-    .map((owner) => objectAt(owner, "template", "spec"))
-    .flatMap((pod) => [...objectsAt(pod, "initContainers"), ...objectsAt(pod, "containers")]);
+  const spec = getObject(object, "spec");
+  return [spec, getObject(spec, "jobTemplate", "spec")]
+    .map((owner) => getObject(owner, "template", "spec"))
+    .flatMap((pod) => [...getObjects(pod, "initContainers"), ...getObjects(pod, "containers")]);
 }
 
 /** Returns the last path segment of a reference with a tag, which is derived from the digest if there is none. */
 function getBundleName(reference: string): string {
   const [named = "", digest = ""] = reference.split("@");
-  const { name, tag = digest.slice("sha256:".length).slice(0, 12) || "latest" } = nameAndTag(named);
+  const { name, tag = digest.slice("sha256:".length).slice(0, 12) || "latest" } =
+    splitNameAndTag(named);
   return `${name.split("/").at(-1) ?? ""}:${tag}`;
 }

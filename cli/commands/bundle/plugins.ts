@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { failureOf, type Place, type Pulumi } from "../../lib/pulumi/cli/runner";
-import { isObject, type Json, type JsonObject, objectAt, textAt } from "../../lib/util/json";
+import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
+import { isObject, type Json, type JsonObject, getObject, getString } from "../../lib/util/json";
 import { findPlugin } from "../../lib/util/pulumiBinaries";
 
 /** A Pulumi provider plugin. */
@@ -11,28 +11,28 @@ export interface Plugin {
 }
 
 /** Lists the provider plugins that a project's npm dependencies require. */
-export function neededPlugins(directory: string): Plugin[] {
-  const packages = Object.keys(objectAt(readPackage(directory), "dependencies"));
+export function listRequiredPlugins(directory: string): Plugin[] {
+  const packages = Object.keys(getObject(readPackage(directory), "dependencies"));
   return packages.flatMap((name) => {
     const found = readPackage(join(directory, "node_modules", name));
-    const plugin = objectAt(found, "pulumi");
+    const plugin = getObject(found, "pulumi");
     // The Docker provider only builds images, which the bundle already contains.
     if (plugin["resource"] !== true || name === "@pulumi/docker") return [];
-    const version = textAt(plugin, "version") ?? textAt(found, "version") ?? "";
-    return [{ name: textAt(plugin, "name") ?? name.split("/").at(-1) ?? "", version }];
+    const version = getString(plugin, "version") ?? getString(found, "version") ?? "";
+    return [{ name: getString(plugin, "name") ?? name.split("/").at(-1) ?? "", version }];
   });
 }
 
 /** Returns the path of a plugin's executable, and installs the plugin if it is missing. */
-export async function pluginFile(
-  pulumi: Pulumi,
-  execOptions: Place,
+export async function ensurePlugin(
+  pulumi: PulumiCli,
+  execOptions: ExecOptions,
   { name, version }: Plugin,
 ): Promise<string> {
   const found = findPlugin(name, version);
   if (found !== undefined) return found;
-  const result = await pulumi.ask(["plugin", "install", "resource", name, version], execOptions);
-  if (result.code !== 0) throw failureOf(result);
+  const result = await pulumi.query(["plugin", "install", "resource", name, version], execOptions);
+  if (result.code !== 0) throw toPulumiError(result);
   const file = findPlugin(name, version);
   if (file === undefined) {
     throw new Error(`The plugin ${name} ${version} is missing after \`pulumi plugin install\`.`);

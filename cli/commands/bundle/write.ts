@@ -4,51 +4,52 @@ import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { packageRoot } from "../../../components/util";
 import { buildImage } from "../../lib/images/build";
-import { failureOf, MissingPulumi } from "../../lib/pulumi/cli/runner";
-import type { Shell } from "../../lib/pulumi/cli/subprocess";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
+import { toPulumiError, PulumiUnavailableError } from "../../lib/pulumi/cli/runner";
+import type { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { findExecutable } from "../../lib/util/pulumiBinaries";
 import {
   type BundledImage,
-  type Contents,
-  contentsList,
-  imageArchive,
-  pluginArchive,
-  readmeText,
+  type BundleManifest,
+  formatManifest,
+  getImageArchiveName,
+  getPluginArchiveName,
+  formatReadme,
 } from "./contents";
-import { type UsedImage, usedImages } from "./images";
-import { neededPlugins, type Plugin, pluginFile } from "./plugins";
+import { type UsedImage, listUsedImages } from "./images";
+import { listRequiredPlugins, type Plugin, ensurePlugin } from "./plugins";
 
 /** The source and destination of a bundle. */
-export interface Request {
-  readonly folder: string;
+export interface BundleRequest {
+  readonly directory: string;
   readonly project: string;
   readonly stackName: string;
-  readonly stack: RehearsedStack;
+  readonly stack: DesiredState;
 }
 
 /** Writes the bundle's files. SHA256SUMS comes last, so that it covers them all. */
 export async function writeBundle(
-  { folder, project, stackName, stack }: Request,
-  { pulumi, place }: Pick<Tools, "pulumi" | "place">,
-  shell: Shell,
+  { directory, project, stackName, stack }: BundleRequest,
+  { pulumi, execOptions }: Pick<CommandContext, "pulumi" | "execOptions">,
+  shell: ProcessRunner,
   log: (text: string) => void,
-): Promise<Contents> {
+): Promise<BundleManifest> {
   const plugins = new Map<Plugin, string>();
-  for (const plugin of neededPlugins(project)) {
-    plugins.set(plugin, await pluginFile(pulumi, place, plugin));
+  for (const plugin of listRequiredPlugins(project)) {
+    plugins.set(plugin, await ensurePlugin(pulumi, execOptions, plugin));
   }
-  const version = await pulumi.ask(["version"], place);
-  if (version.code !== 0) throw failureOf(version);
+  const version = await pulumi.query(["version"], execOptions);
+  if (version.code !== 0) throw toPulumiError(version);
 
   const images: BundledImage[] = [];
-  for (const image of usedImages(stack)) images.push(await saveImage(folder, image, shell, log));
+  for (const image of listUsedImages(stack))
+    images.push(await saveImage(directory, image, shell, log));
   log("Packing the project, Pulumi and its plugins.");
-  await savePulumi(folder, plugins, shell);
-  await saveProject(folder, project, shell);
+  await savePulumi(directory, plugins, shell);
+  await saveProject(directory, project, shell);
 
-  const contents: Contents = {
+  const contents: BundleManifest = {
     stack: stackName,
     platform: await shell.output("uname", "-sm"),
     node: process.versions.node,
@@ -56,17 +57,17 @@ export async function writeBundle(
     plugins: [...plugins.keys()],
     images,
   };
-  writeFileSync(join(folder, "contents"), contentsList(contents));
-  writeFileSync(join(folder, "README.md"), readmeText(contents));
-  copyFileSync(join(packageRoot(), "cli/commands/bundle/install"), join(folder, "install"));
-  await writeSums(folder);
+  writeFileSync(join(directory, "contents"), formatManifest(contents));
+  writeFileSync(join(directory, "README.md"), formatReadme(contents));
+  copyFileSync(join(packageRoot(), "cli/commands/bundle/install"), join(directory, "install"));
+  await writeSums(directory);
   return contents;
 }
 
 async function saveImage(
   folder: string,
   { reference, name, setting, build, isLocal }: UsedImage,
-  shell: Shell,
+  shell: ProcessRunner,
   log: (text: string) => void,
 ): Promise<BundledImage> {
   if (build !== undefined) {
@@ -79,7 +80,7 @@ async function saveImage(
   // Tag the image first, because `docker save` drops the name of an image that is referenced by digest.
   const tag = `bundle/${name}`;
   await shell.output("docker", "tag", reference, tag);
-  await shell.save(join(folder, imageArchive(name)), "docker", ["save", tag]);
+  await shell.save(join(folder, getImageArchiveName(name)), "docker", ["save", tag]);
   const format = "{{.Os}}/{{.Architecture}}";
   const platform = await shell.output("docker", "image", "inspect", "--format", format, tag);
   await shell.output("docker", "image", "rm", tag);
@@ -90,21 +91,22 @@ async function saveImage(
 async function savePulumi(
   folder: string,
   plugins: ReadonlyMap<Plugin, string>,
-  shell: Shell,
+  shell: ProcessRunner,
 ): Promise<void> {
   const host = "pulumi-language-nodejs";
   const found = findExecutable(host);
-  if (found === undefined) throw new MissingPulumi(`${host} isn't installed next to pulumi`);
+  if (found === undefined)
+    throw new PulumiUnavailableError(`${host} isn't installed next to pulumi`);
   const args = ["-chf-", "-C", dirname(found), "pulumi", host];
   await shell.save(join(folder, "pulumi.tar.gz"), "tar", args);
   for (const [{ name }, file] of plugins) {
     const args = ["-chf-", "-C", dirname(file), basename(file)];
-    await shell.save(join(folder, pluginArchive(name)), "tar", args);
+    await shell.save(join(folder, getPluginArchiveName(name)), "tar", args);
   }
 }
 
 /** Archives the working copies of tracked files, all stack configuration files, and node_modules. */
-async function saveProject(folder: string, project: string, shell: Shell): Promise<void> {
+async function saveProject(folder: string, project: string, shell: ProcessRunner): Promise<void> {
   const tracked = await shell.output("git", "ls-files", "-z");
   const stacks = await shell.output("git", "ls-files", "-z", "--others", "Pulumi.*");
   const files = [...tracked.split("\0"), ...stacks.split("\0")].filter(

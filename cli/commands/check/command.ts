@@ -1,24 +1,30 @@
 import { flag, option } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
-import { findingsIn } from "../../lib/frontend/checkFindings";
-import { type Ask, askIn } from "../../lib/frontend/execRole";
-import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { formatHelp } from "../../lib/args/help";
+import { parseCheckResult } from "../../lib/frontend/checkFindings";
+import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/execRole";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/pods";
 import { checkReplicas } from "../../lib/frontend/replicas";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
-import { type Given, jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import {
+  type StackCommandOptions,
+  jsonOption,
+  parseStackOptions,
+  stackOption,
+} from "../../lib/pulumi/stackOptions";
 import { warn } from "../../lib/terminal/output";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompter";
 import { UsageError } from "../../lib/util/errors";
 import type { JsonObject } from "../../lib/util/json";
-import { repair } from "./repair";
-import { exitCode, forStack, headText, report } from "./report";
-import { prove } from "./smokeTest";
+import { repairFindings } from "./repair";
+import { getCheckExitCode, addStackToHints, formatCheckScope, formatCheckResult } from "./report";
+import { runSmokeTest } from "./smokeTest";
 
 const declaration = {
   name: "check",
-  description: "Check that OpenNebula is consistent with its hosts: which VMs run where, and which disks exist.",
+  description:
+    "Check that OpenNebula is consistent with its hosts: which VMs run where, and which disks exist.",
   example: "",
   options: {
     repair: flag("show the repair steps for each finding, and run them after confirmation"),
@@ -34,7 +40,7 @@ const declaration = {
 changes without --repair, which never deletes a disk.
 Exit codes: 0 consistent, 3 inconsistent, 4 critical finding, 1 the check failed, 2 invalid options.`,
 } as const;
-type Options = Given<typeof declaration>;
+type Options = StackCommandOptions<typeof declaration>;
 
 interface FrontEndResult {
   readonly frontEnd: string;
@@ -43,24 +49,24 @@ interface FrontEndResult {
 }
 
 /** Runs the `check` command. */
-export async function check(
+export async function runConsistencyCheck(
   args: readonly string[],
-  tools: Tools,
+  tools: CommandContext,
   prompter: Prompter = createTerminalPrompter(),
-  createRunner: typeof askIn = askIn,
-): Promise<Answer> {
-  const options = await readOptions(declaration, args, tools);
-  if (options === undefined) return { text: usageOf(declaration), code: 0 };
+  createRunner: typeof createEntrypointRunner = createEntrypointRunner,
+): Promise<CommandResult> {
+  const options = await parseStackOptions(declaration, args, tools);
+  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
   validateOptions(options, prompter);
   const { stack, cluster } = await openStack(options, tools);
-  tools.say(`Stack "${options.stack}": checking the hosts of ${cluster.name}.`);
-  const frontEnds = await frontEndPods(cluster.api, stack);
+  tools.log(`Stack "${options.stack}": checking the hosts of ${cluster.name}.`);
+  const frontEnds = await listFrontEndPods(cluster.api, stack);
   if (frontEnds.length === 0) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
   const log = options.json ? () => undefined : prompter.log;
   const all: FrontEndResult[] = [];
   for (const frontEnd of frontEnds) {
     if (frontEnds.length > 1) log(`${all.length === 0 ? "" : "\n"}Front-end ${frontEnd.name}\n`);
-    await checkReplicas(cluster.api, frontEnd, tools.say);
+    await checkReplicas(cluster.api, frontEnd, tools.log);
     const run = createRunner(cluster.api, frontEnd);
     const result = await checkFrontEnd(frontEnd, run, options, { ...prompter, log });
     all.push(options.all ? await addSmokeTest(result, run, options, log) : result);
@@ -71,12 +77,23 @@ export async function check(
 }
 
 /** Runs the smoke test and adds its outcome to a front-end's result. */
-async function addSmokeTest(checked: FrontEndResult, run: Ask, { out, cwd }: Options, log: Log) {
+async function addSmokeTest(
+  checked: FrontEndResult,
+  run: EntrypointRunner,
+  { out, cwd }: Options,
+  log: Log,
+) {
   const { frontEnd, answer, code } = checked;
   const outputs = { log, onOutput: warn };
-  const smokeTest = await prove(run, frontEnd, findingsIn(answer), out ?? cwd, outputs);
+  const smokeTest = await runSmokeTest(
+    run,
+    frontEnd,
+    parseCheckResult(answer),
+    out ?? cwd,
+    outputs,
+  );
   const result = { ...answer, proof: smokeTest.answer };
-  return { frontEnd, answer: result, code: Math.max(code, smokeTest.isGood ? 0 : 3) };
+  return { frontEnd, answer: result, code: Math.max(code, smokeTest.passed ? 0 : 3) };
 }
 
 function validateOptions(options: Options, { isTerminal }: Prompter): void {
@@ -91,20 +108,24 @@ function validateOptions(options: Options, { isTerminal }: Prompter): void {
 
 async function checkFrontEnd(
   { name: frontEnd }: FrontEndPod,
-  run: Ask,
+  run: EntrypointRunner,
   { repair: shouldRepair, yes, stack }: Options,
   { log, confirm }: Prompter,
 ): Promise<FrontEndResult> {
   const answer = await run(["check", "--lock"]);
-  const checkResult = forStack(findingsIn(answer), stack);
+  const checkResult = addStackToHints(parseCheckResult(answer), stack);
   if (!shouldRepair || checkResult.findings.length === 0) {
-    log(report(checkResult, stack));
-    return { frontEnd, answer, code: exitCode(checkResult, checkResult.findings) };
+    log(formatCheckResult(checkResult, stack));
+    return { frontEnd, answer, code: getCheckExitCode(checkResult, checkResult.findings) };
   }
-  log(headText(checkResult));
+  log(formatCheckScope(checkResult));
   const confirmRepair = async () => yes || (await confirm("Repair this finding?"));
-  const outcome = await repair(run, checkResult, confirmRepair, log);
+  const outcome = await repairFindings(run, checkResult, confirmRepair, log);
   const remaining = checkResult.findings.filter(({ id }) => !outcome.repaired.includes(id));
   const result: JsonObject = { repaired: outcome.repaired, failed: outcome.failed };
-  return { frontEnd, answer: { ...answer, ...result }, code: exitCode(checkResult, remaining) };
+  return {
+    frontEnd,
+    answer: { ...answer, ...result },
+    code: getCheckExitCode(checkResult, remaining),
+  };
 }

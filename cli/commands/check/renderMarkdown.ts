@@ -1,30 +1,40 @@
-import type { Finding, Findings } from "../../lib/frontend/checkFindings";
-import { escaped } from "../../lib/plan/render/markdown";
-import { inOneLine, visible } from "../../lib/terminal/output";
-import { type Proof, type Step, type Test, testsOf } from "./smokeTestResult";
+import type { Finding, CheckResult } from "../../lib/frontend/checkFindings";
+import { escapeMarkdown } from "../../lib/plan/render/markdown";
+import { toSingleLine, escapeControlCharacters } from "../../lib/terminal/output";
+import {
+  type SmokeTestResult,
+  type SmokeTestStep,
+  type SmokeTestCase,
+  filterTestCases,
+} from "./smokeTestResult";
 
 const icons = { proven: "✅", failed: "❌", impossible: "➖" } as const;
 
 /** Renders the smoke test and the consistency check as a Markdown report. */
-export function page(frontEnd: string, smokeTest: Proof, check: Findings): string {
+export function renderSmokeTestReport(
+  frontEnd: string,
+  smokeTest: SmokeTestResult,
+  check: CheckResult,
+): string {
   const { time, version, seconds, steps } = smokeTest;
   const when = time.replace("T", " ").replace(/:\d\dZ$/, " UTC");
   const text = [
-    `# Smoke test report for ${escaped(frontEnd)}`,
+    `# Smoke test report for ${escapeMarkdown(frontEnd)}`,
     "",
-    `**${verdict(smokeTest, check)}**`,
+    `**${summarizeSmokeTest(smokeTest, check)}**`,
     "",
-    `OpenNebula ${escaped(version)}, ${check.machines} VMs on ${check.hypervisors} hosts. Tested on ${when} with tiny VMs in ${seconds} s. All test VMs were removed.`,
+    `OpenNebula ${escapeMarkdown(version)}, ${check.machines} VMs on ${check.hypervisors} hosts. Tested on ${when} with tiny VMs in ${seconds} s. All test VMs were removed.`,
     ...steps.flatMap(renderStep),
     ...renderConsistency(check),
     "",
   ];
-  return visible(text.join("\n"));
+  return escapeControlCharacters(text.join("\n"));
 }
 
 /** Summarizes the smoke test and the consistency check in one line. */
-export function verdict(smokeTest: Proof, { findings }: Findings): string {
-  const countTests = (state: Test["state"]): number => testsOf(smokeTest, state).length;
+export function summarizeSmokeTest(smokeTest: SmokeTestResult, { findings }: CheckResult): string {
+  const countTests = (state: SmokeTestCase["state"]): number =>
+    filterTestCases(smokeTest, state).length;
   const [passed, failed] = [countTests("proven"), countTests("failed")];
   const count = findings.filter(({ severity }) => severity !== "waste").length;
   const status = failed > 0 ? "Failed" : count > 0 ? "Passed with findings" : "Passed";
@@ -34,28 +44,28 @@ export function verdict(smokeTest: Proof, { findings }: Findings): string {
   return summary;
 }
 
-function renderStep({ title, tests }: Step): string[] {
+function renderStep({ title, tests }: SmokeTestStep): string[] {
   const none = "- ➖ skipped because no VM is running";
   return ["", `## ${title}`, "", ...(tests.length === 0 ? [none] : tests.map(renderTest))];
 }
 
-function renderTest({ subject, state, text, seconds }: Test): string {
-  const message = escaped(inOneLine(text));
+function renderTest({ subject, state, text, seconds }: SmokeTestCase): string {
+  const message = escapeMarkdown(toSingleLine(text));
   const duration = seconds === undefined || state !== "proven" ? "" : ` (${seconds} s)`;
   if (subject === undefined) return `- ${icons[state]} skipped: ${message}`;
-  return `- ${icons[state]} ${escaped(subject)} ${message}${duration}`;
+  return `- ${icons[state]} ${escapeMarkdown(subject)} ${message}${duration}`;
 }
 
-function renderConsistency({ findings, notCompared }: Findings): string[] {
+function renderConsistency({ findings, notCompared }: CheckResult): string[] {
   const title = ["", "## Consistency check", ""];
   const missing = notCompared.map(
-    ({ host, reason }) => `- ➖ ${escaped(host)} wasn't checked: ${escaped(reason)}`,
+    ({ host, reason }) => `- ➖ ${escapeMarkdown(host)} wasn't checked: ${escapeMarkdown(reason)}`,
   );
   const lines = [...findings.map(renderFinding), ...missing];
   return [...title, ...(lines.length === 0 ? ["- ✅ all VMs and disks are consistent"] : lines)];
 }
 
 function renderFinding({ severity, sentence, advice }: Finding): string {
-  const text = escaped([sentence, advice ?? ""].join(" ").trim());
+  const text = escapeMarkdown([sentence, advice ?? ""].join(" ").trim());
   return `- ${severity === "waste" ? icons.impossible : icons.failed} ${severity}: ${text}`;
 }

@@ -1,11 +1,11 @@
-import type { Finding, Findings } from "../../lib/frontend/checkFindings";
-import type { Ask } from "../../lib/frontend/execRole";
-import { inOneLine } from "../../lib/terminal/output";
-import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
-import { findingText, stepsText } from "./report";
+import type { Finding, CheckResult } from "../../lib/frontend/checkFindings";
+import type { EntrypointRunner } from "../../lib/frontend/execRole";
+import { toSingleLine } from "../../lib/terminal/output";
+import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
+import { formatCheckFinding, formatRepairSteps } from "./report";
 
 /** The outcome of a repair, by finding ID. */
-export interface Repaired {
+export interface RepairOutcome {
   readonly repaired: string[];
   readonly failed: { id: string; reason: string }[];
 }
@@ -14,19 +14,21 @@ export interface Repaired {
 const batchSize = 50;
 
 /** Shows the repair steps for each finding, and repairs the findings that the user confirms. */
-export async function repair(
-  run: Ask,
-  { findings }: Findings,
+export async function repairFindings(
+  run: EntrypointRunner,
+  { findings }: CheckResult,
   confirm: () => Promise<boolean>,
   log: (text: string) => void,
-): Promise<Repaired> {
+): Promise<RepairOutcome> {
   const confirmed: Finding[] = [];
   for (const finding of findings) {
     if (finding.repair.length === 0) {
-      log(`\n${findingText(finding)}This finding must be resolved manually.\n`);
+      log(`\n${formatCheckFinding(finding)}This finding must be resolved manually.\n`);
     } else {
       // Omit the hint, which only recommends this repair.
-      log(`\n${findingText({ ...finding, advice: undefined })}${stepsText(finding)}`);
+      log(
+        `\n${formatCheckFinding({ ...finding, advice: undefined })}${formatRepairSteps(finding)}`,
+      );
       if (await confirm()) confirmed.push(finding);
     }
   }
@@ -39,29 +41,32 @@ export async function repair(
   return outcome;
 }
 
-async function repairAll(run: Ask, confirmed: readonly Finding[]): Promise<Repaired> {
+async function repairAll(
+  run: EntrypointRunner,
+  confirmed: readonly Finding[],
+): Promise<RepairOutcome> {
   const responses: JsonObject[] = [];
   for (let start = 0; start < confirmed.length; start += batchSize) {
     const ids = confirmed.slice(start, start + batchSize).map(({ id }) => id);
     responses.push(await run(["check", "--repair", ...ids]));
   }
   return {
-    repaired: responses.flatMap((response) => textsAt(response, "repaired")),
+    repaired: responses.flatMap((response) => getStrings(response, "repaired")),
     failed: responses.flatMap((response) =>
-      objectsAt(response, "failed").map((failure) => ({
-        id: textAt(failure, "id") ?? "",
-        reason: textAt(failure, "reason") ?? "no reason given",
+      getObjects(response, "failed").map((failure) => ({
+        id: getString(failure, "id") ?? "",
+        reason: getString(failure, "reason") ?? "no reason given",
       })),
     ),
   };
 }
 
-function formatOutcome(confirmed: readonly Finding[], { repaired, failed }: Repaired): string {
+function formatOutcome(confirmed: readonly Finding[], { repaired, failed }: RepairOutcome): string {
   const lines = confirmed.flatMap(({ id, sentence, repair: steps }) => {
     // Print the steps, because the finding's message would read as if the problem still existed.
-    if (repaired.includes(id)) return steps.map((step) => `done     ${inOneLine(step)}\n`);
+    if (repaired.includes(id)) return steps.map((step) => `done     ${toSingleLine(step)}\n`);
     const reason = failed.find((failure) => failure.id === id)?.reason;
-    return `failed   ${inOneLine(sentence)}\n         ${inOneLine(reason ?? "the finding no longer exists")}\n`;
+    return `failed   ${toSingleLine(sentence)}\n         ${toSingleLine(reason ?? "the finding no longer exists")}\n`;
   });
   return lines.join("");
 }

@@ -1,18 +1,18 @@
-import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
+import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 
 /** Outcomes of a test case as the image reports them: passed, failed and skipped. */
 const states = ["proven", "failed", "impossible"] as const;
 
 /** Parses the result of the `proof` entrypoint command, which runs the smoke test. */
-export function proofIn(response: JsonObject) {
+export function parseSmokeTestResult(response: JsonObject) {
   return {
-    time: textAt(response, "time") ?? "",
+    time: getString(response, "time") ?? "",
     /** OpenNebula version. */
-    version: textAt(response, "opennebula") ?? "",
+    version: getString(response, "opennebula") ?? "",
     seconds: Number(response["seconds"] ?? 0),
-    steps: objectsAt(response, "steps").map((step) => ({
-      title: textAt(step, "title") ?? "",
-      tests: objectsAt(step, "results").map(parseTestCase),
+    steps: getObjects(response, "steps").map((step) => ({
+      title: getString(step, "title") ?? "",
+      tests: getObjects(step, "results").map(parseTestCase),
     })),
   };
 }
@@ -22,18 +22,21 @@ function parseTestCase(entry: JsonObject) {
   const state = states.find((known) => known === entry["state"]) ?? ("failed" as const);
   return {
     /** What was tested, such as a host. Undefined if the whole step was skipped. */
-    subject: textAt(entry, "subject"),
+    subject: getString(entry, "subject"),
     state,
-    text: textAt(entry, "text") ?? "",
+    text: getString(entry, "text") ?? "",
     seconds: typeof seconds === "number" ? seconds : undefined,
   };
 }
 
-export type Proof = ReturnType<typeof proofIn>;
-export type Step = Proof["steps"][number];
-export type Test = ReturnType<typeof parseTestCase>;
+export type SmokeTestResult = ReturnType<typeof parseSmokeTestResult>;
+export type SmokeTestStep = SmokeTestResult["steps"][number];
+export type SmokeTestCase = ReturnType<typeof parseTestCase>;
 
 /** Returns the test cases with the given outcome. */
-export function testsOf({ steps }: Proof, state: Test["state"]): readonly Test[] {
+export function filterTestCases(
+  { steps }: SmokeTestResult,
+  state: SmokeTestCase["state"],
+): readonly SmokeTestCase[] {
   return steps.flatMap(({ tests }) => tests.filter((test) => test.state === state));
 }

@@ -2,23 +2,23 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { passwordOf } from "../../lib/frontend/adminPassword";
-import { foreignIn } from "../../lib/frontend/foreignWorkloads";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { releaseOf } from "../../lib/kubernetes/frontEndLabels";
-import { problemOf } from "../../lib/kubernetes/podStatus";
+import { readAdminPassword } from "../../lib/frontend/adminPassword";
+import { listUnrelatedWorkloads } from "../../lib/frontend/foreignWorkloads";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import { getDeployedRelease } from "../../lib/kubernetes/frontEndLabels";
+import { diagnosePod } from "../../lib/kubernetes/podStatus";
 import type { ImageArgs } from "../../lib/simulation/frontEndImage";
-import { newKeys, simulatedFrontEnd } from "../../lib/simulation/manifests";
+import { generateSshKeys, renderEphemeralSimulation } from "../../lib/simulation/manifests";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
-import { enumeratedBriefly } from "../../lib/util/text";
+import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
+import { formatShortList } from "../../lib/util/text";
 
 /** Namespace of all demo objects. */
 export const namespace = "opennebula-demo";
 const name = "opennebula";
 const label = "opennebula-kubernetes/demo";
-const pod: Address = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-const namespaceRef: Address = {
+const pod: ObjectRef = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
+const namespaceRef: ObjectRef = {
   apiVersion: "v1",
   kind: "Namespace",
   name: namespace,
@@ -28,14 +28,14 @@ const script = "/usr/local/lib/opennebula-kubernetes/simulation/cloud.rb";
 /** The demo's front-end in a cluster. */
 export class DemoFrontEnd {
   constructor(
-    readonly api: Api,
-    private readonly say: (text: string) => void,
+    readonly api: KubeApi,
+    private readonly log: (text: string) => void,
   ) {}
 
   /** Rejects a version or image that differs from the deployed demo's. */
-  async refuseOther(wanted: ReturnType<typeof releaseOf>): Promise<void> {
-    const found = await this.findSet();
-    const deployed = releaseOf(found);
+  async checkSameRelease(wanted: ReturnType<typeof getDeployedRelease>): Promise<void> {
+    const found = await this.findStatefulSet();
+    const deployed = getDeployedRelease(found);
     const differs = (["version", "image"] as const).some(
       (key) => wanted[key] !== undefined && wanted[key] !== deployed[key],
     );
@@ -48,25 +48,25 @@ export class DemoFrontEnd {
 
   /** Deploys the front-end unless it exists, and returns oneadmin's password. */
   async deploy(version: string, image: () => Promise<ImageArgs>): Promise<string> {
-    const found = await this.findSet();
-    if (found !== undefined) return passwordOf(this.api, found);
+    const found = await this.findStatefulSet();
+    if (found !== undefined) return readAdminPassword(this.api, found);
     const imageArgs = await image();
     const oneadminPassword = randomBytes(9).toString("base64url");
     const disabled = { enabled: false };
-    const objects = await simulatedFrontEnd(name, {
+    const objects = await renderEphemeralSimulation(name, {
       version,
       namespace,
       ...imageArgs,
       labels: { [label]: "yes" },
       services: { hem: disabled, guacd: disabled, onegate: disabled },
-      credentials: { oneadminPassword, ...newKeys() },
+      credentials: { oneadminPassword, ...generateSshKeys() },
     });
     for (const object of objects) await this.api.apply(object);
     return oneadminPassword;
   }
 
   /** Waits until oned and Sunstone have started, and prints what delays them. */
-  async started(seconds: number): Promise<Address> {
+  async waitUntilStarted(seconds: number): Promise<ObjectRef> {
     const deadline = Date.now() + seconds * 1000;
     // The kubelet alternates between two messages for one failure, so print each only once.
     const printed = new Set([""]);
@@ -75,7 +75,7 @@ export class DemoFrontEnd {
       const found = await this.api.find(pod).catch(() => undefined);
       if (hasStarted(found, "oned") && hasStarted(found, "fireedge")) return pod;
       const reason = describeWaitReason(found);
-      if (!printed.has(reason)) this.say(reason);
+      if (!printed.has(reason)) this.log(reason);
       printed.add(reason);
       await sleep(500);
     }
@@ -84,26 +84,26 @@ export class DemoFrontEnd {
   }
 
   /** Creates the simulated hosts, VMs and related objects, and returns the host and VM counts. */
-  async fill(): Promise<{ readonly hosts: string; readonly machines: string }> {
+  async populate(): Promise<{ readonly hosts: string; readonly vms: string }> {
     const output = await this.api.output(pod, "oned", ["ruby", script]);
     const [hosts = "", machines = ""] = output.trim().split(" ");
-    return { hosts, machines };
+    return { hosts, vms: machines };
   }
 
   /** Rejects the deletion if the namespace has other workloads. */
-  async refuseShared(): Promise<void> {
-    const others = await foreignIn(this.api, namespace, [name]);
+  async checkNoOtherWorkloads(): Promise<void> {
+    const others = await listUnrelatedWorkloads(this.api, namespace, [name]);
     if (others.length === 0) return;
     throw new UsageError(
       "NamespaceShared",
-      `The namespace ${namespace} also has ${enumeratedBriefly(others)}, which the demo didn't create. Move or delete that first.`,
+      `The namespace ${namespace} also has ${formatShortList(others)}, which the demo didn't create. Move or delete that first.`,
     );
   }
 
   /** Deletes the demo's namespace and waits until it has terminated. Returns false if there is no demo. */
   async remove(seconds: number): Promise<boolean> {
-    if (!(await this.isThere())) return false;
-    await this.refuseShared();
+    if (!(await this.namespaceExists())) return false;
+    await this.checkNoOtherWorkloads();
     await this.api.remove(namespaceRef);
     const deadline = Date.now() + seconds * 1000;
     while (Date.now() < deadline) {
@@ -113,21 +113,21 @@ export class DemoFrontEnd {
     throw new Error(`The namespace ${namespace} is still terminating after ${seconds} s.`);
   }
 
-  private async findSet(): Promise<JsonObject | undefined> {
+  private async findStatefulSet(): Promise<JsonObject | undefined> {
     const statefulSet = { ...pod, apiVersion: "apps/v1", kind: "StatefulSet", name };
-    return (await this.isThere()) ? this.api.find(statefulSet) : undefined;
+    return (await this.namespaceExists()) ? this.api.find(statefulSet) : undefined;
   }
 
-  private async isThere(): Promise<boolean> {
+  private async namespaceExists(): Promise<boolean> {
     const found = await this.api.find(namespaceRef);
     if (found === undefined) return false;
-    if (valueAt(found, "metadata", "labels", label) === undefined) {
+    if (getValue(found, "metadata", "labels", label) === undefined) {
       throw new UsageError(
         "NamespaceNotManaged",
         `The namespace ${namespace} already exists, and the demo didn't create it. Delete it, or choose another cluster with --context.`,
       );
     }
-    if (textAt(found, "status", "phase") === "Terminating") {
+    if (getString(found, "status", "phase") === "Terminating") {
       throw new UsageError(
         "NamespaceTerminating",
         "The previous demo is still terminating. Try again in a few seconds.",
@@ -138,13 +138,13 @@ export class DemoFrontEnd {
 }
 
 function hasStarted(found: JsonObject | undefined, container: string): boolean {
-  const states = objectsAt(found, "status", "containerStatuses");
+  const states = getObjects(found, "status", "containerStatuses");
   return states.find((status) => status["name"] === container)?.["started"] === true;
 }
 
 /** Returns why a pod isn't running yet, or "" if it is starting normally. */
 function describeWaitReason(found: JsonObject | undefined): string {
-  const problem = problemOf(found);
+  const problem = diagnosePod(found);
   if (problem?.container !== undefined) return `${problem.container}: ${problem.text}`;
   return problem?.state === "unplaced" ? `The pod is pending: ${problem.text}` : "";
 }

@@ -11,14 +11,14 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import type { Maker } from "../../lib/images/loadIntoCluster";
+import type { LocalClusterTool } from "../../lib/images/loadIntoCluster";
 import { UsageError } from "../../lib/util/errors";
 import { findExecutable } from "../../lib/util/pulumiBinaries";
-import { allMakers, makers } from "./clusterTools";
+import { clusterTools, clusterToolCommands } from "./clusterTools";
 
 /** A local cluster that `demo` created. */
-export interface MadeCluster {
-  readonly maker: Maker;
+export interface DemoCluster {
+  readonly tool: LocalClusterTool;
   /** The name has a random suffix, so it can't match one of the user's clusters. */
   readonly name: string;
   /** Path of a dedicated kubeconfig, which leaves the user's unchanged. The file is empty until the cluster exists. */
@@ -26,33 +26,33 @@ export interface MadeCluster {
 }
 
 /** Creates and deletes the demo's clusters. Each cluster's kubeconfig file records that it exists. */
-export class MadeClusters {
+export class DemoClusterStore {
   constructor(private readonly env: NodeJS.ProcessEnv) {}
 
   /** The cluster that an earlier `demo` created, or began to create. */
-  get existing(): MadeCluster | undefined {
-    const names = existsSync(this.folder) ? readdirSync(this.folder) : [];
+  get existing(): DemoCluster | undefined {
+    const names = existsSync(this.directory) ? readdirSync(this.directory) : [];
     const found = names.flatMap((file) => {
       const [, maker, suffix = ""] = /^demo-([a-z0-9]+?)(-[0-9a-f]{8})?\.yaml$/.exec(file) ?? [];
-      const tool = allMakers.find((candidate) => candidate === maker);
-      return tool === undefined ? [] : [this.cluster(tool, suffix)];
+      const tool = clusterTools.find((candidate) => candidate === maker);
+      return tool === undefined ? [] : [this.describeCluster(tool, suffix)];
     });
     return found[0];
   }
 
   /** The first installed tool that can create a cluster. */
-  get maker(): Maker | undefined {
-    return allMakers.find((candidate) => findExecutable(candidate) !== undefined);
+  get installedTool(): LocalClusterTool | undefined {
+    return clusterTools.find((candidate) => findExecutable(candidate) !== undefined);
   }
 
-  async make(maker: Maker): Promise<MadeCluster> {
-    const cluster = this.cluster(maker, `-${randomBytes(4).toString("hex")}`);
-    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+  async create(maker: LocalClusterTool): Promise<DemoCluster> {
+    const cluster = this.describeCluster(maker, `-${randomBytes(4).toString("hex")}`);
+    mkdirSync(this.directory, { recursive: true, mode: 0o700 });
     // Written first, so that the next run can clean up after a kill.
     writeFileSync(cluster.kubeconfig, "", { mode: 0o600 });
     writeFileSync(getPidFile(cluster), String(process.pid));
     try {
-      await this.run(cluster, makers[maker].make(cluster.name));
+      await this.run(cluster, clusterToolCommands[maker].create(cluster.name));
     } catch (error) {
       await this.remove(cluster).catch(() => undefined);
       throw error;
@@ -63,51 +63,51 @@ export class MadeClusters {
   }
 
   /** Returns true if the cluster still exists. The user may have deleted it. */
-  async isThere(cluster: MadeCluster): Promise<boolean> {
-    const names = await this.run(cluster, makers[cluster.maker].list);
+  async exists(cluster: DemoCluster): Promise<boolean> {
+    const names = await this.run(cluster, clusterToolCommands[cluster.tool].list);
     return names.split(/[\s",]+/).includes(cluster.name);
   }
 
   /** Deletes a cluster if it exists, and its kubeconfig. */
-  async remove(cluster: MadeCluster): Promise<void> {
-    if (await this.isThere(cluster)) await this.run(cluster, removal(cluster));
+  async remove(cluster: DemoCluster): Promise<void> {
+    if (await this.exists(cluster)) await this.run(cluster, getDeleteArgs(cluster));
     rmSync(cluster.kubeconfig, { force: true });
   }
 
-  private get folder(): string {
+  private get directory(): string {
     const { XDG_CONFIG_HOME, HOME } = this.env;
     return join(XDG_CONFIG_HOME || join(HOME ?? homedir(), ".config"), "opennebula-kubernetes");
   }
 
-  private cluster(maker: Maker, suffix: string): MadeCluster {
-    const kubeconfig = join(this.folder, `demo-${maker}${suffix}.yaml`);
-    return { maker, name: `opennebula-demo${suffix}`, kubeconfig };
+  private describeCluster(maker: LocalClusterTool, suffix: string): DemoCluster {
+    const kubeconfig = join(this.directory, `demo-${maker}${suffix}.yaml`);
+    return { tool: maker, name: `opennebula-demo${suffix}`, kubeconfig };
   }
 
   // All three tools write the new context to the file in KUBECONFIG.
-  private run({ maker, kubeconfig }: MadeCluster, args: readonly string[]): Promise<string> {
+  private run({ tool, kubeconfig }: DemoCluster, args: readonly string[]): Promise<string> {
     const env = { ...this.env, KUBECONFIG: kubeconfig };
     return new Promise((resolve, reject) => {
-      execFile(findExecutable(maker) ?? maker, args, { env }, (error, stdout, stderr) => {
+      execFile(findExecutable(tool) ?? tool, args, { env }, (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
-        else if (error.code === "ENOENT") reject(new Error(describeMissingTool(maker)));
-        else reject(new Error(`${maker} failed: ${extractFailureReason(stderr) || error.message}`));
+        else if (error.code === "ENOENT") reject(new Error(describeMissingTool(tool)));
+        else reject(new Error(`${tool} failed: ${extractFailureReason(stderr) || error.message}`));
       });
     });
   }
 }
 
-function describeMissingTool(maker: Maker): string {
+function describeMissingTool(maker: LocalClusterTool): string {
   return `The demo's cluster was created with ${maker}, which is no longer on PATH. Install it again, or choose another cluster with --context.`;
 }
 
 /** Returns the file with the PID of the process that is creating the cluster. */
-function getPidFile({ kubeconfig }: MadeCluster): string {
+function getPidFile({ kubeconfig }: DemoCluster): string {
   return `${kubeconfig}.process`;
 }
 
 /** Rejects if another `demo` process is still creating the cluster. */
-export function refuseUnfinished(cluster: MadeCluster): void {
+export function checkNotBeingCreated(cluster: DemoCluster): void {
   const pidFile = getPidFile(cluster);
   // Ignore an old file, because PIDs are reused after a reboot.
   const isRecent = existsSync(pidFile) && Date.now() - statSync(pidFile).mtimeMs < 900_000;
@@ -128,12 +128,12 @@ function isRunning(pid: number): boolean {
 }
 
 /** Returns true once the tool has written the cluster's kubeconfig. */
-export function isWhole({ kubeconfig }: MadeCluster): boolean {
+export function isCreated({ kubeconfig }: DemoCluster): boolean {
   return readFileSync(kubeconfig, "utf8").trim() !== "";
 }
 
-export function removal({ maker, name }: MadeCluster): readonly string[] {
-  return makers[maker].remove(name);
+export function getDeleteArgs({ tool, name }: DemoCluster): readonly string[] {
+  return clusterToolCommands[tool].remove(name);
 }
 
 /** Returns the last line of a tool's error output, ignoring the hints and the box that minikube appends. */

@@ -1,17 +1,17 @@
 import { appendFileSync } from "node:fs";
 import * as path from "node:path";
-import { flag, folderOption, option, programOption } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
-import { commandName, readArguments } from "../../lib/args/parse";
-import { type Plan, type Verdict, verdictOf } from "../../lib/plan/plan";
-import { markdownText } from "../../lib/plan/render/markdown";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { errorText, UsageError } from "../../lib/util/errors";
-import { compare, type Comparison } from "./compare";
-import { isDirty, placeOf } from "./git/checkout";
-import { githubDiscussion, gitlabDiscussion, postComment } from "./pullRequestComment";
-import { jsonText } from "./renderJson";
-import { terminalText } from "./renderText";
+import { flag, cwdOption, option, programOption } from "../../lib/args/commandSpec";
+import { formatHelp } from "../../lib/args/help";
+import { commandName, parseCommandArguments } from "../../lib/args/parse";
+import { type StackPlan, type PlanVerdict, getVerdict } from "../../lib/plan/plan";
+import { renderPlanMarkdown } from "../../lib/plan/render/markdown";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import { getErrorMessage, UsageError } from "../../lib/util/errors";
+import { compareRevisions, type CompareOptions } from "./compare";
+import { isDirty, getRepositoryPath } from "./git/checkout";
+import { getGitHubThread, getGitLabThread, postComment } from "./pullRequestComment";
+import { renderPlanJson } from "./renderJson";
+import { renderPlanText } from "./renderText";
 
 const declaration = {
   name: "diff",
@@ -42,21 +42,25 @@ cluster or credentials.`,
       default: "changes",
     },
     program: programOption,
-    cwd: folderOption,
+    cwd: cwdOption,
   },
   notes:
     "Exit codes: 0 no changes, 3 changes, 4 destructive changes (deletion, replacement or data affected), 2 error.",
 } as const;
 
-const formats = { terminal: terminalText, markdown: markdownText, json: jsonText } as const;
-const platforms = { github: githubDiscussion, gitlab: gitlabDiscussion } as const;
+const formats = {
+  terminal: renderPlanText,
+  markdown: renderPlanMarkdown,
+  json: renderPlanJson,
+} as const;
+const platforms = { github: getGitHubThread, gitlab: getGitLabThread } as const;
 const failingVerdicts = { changes: ["changes", "grave"], grave: ["grave"], never: [] } as const;
-const exitCodes: Readonly<Record<Verdict, number>> = { nothing: 0, changes: 3, grave: 4 };
+const exitCodes: Readonly<Record<PlanVerdict, number>> = { nothing: 0, changes: 3, grave: 4 };
 
 // GitHub rejects a job summary larger than 1 MiB.
 const summaryLimit = { bytes: 1_000_000 };
 
-interface DiffOptions extends Comparison {
+interface DiffOptions extends CompareOptions {
   readonly format: keyof typeof formats;
   readonly comment: keyof typeof platforms | undefined;
   readonly failOn: keyof typeof failingVerdicts;
@@ -65,12 +69,12 @@ interface DiffOptions extends Comparison {
 /** Runs the `diff` command. */
 export async function diff(
   args: readonly string[],
-  { place: { env }, say: log }: Pick<Tools, "place" | "say">,
-  computePlans = compare,
-): Promise<Answer> {
+  { execOptions: { env }, log }: Pick<CommandContext, "execOptions" | "log">,
+  computePlans = compareRevisions,
+): Promise<CommandResult> {
   try {
     const options = parseOptions(args, env);
-    if (options === undefined) return { text: usageOf(declaration), code: 0 };
+    if (options === undefined) return { text: formatHelp(declaration), code: 0 };
     if (options.head === undefined && isDirty(options.cwd)) {
       log("Including uncommitted changes from the working tree.");
     }
@@ -83,42 +87,44 @@ export async function diff(
     if (options.comment !== undefined) {
       await publishPlan(plans, options.comment, getCommentScope(options), env, log);
     }
-    const verdict = verdictOf(plans);
-    const failing: readonly Verdict[] = failingVerdicts[options.failOn];
+    const verdict = getVerdict(plans);
+    const failing: readonly PlanVerdict[] = failingVerdicts[options.failOn];
     const code = failing.includes(verdict) ? exitCodes[verdict] : 0;
     return { text: formats[options.format](plans), code };
   } catch (error) {
     // Every failure exits with 2.
-    throw error instanceof UsageError ? error : new UsageError("DiffFailed", errorText(error));
+    throw error instanceof UsageError
+      ? error
+      : new UsageError("DiffFailed", getErrorMessage(error));
   }
 }
 
 async function publishPlan(
-  plans: readonly Plan[],
+  plans: readonly StackPlan[],
   platform: keyof typeof platforms,
   scope: string,
   env: NodeJS.ProcessEnv,
-  log: Tools["say"],
+  log: CommandContext["log"],
 ): Promise<void> {
-  const fullPlan = markdownText(plans, summaryLimit, scope);
+  const fullPlan = renderPlanMarkdown(plans, summaryLimit, scope);
   const summary = env["GITHUB_STEP_SUMMARY"] ?? "";
   try {
     const thread = platforms[platform](env);
-    const text = markdownText(plans, thread.room, scope);
+    const text = renderPlanMarkdown(plans, thread.room, scope);
     const isNewest = await postComment(thread, text);
     if (!isNewest) log("Skipping the comment, because the pull request has a newer commit.");
     if (text === fullPlan) return;
   } catch (error) {
     // A fork's token is read-only, so reviewers find the plan in the job summary instead.
     if (summary === "") throw error;
-    log(`${errorText(error)} The plan is in the job summary.`);
+    log(`${getErrorMessage(error)} The plan is in the job summary.`);
   }
   if (summary !== "") appendFileSync(summary, fullPlan);
 }
 
 /** Returns what distinguishes this job's comment from others; empty for all stacks of the root project. */
 function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
-  return [placeOf(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
+  return [getRepositoryPath(cwd), program, ...[...new Set(stacks)].sort()].join(" ").trim();
 }
 
 function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): DiffOptions | undefined {
@@ -130,7 +136,7 @@ function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): DiffOpti
     program,
     cwd = ".",
     ...values
-  } = readArguments(declaration, args, env);
+  } = parseCommandArguments(declaration, args, env);
   if (help) return undefined;
   if (base === undefined) {
     throw new UsageError("MissingOption", "--base is required, for example --base main.");

@@ -3,19 +3,24 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { packageName } from "../../../components/util";
-import { stackNames, writtenConfig } from "../../lib/evaluate/config/stackConfig";
-import { rehearse } from "../../lib/evaluate/evaluate";
-import { type Side, sideOf } from "../../lib/plan/compare/snapshot";
-import { type Plan, planBetween } from "../../lib/plan/plan";
-import { UsageError, errorText } from "../../lib/util/errors";
+import { listStackNames, readRawStackConfig } from "../../lib/evaluate/config/stackConfig";
+import { evaluateProgram } from "../../lib/evaluate/evaluate";
+import { type StackSnapshot, createSnapshot } from "../../lib/plan/compare/snapshot";
+import { type StackPlan, computePlan } from "../../lib/plan/plan";
+import { UsageError, getErrorMessage } from "../../lib/util/errors";
 import { limits } from "../../lib/util/inputLimits";
-import { jsonIn, textAt } from "../../lib/util/json";
+import { tryParseJson, getString } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/projectFile";
-import { checkOut, type Checkout } from "./git/checkout";
-import { askingIn, dangersBefore, outlookAfter, trialOf } from "./liveChecks";
+import { checkOutCommit, type GitCheckout } from "./git/checkout";
+import {
+  createCommandRunner,
+  readCriticalFindings,
+  forecastFailover,
+  testUpgradeOnClone,
+} from "./liveChecks";
 
 /** The revisions to compare, and how to compare them. */
-export interface Comparison {
+export interface CompareOptions {
   /** The project directory. */
   readonly cwd: string;
   readonly base: string;
@@ -32,9 +37,9 @@ export interface Comparison {
 }
 
 /** Evaluates both revisions offline and returns a plan for each stack. Removes its temporary checkouts. */
-export async function compare(options: Comparison): Promise<Plan[]> {
+export async function compareRevisions(options: CompareOptions): Promise<StackPlan[]> {
   const { cwd, base, head } = options;
-  const checkouts: Checkout[] = [];
+  const checkouts: GitCheckout[] = [];
   const removeAll = (): void => {
     for (const checkout of checkouts) checkout.remove();
   };
@@ -44,14 +49,14 @@ export async function compare(options: Comparison): Promise<Plan[]> {
   };
   process.once("SIGINT", stop).once("SIGTERM", stop);
   try {
-    checkouts.push(checkOut(cwd, base));
-    if (head !== undefined) checkouts.push(checkOut(cwd, head));
-    const [before, after = cwd] = checkouts.map(({ folder: directory }) => directory);
-    if (head !== undefined && checkouts[1]?.folder === undefined) {
+    checkouts.push(checkOutCommit(cwd, base));
+    if (head !== undefined) checkouts.push(checkOutCommit(cwd, head));
+    const [before, after = cwd] = checkouts.map(({ directory }) => directory);
+    if (head !== undefined && checkouts[1]?.directory === undefined) {
       const message = `${head} doesn't contain this project. Specify a commit that does.`;
       throw new UsageError("ProjectNotFound", message);
     }
-    const plans: Plan[] = [];
+    const plans: StackPlan[] = [];
     // Sequential, because a preview locks the stack and a clone needs as much capacity as the original.
     for (const plan of await computePlans(options, before, after)) {
       plans.push(await addLiveResults(plan, options, after));
@@ -64,35 +69,39 @@ export async function compare(options: Comparison): Promise<Plan[]> {
 }
 
 async function computePlans(
-  { base, head = "the working tree", stacks, program }: Comparison,
+  { base, head = "the working tree", stacks, program }: CompareOptions,
   before: string | undefined,
   after: string,
-): Promise<Plan[]> {
+): Promise<StackPlan[]> {
   const key = randomBytes(32).toString("hex");
   const baseStacks = await withErrorContext(base, () =>
-    before === undefined ? [] : stackNames(readProject(before)),
+    before === undefined ? [] : listStackNames(readProject(before)),
   );
-  const headStacks = await withErrorContext(head, () => stackNames(readProject(after)));
+  const headStacks = await withErrorContext(head, () => listStackNames(readProject(after)));
   const known = [...new Set([...baseStacks, ...headStacks])].sort();
   const all = stacks.length > 0 ? stacks : known;
   if (all.length > limits.stacks) {
     const message = `Found ${all.length} stacks, but at most ${limits.stacks} can be compared at once. Select stacks with --stack.`;
     throw new UsageError("TooManyStacks", message);
   }
-  const plans: Plan[] = [];
+  const plans: StackPlan[] = [];
   for (const stack of all.length > 0 ? all : ["dev"]) {
     if (all.length > 0 && !known.includes(stack)) {
       const message = `--stack ${stack}: Pulumi.${stack}.yaml exists in neither revision. Available stacks: ${headStacks.join(", ") || "none"}.`;
       throw new UsageError("StackNotFound", message);
     }
-    const load = async (cwd: string | undefined, ref: string, names: string[]): Promise<Side> => {
+    const load = async (
+      cwd: string | undefined,
+      ref: string,
+      names: string[],
+    ): Promise<StackSnapshot> => {
       const hasStack = cwd !== undefined && (all.length === 0 || names.includes(stack));
       if (!hasStack) return { project: "", stack, resources: [], encrypted: {} };
-      const work = () => evaluate(cwd, stack, key, program);
+      const work = () => evaluateSnapshot(cwd, stack, key, program);
       return withErrorContext(`Failed to evaluate stack ${stack} at ${ref}`, work);
     };
     const snapshots = [load(before, base, baseStacks), load(after, head, headStacks)] as const;
-    plans.push(planBetween(...(await Promise.all(snapshots))));
+    plans.push(computePlan(...(await Promise.all(snapshots))));
   }
   return plans;
 }
@@ -102,20 +111,24 @@ async function withErrorContext<T>(context: string, work: () => Promise<T> | T):
   try {
     return await work();
   } catch (error) {
-    throw new UsageError("EvaluationFailed", `${context}: ${errorText(error)}`);
+    throw new UsageError("EvaluationFailed", `${context}: ${getErrorMessage(error)}`);
   }
 }
 
 /** Evaluates one revision of a stack. `program` is relative to `cwd`. Use the same `key` for both revisions. */
-export async function evaluate(
+export async function evaluateSnapshot(
   cwd: string,
   stack: string,
   key: string,
   program?: string,
-): Promise<Side> {
-  const config = writtenConfig(readProject(cwd), stack);
+): Promise<StackSnapshot> {
+  const config = readRawStackConfig(readProject(cwd), stack);
   const programPath = program === undefined ? undefined : resolve(cwd, program);
-  const snapshot = sideOf(await rehearse({ cwd, stack, program: programPath, key }), config, key);
+  const snapshot = createSnapshot(
+    await evaluateProgram({ cwd, stack, program: programPath, key }),
+    config,
+    key,
+  );
   return { ...snapshot, release: readPackageVersion(cwd) };
 }
 
@@ -123,23 +136,27 @@ export async function evaluate(
 function readPackageVersion(directory: string): string | undefined {
   try {
     const file = createRequire(join(directory, "index.js")).resolve(`${packageName}/package.json`);
-    return textAt(jsonIn(readFileSync(file, "utf8")), "version");
+    return getString(tryParseJson(readFileSync(file, "utf8")), "version");
   } catch {
     return undefined;
   }
 }
 
 /** Adds the Pulumi preview and the live checks to a plan, if the options request them. */
-async function addLiveResults(plan: Plan, options: Comparison, directory: string): Promise<Plan> {
+async function addLiveResults(
+  plan: StackPlan,
+  options: CompareOptions,
+  directory: string,
+): Promise<StackPlan> {
   const { engine, twin = false } = options;
-  const run = askingIn(directory, plan.stack);
+  const run = createCommandRunner(directory, plan.stack);
   // Imported lazily, because the Automation API takes longer to load than everything else.
   const preview = engine && (await import("./enginePreview.js"));
   return {
     ...plan,
-    ...(preview && { engine: await preview.engineView(directory, plan) }),
-    ...(engine && (await outlookAfter(plan, run))),
-    ...(engine && (await dangersBefore(plan, run))),
-    ...(twin && (await trialOf(plan, run))),
+    ...(preview && { engine: await preview.runEnginePreview(directory, plan) }),
+    ...(engine && (await forecastFailover(plan, run))),
+    ...(engine && (await readCriticalFindings(plan, run))),
+    ...(twin && (await testUpgradeOnClone(plan, run))),
   };
 }

@@ -1,20 +1,23 @@
-import { isBelow } from "../../lib/plan/compare/replacement";
-import type { Operation, Step } from "../../lib/plan/compare/step";
-import { objectName } from "../../lib/plan/frontEndChange";
-import { enumeratedBriefly } from "../../lib/util/text";
+import { isWithinField } from "../../lib/plan/compare/replacement";
+import type { StepOperation, PlanStep } from "../../lib/plan/compare/step";
+import { getObjectName } from "../../lib/plan/frontEndChange";
+import { formatShortList } from "../../lib/util/text";
 
 const drift = "The cluster has drifted, or the base revision isn't the deployed one.";
 
 /** Describes each way in which Pulumi's preview differs from the diff between the commits. */
-export function disagreements(commits: readonly Step[], preview: readonly Step[]): string[] {
-  const indexByKey = (steps: readonly Step[]) => new Map(steps.map((step) => [step.key, step]));
+export function findMismatches(
+  commits: readonly PlanStep[],
+  preview: readonly PlanStep[],
+): string[] {
+  const indexByKey = (steps: readonly PlanStep[]) => new Map(steps.map((step) => [step.key, step]));
   const [diffSteps, previewSteps] = [indexByKey(commits), indexByKey(preview)];
   const fields: string[] = [];
   // Objects with the same pair of operations share a message.
-  const groups = new Map<string, { diffed?: Step; previewed?: Step; names: string[] }>();
+  const groups = new Map<string, { diffed?: PlanStep; previewed?: PlanStep; names: string[] }>();
   for (const [key, step] of new Map([...diffSteps, ...previewSteps])) {
     const [diffed, previewed] = [diffSteps.get(key), previewSteps.get(key)];
-    const name = `${step.kind} ${objectName(step)}`;
+    const name = `${step.kind} ${getObjectName(step)}`;
     const pair = [diffed?.operation, previewed?.operation].join();
     if (diffed && diffed.operation === previewed?.operation) {
       fields.push(...describeExtraFields(name, diffed, previewed));
@@ -23,12 +26,16 @@ export function disagreements(commits: readonly Step[], preview: readonly Step[]
     }
   }
   const operations = [...groups.values()].map(({ diffed, previewed, names }) =>
-    describeMismatch(enumeratedBriefly(names.sort()), diffed?.operation, previewed?.operation),
+    describeMismatch(formatShortList(names.sort()), diffed?.operation, previewed?.operation),
   );
   return [...operations, ...fields].sort();
 }
 
-function describeMismatch(objects: string, diffed?: Operation, previewed?: Operation): string {
+function describeMismatch(
+  objects: string,
+  diffed?: StepOperation,
+  previewed?: StepOperation,
+): string {
   // Each operation's name is a regular verb.
   if (diffed === undefined) {
     return `The preview also ${previewed ?? "update"}s ${objects}, which the commits don't change. ${drift}`;
@@ -39,10 +46,10 @@ function describeMismatch(objects: string, diffed?: Operation, previewed?: Opera
 }
 
 /** Describes the fields that only the preview changes. */
-function describeExtraFields(name: string, diffed: Step, previewed: Step): string[] {
+function describeExtraFields(name: string, diffed: PlanStep, previewed: PlanStep): string[] {
   const isKnown = (field: string): boolean =>
-    diffed.changes.some(({ path }) => isBelow(path, field) || isBelow(field, path));
+    diffed.changes.some(({ path }) => isWithinField(path, field) || isWithinField(field, path));
   const extra = previewed.changes.map(({ path }) => path).filter((path) => !isKnown(path));
   if (extra.length === 0) return [];
-  return [describeMismatch(`${enumeratedBriefly(extra.sort())} of ${name}`)];
+  return [describeMismatch(`${formatShortList(extra.sort())} of ${name}`)];
 }

@@ -1,19 +1,19 @@
 import { LocalWorkspace, PulumiCommand, type StepEventMetadata } from "@pulumi/pulumi/automation";
-import { replacingPaths } from "../../lib/plan/compare/replacement";
-import type { Step } from "../../lib/plan/compare/step";
-import { engineSteps } from "../../lib/plan/engine/steps";
-import { chaptersOf, type EngineView, type Plan } from "../../lib/plan/plan";
-import { errorText } from "../../lib/util/errors";
-import { installedFirst } from "../../lib/util/pulumiBinaries";
+import { findReplacingPaths } from "../../lib/plan/compare/replacement";
+import type { PlanStep } from "../../lib/plan/compare/step";
+import { convertEngineSteps } from "../../lib/plan/engine/steps";
+import { buildPlanSections, type EnginePreview, type StackPlan } from "../../lib/plan/plan";
+import { getErrorMessage } from "../../lib/util/errors";
+import { preferInstalledCommands } from "../../lib/util/pulumiBinaries";
 import { readProject } from "../../lib/yaml/projectFile";
-import { disagreements } from "./engineMismatch";
+import { findMismatches } from "./engineMismatch";
 
 /** Runs `pulumi preview` on the project in a directory. Changes neither the state nor the cluster. */
-export async function engineView(directory: string, plan: Plan): Promise<EngineView> {
+export async function runEnginePreview(directory: string, plan: StackPlan): Promise<EnginePreview> {
   const events: StepEventMetadata[] = [];
   const errors: string[] = [];
   try {
-    process.env["PATH"] = installedFirst(process.env["PATH"]);
+    process.env["PATH"] = preferInstalledCommands(process.env["PATH"]);
     const pulumiCommand = await PulumiCommand.get();
     const stackArgs = { stackName: plan.stack, workDir: directory };
     const stack = await LocalWorkspace.selectStack(stackArgs, { pulumiCommand });
@@ -26,33 +26,36 @@ export async function engineView(directory: string, plan: Plan): Promise<EngineV
       },
     });
   } catch (error) {
-    return { missing: reasonOf(error, errors) };
+    return { missing: getPreviewFailure(error, errors) };
   }
-  return viewOf(readProject(directory).name, plan, events);
+  return buildEnginePreview(readProject(directory).name, plan, events);
 }
 
 /** Converts a preview's events to plan sections, and lists their mismatches with `plan`. */
-export function viewOf(
+export function buildEnginePreview(
   project: string,
-  plan: Plan,
+  plan: StackPlan,
   events: readonly StepEventMetadata[],
-): EngineView {
-  const { before, after, steps: previewSteps } = engineSteps(project, plan.stack, events);
+): EnginePreview {
+  const { before, after, steps: previewSteps } = convertEngineSteps(project, plan.stack, events);
   const steps = addReplacementReasons(previewSteps, plan.steps);
   return {
-    chapters: chaptersOf(before, after, steps),
+    sections: buildPlanSections(before, after, steps),
     steps,
-    disagreements: disagreements(plan.steps, steps),
+    disagreements: findMismatches(plan.steps, steps),
   };
 }
 
 // The engine gives no reason for a cascading replacement, so take the reason from the offline comparison.
-function addReplacementReasons(steps: readonly Step[], planned: readonly Step[]): Step[] {
+function addReplacementReasons(
+  steps: readonly PlanStep[],
+  planned: readonly PlanStep[],
+): PlanStep[] {
   const known = new Map(planned.map((step) => [step.key, step]));
   return steps.map((step) => {
     const { after, operation, changes } = step;
     const isCascaded =
-      operation === "replace" && after && replacingPaths(after, changes).length === 0;
+      operation === "replace" && after && findReplacingPaths(after, changes).length === 0;
     const plannedStep = isCascaded ? known.get(step.key) : undefined;
     if (plannedStep?.operation !== "replace") return step;
     return { ...step, replacedBy: plannedStep.replacedBy, isMoved: plannedStep.isMoved };
@@ -60,8 +63,8 @@ function addReplacementReasons(steps: readonly Step[], planned: readonly Step[])
 }
 
 /** Returns why a preview failed, in one line. The engine masks secrets in its messages. */
-export function reasonOf(error: unknown, diagnostics: readonly string[]): string {
-  const message = errorText(error);
+export function getPreviewFailure(error: unknown, diagnostics: readonly string[]): string {
+  const message = getErrorMessage(error);
   if (message.includes("ENOENT")) return "pulumi was not found on PATH";
   const lines = [...diagnostics, ...message.split("\n").filter((line) => /\berror: /.test(line))];
   const [line = "unknown error"] = lines;

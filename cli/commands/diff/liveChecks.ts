@@ -1,18 +1,18 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { componentType, packageRoot } from "../../../components/util";
-import { findingsIn } from "../../lib/frontend/checkFindings";
-import type { Step } from "../../lib/plan/compare/step";
-import type { Plan } from "../../lib/plan/plan";
-import { jsonIn, objectAt, objectsAt, textAt } from "../../lib/util/json";
+import { parseCheckResult } from "../../lib/frontend/checkFindings";
+import type { PlanStep } from "../../lib/plan/compare/step";
+import type { StackPlan } from "../../lib/plan/plan";
+import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/json";
 
 /** Runs another command of this CLI on a stack. Returns its stdout, and the last line of its stderr. */
-export type Ask = (
+export type CommandRunner = (
   ...args: readonly string[]
 ) => Promise<{ readonly text: string; readonly reason: string }>;
 
 /** Creates a runner that starts each command in a child process, because commands must not import each other. */
-export function askingIn(directory: string, stack: string): Ask {
+export function createCommandRunner(directory: string, stack: string): CommandRunner {
   const main = join(packageRoot(), "bin/cli/main.js");
   return (...commandArgs) =>
     new Promise((resolve) => {
@@ -24,12 +24,15 @@ export function askingIn(directory: string, stack: string): Ask {
 }
 
 /** Returns the component steps of the front-ends that already exist. */
-function findExistingFrontEnds({ steps }: Plan): Step[] {
+function findExistingFrontEnds({ steps }: StackPlan): PlanStep[] {
   return steps.filter(({ type, before }) => type === componentType && before !== undefined);
 }
 
 /** Reads the critical findings about VMs, if the plan deletes a front-end or changes its hypervisors or version. */
-export async function dangersBefore(plan: Plan, run: Ask): Promise<Pick<Plan, "dangers">> {
+export async function readCriticalFindings(
+  plan: StackPlan,
+  run: CommandRunner,
+): Promise<Pick<StackPlan, "dangers">> {
   const isRelevant = findExistingFrontEnds(plan).some(
     ({ operation, changes }) =>
       operation === "delete" || changes.some(({ path }) => /^(hypervisors|version)\b/.test(path)),
@@ -37,14 +40,17 @@ export async function dangersBefore(plan: Plan, run: Ask): Promise<Pick<Plan, "d
   if (!isRelevant) return {};
   // The output is empty if the cluster is unreachable or the image is too old.
   const { text } = await run("status", "--json");
-  const dangers = objectsAt(jsonIn(text), "frontEnds")
-    .flatMap((frontEnd) => findingsIn(objectAt(frontEnd, "agreement")).findings)
+  const dangers = getObjects(tryParseJson(text), "frontEnds")
+    .flatMap((frontEnd) => parseCheckResult(getObject(frontEnd, "agreement")).findings)
     .filter(({ severity }) => severity === "danger");
   return dangers.length === 0 ? {} : { dangers: dangers.map(({ sentence }) => sentence) };
 }
 
 /** Returns the lines of the VM failover forecast that change when the plan's hypervisors are removed. */
-export async function outlookAfter(plan: Plan, run: Ask): Promise<Pick<Plan, "outlook">> {
+export async function forecastFailover(
+  plan: StackPlan,
+  run: CommandRunner,
+): Promise<Pick<StackPlan, "outlook">> {
   const removed = findExistingFrontEnds(plan).flatMap(({ changes }) =>
     changes.flatMap(({ path, after }) => {
       const [, host = []] = /^hypervisors\[([^\]]+)\]$/.exec(path) ?? [];
@@ -54,9 +60,9 @@ export async function outlookAfter(plan: Plan, run: Ask): Promise<Pick<Plan, "ou
   if (removed.length === 0) return {};
   const forecast = async (...flags: readonly string[]): Promise<string[]> => {
     const { text } = await run("hypervisors", "forecast", ...flags, "--json");
-    return objectsAt(jsonIn(text))
+    return getObjects(tryParseJson(text))
       .filter((result) => result["isDone"] === true)
-      .flatMap((result) => (textAt(result, "output") ?? "").trim().split("\n"));
+      .flatMap((result) => (getString(result, "output") ?? "").trim().split("\n"));
   };
   const current = await forecast();
   const predicted = await forecast("--without", removed.join());
@@ -69,7 +75,10 @@ export async function outlookAfter(plan: Plan, run: Ask): Promise<Pick<Plan, "ou
 const testedInputs = /^(version|image|settings|remotes|database)\b/;
 
 /** Runs the `twin` command if the plan changes an input that a clone can test. */
-export async function trialOf(plan: Plan, run: Ask): Promise<Pick<Plan, "twin">> {
+export async function testUpgradeOnClone(
+  plan: StackPlan,
+  run: CommandRunner,
+): Promise<Pick<StackPlan, "twin">> {
   const paths = findExistingFrontEnds(plan).flatMap(({ changes }) =>
     changes.map(({ path }) => path),
   );

@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import type { Room } from "../../lib/plan/render/markdown";
-import { UsageError, requestErrorText } from "../../lib/util/errors";
-import { jsonOf, limits } from "../../lib/util/inputLimits";
-import { type Json, textAt, valueAt } from "../../lib/util/json";
+import type { CommentLimit } from "../../lib/plan/render/markdown";
+import { UsageError, getRequestErrorMessage } from "../../lib/util/errors";
+import { readJsonResponse, limits } from "../../lib/util/inputLimits";
+import { type Json, getString, getValue } from "../../lib/util/json";
 
 /** The API endpoints for the comments of one pull request or merge request. */
-export interface Discussion {
+export interface CommentThread {
   /** The platform's display name. */
   readonly name: string;
   /** The URL that lists and creates comments. */
@@ -17,7 +17,7 @@ export interface Discussion {
   readonly editMethod: "PATCH" | "PUT";
   /** The request that returns the token's user. */
   readonly user: { readonly url: string; readonly query?: object };
-  readonly room: Room;
+  readonly room: CommentLimit;
   /** The compared commit, and the URL and JSON path at which the platform reports the latest commit. */
   readonly head: { readonly commit: string; readonly url: string; readonly key: string[] };
 }
@@ -25,7 +25,7 @@ export interface Discussion {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the pull request that the current GitHub Actions workflow runs for. */
-export function githubDiscussion(env: Environment): Discussion {
+export function getGitHubThread(env: Environment): CommentThread {
   const api = env["GITHUB_API_URL"] ?? "";
   const repository = env["GITHUB_REPOSITORY"] ?? "";
   const { number, commit } = readPullRequest(env["GITHUB_EVENT_PATH"]);
@@ -50,7 +50,7 @@ export function githubDiscussion(env: Environment): Discussion {
 }
 
 /** Returns the merge request that the current GitLab pipeline runs for. */
-export function gitlabDiscussion(env: Environment): Discussion {
+export function getGitLabThread(env: Environment): CommentThread {
   // A fork's pipeline runs in the fork, but the merge request belongs to the upstream project.
   const project = env["CI_MERGE_REQUEST_PROJECT_ID"] || requireVariable(env, "CI_PROJECT_ID");
   const number = requireVariable(env, "CI_MERGE_REQUEST_IID");
@@ -79,8 +79,8 @@ function requireVariable(env: Environment, name: string): string {
 
 function readPullRequest(file = ""): { readonly number: number; readonly commit: string } {
   const event = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Json) : null;
-  const number = valueAt(event, "pull_request", "number");
-  const commit = textAt(event, "pull_request", "head", "sha") ?? "";
+  const number = getValue(event, "pull_request", "number");
+  const commit = getString(event, "pull_request", "head", "sha") ?? "";
   if (typeof number === "number") return { number, commit };
   throw new UsageError(
     "NotAPullRequest",
@@ -92,7 +92,7 @@ function readPullRequest(file = ""): { readonly number: number; readonly commit:
  * Creates the comment, or updates the same user's earlier comment with the same first line. Returns false without
  * writing if a newer commit has been pushed, because that commit's run may have commented already.
  */
-export async function postComment(thread: Discussion, body: string): Promise<boolean> {
+export async function postComment(thread: CommentThread, body: string): Promise<boolean> {
   const existing = await findExistingComment(thread, body.split("\n", 1)[0] ?? body);
   if (await isOutdated(thread)) return false;
   if (existing === undefined) await sendRequest(thread, "POST", thread.comments, { body });
@@ -102,12 +102,12 @@ export async function postComment(thread: Discussion, body: string): Promise<boo
   return true;
 }
 
-async function isOutdated(thread: Discussion): Promise<boolean> {
+async function isOutdated(thread: CommentThread): Promise<boolean> {
   const { commit, url, key } = thread.head;
   if (commit === "") return false;
   // A token that can only write comments can't read the pull request.
   const response = await sendRequest(thread, "GET", url).catch(() => null);
-  return (textAt(response as Json, ...key) ?? commit) !== commit;
+  return (getString(response as Json, ...key) ?? commit) !== commit;
 }
 
 interface User {
@@ -123,7 +123,7 @@ interface Comment {
 }
 
 async function findExistingComment(
-  thread: Discussion,
+  thread: CommentThread,
   marker: string,
 ): Promise<Comment | undefined> {
   let self: string | undefined;
@@ -139,7 +139,7 @@ async function findExistingComment(
   }
 }
 
-async function getTokenUser(thread: Discussion): Promise<string> {
+async function getTokenUser(thread: CommentThread): Promise<string> {
   const { url, query } = thread.user;
   const response = await sendRequest(thread, query === undefined ? "GET" : "POST", url, query);
   const name = getUserName(
@@ -166,7 +166,7 @@ function getRetryDelay({ status, headers }: Response, method: string): number | 
 }
 
 async function sendRequest(
-  { name, headers }: Pick<Discussion, "name" | "headers">,
+  { name, headers }: Pick<CommentThread, "name" | "headers">,
   method: string,
   url: string,
   content?: object,
@@ -180,10 +180,10 @@ async function sendRequest(
   }).catch((error: unknown) => {
     throw new UsageError(
       "PlatformUnreachable",
-      `Can't reach ${name} at ${url} (${requestErrorText(error)}). Check the job's network access.`,
+      `Can't reach ${name} at ${url} (${getRequestErrorMessage(error)}). Check the job's network access.`,
     );
   });
-  if (response.ok) return jsonOf(response);
+  if (response.ok) return readJsonResponse(response);
   const delay = getRetryDelay(response, method);
   if (delay !== undefined && attempts > 1) {
     await setTimeout(delay * 1000);

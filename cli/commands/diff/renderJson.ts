@@ -1,42 +1,42 @@
-import { type EngineView, type Plan, verdictOf } from "../../lib/plan/plan";
-import { fieldLines, orderedSteps } from "../../lib/plan/render/text";
+import { type EnginePreview, type StackPlan, getVerdict } from "../../lib/plan/plan";
+import { formatFieldChanges, sortSteps } from "../../lib/plan/render/text";
 
 /** Renders the plans as JSON. Keys with unknown values are omitted. */
-export function jsonText(plans: readonly Plan[]): string {
+export function renderPlanJson(plans: readonly StackPlan[]): string {
   const stacks = plans.map((plan) => ({
     stack: plan.stack,
     ...serializePlan(plan),
     engine: plan.engine && serializePreview(plan.engine),
     ...{ twin: plan.twin, outlook: plan.outlook, dangers: plan.dangers },
   }));
-  return `${JSON.stringify({ verdict: verdictOf(plans), stacks }, null, 2)}\n`;
+  return `${JSON.stringify({ verdict: getVerdict(plans), stacks }, null, 2)}\n`;
 }
 
-function serializePreview(engine: EngineView): object {
+function serializePreview(engine: EnginePreview): object {
   return "missing" in engine
     ? engine
     : { disagreements: engine.disagreements, ...serializePlan(engine) };
 }
 
-function serializePlan(plan: Pick<Plan, "chapters" | "steps">): object {
+function serializePlan(plan: Pick<StackPlan, "sections" | "steps">): object {
   return {
-    plan: plan.chapters.map((section) => ({
+    plan: plan.sections.map((section) => ({
       frontEnd: section.frontEnd ?? null,
-      sentences: section.sentences.map((item) => ({
+      sentences: section.items.map((item) => ({
         code: item.code,
-        topic: item.weight,
-        grave: item.grave,
+        topic: item.category,
+        grave: item.destructive,
         text: item.text,
       })),
     })),
-    resources: orderedSteps(plan).map((step) => ({
+    resources: sortSteps(plan).map((step) => ({
       operation: step.operation,
       type: step.type,
       kind: step.kind,
       name: step.name,
       formerName: step.before?.name,
       replacedBy: step.replacedBy,
-      changes: fieldLines(step),
+      changes: formatFieldChanges(step),
     })),
   };
 }

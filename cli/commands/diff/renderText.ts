@@ -1,19 +1,19 @@
-import type { Plan } from "../../lib/plan/plan";
+import type { StackPlan } from "../../lib/plan/plan";
 import {
-  chapterTitle,
-  dangersLead,
-  enginePart,
-  outlookLead,
-  resourceLines,
+  formatSectionTitle,
+  criticalFindingsHeading,
+  summarizePreview,
+  failoverHeading,
+  formatResourceDiffs,
 } from "../../lib/plan/render/text";
-import { inOneLine } from "../../lib/terminal/output";
+import { toSingleLine } from "../../lib/terminal/output";
 
 /** Renders the plans for a terminal. */
-export function terminalText(plans: readonly Plan[]): string {
+export function renderPlanText(plans: readonly StackPlan[]): string {
   const texts = plans.map((plan) => [
     formatPlan(plan),
-    formatList(outlookLead, "-", plan.outlook),
-    formatList(dangersLead, "!", plan.dangers),
+    formatList(failoverHeading, "-", plan.outlook),
+    formatList(criticalFindingsHeading, "!", plan.dangers),
     plan.twin === undefined ? "" : `\nUpgrade test on a clone: ${plan.twin}\n`,
     formatPreview(plan),
   ]);
@@ -21,12 +21,12 @@ export function terminalText(plans: readonly Plan[]): string {
 }
 
 function formatList(heading: string, sign: string, lines: readonly string[] = []): string {
-  const items = lines.map((text) => `  ${sign} ${inOneLine(text)}\n`);
+  const items = lines.map((text) => `  ${sign} ${toSingleLine(text)}\n`);
   return items.length === 0 ? "" : `\n${heading}:\n${items.join("")}`;
 }
 
-function formatPreview(plan: Plan): string {
-  const part = enginePart(plan);
+function formatPreview(plan: StackPlan): string {
+  const part = summarizePreview(plan);
   if (part === undefined) return "";
   if ("summary" in part) return `\n${part.summary}\n`;
   return [
@@ -36,17 +36,15 @@ function formatPreview(plan: Plan): string {
   ].join("\n");
 }
 
-function formatPlan(plan: Plan): string {
-  if (plan.steps.length === 0 && plan.chapters.length === 0) {
+function formatPlan(plan: StackPlan): string {
+  if (plan.steps.length === 0 && plan.sections.length === 0) {
     return `Stack ${plan.stack}: no changes.\n`;
   }
-  const sections = plan.chapters.flatMap(({ frontEnd, sentences: items }) => [
-    `${chapterTitle(plan, frontEnd)}:`,
-    ...items.map(
-      ({ grave: destructive, text }) => `  ${destructive ? "!" : "-"} ${inOneLine(text)}`,
-    ),
+  const sections = plan.sections.flatMap(({ frontEnd, items }) => [
+    `${formatSectionTitle(plan, frontEnd)}:`,
+    ...items.map(({ destructive, text }) => `  ${destructive ? "!" : "-"} ${toSingleLine(text)}`),
     "",
   ]);
-  const fields = resourceLines(plan).map((line) => `  ${line}`);
+  const fields = formatResourceDiffs(plan).map((line) => `  ${line}`);
   return [...sections, "Fields:", ...fields, ""].join("\n");
 }

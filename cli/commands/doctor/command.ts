@@ -1,13 +1,14 @@
 import { flag } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
-import { exitCodeOf, findingLines } from "../../lib/preflight/result";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { jsonOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
-import { diagnosis } from "./runChecks";
+import { formatHelp } from "../../lib/args/help";
+import { getPreflightExitCode, formatPreflightFindings } from "../../lib/preflight/result";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { runPreflightChecks } from "./runChecks";
 
 const declaration = {
   name: "doctor",
-  description: "Check the prerequisites of `up`, and report what is missing and how to fix it. Changes nothing.",
+  description:
+    "Check the prerequisites of `up`, and report what is missing and how to fix it. Changes nothing.",
   example: "--stack live",
   options: {
     stack: stackOption,
@@ -18,10 +19,15 @@ const declaration = {
 } as const;
 
 /** Runs the `doctor` command. */
-export async function doctor(args: readonly string[], context: Tools): Promise<Answer> {
-  const options = await readOptions(declaration, args, context);
-  if (options === undefined) return { text: usageOf(declaration), code: 0 };
-  const findings = await diagnosis(options, context);
-  const text = options.json ? `${JSON.stringify(findings, null, 2)}\n` : findingLines(findings);
-  return { text, code: exitCodeOf(findings) };
+export async function doctor(
+  args: readonly string[],
+  context: CommandContext,
+): Promise<CommandResult> {
+  const options = await parseStackOptions(declaration, args, context);
+  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
+  const findings = await runPreflightChecks(options, context);
+  const text = options.json
+    ? `${JSON.stringify(findings, null, 2)}\n`
+    : formatPreflightFindings(findings);
+  return { text, code: getPreflightExitCode(findings) };
 }

@@ -1,55 +1,55 @@
 import { isAtLeast } from "../../../components/util";
-import { roomFindings } from "../../lib/preflight/cluster/capacity";
-import { namespaceFindings } from "../../lib/preflight/cluster/namespace";
-import { limitFindings } from "../../lib/preflight/cluster/quotas";
-import { accessFindings } from "../../lib/preflight/cluster/rbac";
+import { checkCapacity } from "../../lib/preflight/cluster/capacity";
+import { checkNamespaces } from "../../lib/preflight/cluster/namespace";
+import { checkQuotas } from "../../lib/preflight/cluster/quotas";
+import { checkPermissions } from "../../lib/preflight/cluster/rbac";
 import { checkAvailability } from "../../lib/preflight/cluster/replicas";
-import { storageFindings } from "../../lib/preflight/cluster/storage";
-import type { Subject } from "../../lib/preflight/context";
-import { askDocker } from "../../lib/preflight/dockerEngine";
-import { deliveryFindings } from "../../lib/preflight/images";
-import { certificateFindings } from "../../lib/preflight/network/certificates";
-import { edgeFindings } from "../../lib/preflight/network/ingress";
-import { issuerFindings } from "../../lib/preflight/network/issuers";
-import { ldapFindings } from "../../lib/preflight/network/ldap";
-import { balancerFindings } from "../../lib/preflight/network/loadBalancer";
-import { closedFindings } from "../../lib/preflight/network/networkPolicies";
-import { sshFindings, sysctlFindings } from "../../lib/preflight/network/sshPort";
-import { engineFinding, stateFinding } from "../../lib/preflight/pulumi";
-import { imageFinding, pushFindings } from "../../lib/preflight/registry";
+import { checkStorage } from "../../lib/preflight/cluster/storage";
+import type { PreflightContext } from "../../lib/preflight/context";
+import { checkDocker } from "../../lib/preflight/dockerEngine";
+import { checkImageDelivery } from "../../lib/preflight/images";
+import { checkCertificates } from "../../lib/preflight/network/certificates";
+import { checkIngress } from "../../lib/preflight/network/ingress";
+import { checkIssuers } from "../../lib/preflight/network/issuers";
+import { checkLdap } from "../../lib/preflight/network/ldap";
+import { checkLoadBalancer } from "../../lib/preflight/network/loadBalancer";
+import { checkNetworkPolicies } from "../../lib/preflight/network/networkPolicies";
+import { checkSshPort, checkSysctl } from "../../lib/preflight/network/sshPort";
+import { checkPulumiCli, checkStateBackend } from "../../lib/preflight/pulumi";
+import { checkImageExists, checkPushAccess } from "../../lib/preflight/registry";
 import {
-  about,
-  fails,
-  type Finding,
-  ok,
+  addSubject,
+  fail,
+  type PreflightFinding,
+  pass,
   type TitledFinding,
-  warning,
+  warn,
 } from "../../lib/preflight/result";
-import type { Place } from "../../lib/pulumi/cli/runner";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import { objectsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
-import { backendOf, openCluster } from "../../lib/pulumi/openStack";
-import type { Options as StackOptions } from "../../lib/pulumi/stackOptions";
+import type { ExecOptions } from "../../lib/pulumi/cli/runner";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { listDesiredObjects, type DesiredState } from "../../lib/pulumi/desiredState";
+import { findStackBackend, openCluster } from "../../lib/pulumi/openStack";
+import type { StackOptions as StackOptions } from "../../lib/pulumi/stackOptions";
 import type { Backend } from "../../lib/pulumi/state/backend";
-import { errorText } from "../../lib/util/errors";
-import { objectsAt, textAt } from "../../lib/util/json";
+import { getErrorMessage } from "../../lib/util/errors";
+import { getObjects, getString } from "../../lib/util/json";
 
-type ClusterCheck = (context: Subject) => Finding[] | Promise<Finding[]>;
+type ClusterCheck = (context: PreflightContext) => PreflightFinding[] | Promise<PreflightFinding[]>;
 
 const clusterChecks: readonly (readonly [subject: string, check: ClusterCheck])[] = [
-  ["Load balancer", balancerFindings],
-  ["Load balancer", sshFindings],
-  ["Sysctl", sysctlFindings],
-  ["Storage", storageFindings],
-  ["Room", roomFindings],
+  ["Load balancer", checkLoadBalancer],
+  ["Load balancer", checkSshPort],
+  ["Sysctl", checkSysctl],
+  ["Storage", checkStorage],
+  ["Room", checkCapacity],
   ["Availability", checkAvailability],
-  ["Namespace", namespaceFindings],
-  ["Namespace", closedFindings],
-  ["Limits", limitFindings],
-  ["Certificates", issuerFindings],
-  ["Certificates", certificateFindings],
-  ["Sunstone", edgeFindings],
-  ["Rights", accessFindings],
+  ["Namespace", checkNamespaces],
+  ["Namespace", checkNetworkPolicies],
+  ["Limits", checkQuotas],
+  ["Certificates", checkIssuers],
+  ["Certificates", checkCertificates],
+  ["Sunstone", checkIngress],
+  ["Rights", checkPermissions],
 ];
 
 interface DoctorOptions extends StackOptions {
@@ -58,68 +58,71 @@ interface DoctorOptions extends StackOptions {
 }
 
 /** Runs all preflight checks for a stack, without changing anything. */
-export async function diagnosis(options: DoctorOptions, context: Tools): Promise<TitledFinding[]> {
-  const { pulumi, place: execOptions } = context;
-  const backend = backendOf(options, context);
+export async function runPreflightChecks(
+  options: DoctorOptions,
+  context: CommandContext,
+): Promise<TitledFinding[]> {
+  const { pulumi, execOptions } = context;
+  const backend = findStackBackend(options, context);
   const [engine, state, stack] = await Promise.all([
-    engineFinding(pulumi, execOptions, options.requiredEngine),
-    stateFinding(backend),
-    context.rehearse(options),
+    checkPulumiCli(pulumi, execOptions, options.requiredEngine),
+    checkStateBackend(backend),
+    context.evaluate(options),
   ]);
   const [images, cluster] = await Promise.all([
     checkImages(stack, await getDockerEnvironment(backend, execOptions)),
     checkCluster(options, stack, backend, context),
   ]);
-  return [...about("Engine", engine), ...about("State", state), ...images, ...cluster];
+  return [...addSubject("Engine", engine), ...addSubject("State", state), ...images, ...cluster];
 }
 
 /** Returns the Docker provider's environment during an update. The `docker:host` setting overrides DOCKER_HOST. */
 async function getDockerEnvironment(
   backend: Promise<Backend | undefined>,
-  execOptions: Place,
+  execOptions: ExecOptions,
 ): Promise<NodeJS.ProcessEnv> {
   const found = await backend.catch(() => undefined);
   const { env, values } = found?.configuration ?? { env: execOptions.env, values: {} };
-  const host = textAt(values, "docker:host", "value");
+  const host = getString(values, "docker:host", "value");
   return host === undefined ? env : { ...env, DOCKER_HOST: host };
 }
 
 async function checkImages(
-  { images, resources }: RehearsedStack,
+  { images, resources }: DesiredState,
   env: NodeJS.ProcessEnv,
 ): Promise<TitledFinding[]> {
-  const { finding, insecure } = await askDocker(images, env);
-  const pushed = await pushFindings(images, insecure, env);
-  const containers = objectsOf({ resources }, "StatefulSet").flatMap((statefulSet) =>
-    objectsAt(statefulSet, "spec", "template", "spec", "containers"),
+  const { finding, insecure } = await checkDocker(images, env);
+  const pushed = await checkPushAccess(images, insecure, env);
+  const containers = listDesiredObjects({ resources }, "StatefulSet").flatMap((statefulSet) =>
+    getObjects(statefulSet, "spec", "template", "spec", "containers"),
   );
-  const existing = new Set(containers.flatMap((container) => textAt(container, "image") ?? []));
+  const existing = new Set(containers.flatMap((container) => getString(container, "image") ?? []));
   for (const { name } of images) existing.delete(name);
-  const found = await Promise.all([...existing].map((image) => imageFinding(image, env)));
-  return [...about("Docker", finding), ...about("Registry", ...pushed, ...found)];
+  const found = await Promise.all([...existing].map((image) => checkImageExists(image, env)));
+  return [...addSubject("Docker", finding), ...addSubject("Registry", ...pushed, ...found)];
 }
 
 async function checkCluster(
   options: DoctorOptions,
-  stack: RehearsedStack,
+  stack: DesiredState,
   backend: Promise<Backend | undefined>,
-  context: Tools,
+  context: CommandContext,
 ): Promise<TitledFinding[]> {
-  const cluster = await openCluster(options, stack, backend, context).catch(errorText);
-  if (typeof cluster === "string") return about("Cluster", fails(cluster));
+  const cluster = await openCluster(options, stack, backend, context).catch(getErrorMessage);
+  if (typeof cluster === "string") return addSubject("Cluster", fail(cluster));
   const preflight = { api: cluster.api, stack };
-  const optional: typeof clusterChecks = options.ldap === true ? [["LDAP", ldapFindings]] : [];
+  const optional: typeof clusterChecks = options.ldap === true ? [["LDAP", checkLdap]] : [];
   const found = [...clusterChecks, ...optional].map(async ([title, check]) => {
     try {
-      return about(title, ...(await check(preflight)));
+      return addSubject(title, ...(await check(preflight)));
     } catch (error) {
       // The API server may reject one request and still serve the others.
-      return about(title, warning(`The check couldn't run: ${errorText(error)}`));
+      return addSubject(title, warn(`The check couldn't run: ${getErrorMessage(error)}`));
     }
   });
   return [
-    ...about("Cluster", versionFinding(cluster.name, cluster.version)),
-    ...about("Image", ...(await deliveryFindings(stack.images, cluster))),
+    ...addSubject("Cluster", checkKubernetesVersion(cluster.name, cluster.version)),
+    ...addSubject("Image", ...(await checkImageDelivery(stack.images, cluster))),
     ...(await Promise.all(found)).flat(),
   ];
 }
@@ -128,11 +131,11 @@ async function checkCluster(
 const minVersion = "1.29";
 
 /** Checks the cluster's version, such as "v1.34.1+k3s1". */
-export function versionFinding(name: string, gitVersion: string): Finding {
+export function checkKubernetesVersion(name: string, gitVersion: string): PreflightFinding {
   const version = /[0-9]+\.[0-9]+(\.[0-9]+)?/.exec(gitVersion)?.[0] ?? "0.0";
   return isAtLeast(version, minVersion)
-    ? ok(`Kubernetes ${version}, ${name}.`)
-    : fails(
+    ? pass(`Kubernetes ${version}, ${name}.`)
+    : fail(
         `${name} runs Kubernetes ${version}, but the pod's sidecars need ${minVersion}. Upgrade the cluster.`,
       );
 }

@@ -1,5 +1,5 @@
 import { flag, option } from "../../lib/args/commandSpec";
-import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
+import { type CommandGroupSpec, formatSubcommandNames } from "../../lib/args/subcommands";
 import { jsonOption, stackOption } from "../../lib/pulumi/stackOptions";
 
 const subcommands = {
@@ -53,11 +53,11 @@ const hints: Readonly<Record<string, string>> = {
 };
 
 /** Specification of the `hypervisors` command. */
-export const declaration = {
+export const hypervisorsSpec = {
   name: "hypervisors",
   description: "Drain, patch and resume KVM hosts.",
   example: "drain kvm1 kvm2",
-  argumentsHelp: actionList(subcommands),
+  argumentsHelp: formatSubcommandNames(subcommands),
   subcommands,
   hints,
   options: {
@@ -68,4 +68,4 @@ export const declaration = {
   },
   notes: `If a command is interrupted, run it again to resume.
 Exit codes: 0 success, 1 incomplete or the cluster is unreachable, 2 invalid options.`,
-} as const satisfies ActiveVerb<keyof typeof subcommands>;
+} as const satisfies CommandGroupSpec<keyof typeof subcommands>;

@@ -1,11 +1,11 @@
-import { checkOwn, chosenAction } from "../../lib/args/subcommands";
-import type { readLine } from "../../lib/pulumi/stackOptions";
+import { checkSubcommandOptions, selectSubcommand } from "../../lib/args/subcommands";
+import type { parseStackArguments } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { declaration } from "./actions";
+import { hypervisorsSpec } from "./actions";
 
 /** Parsed arguments of the `hypervisors` command. */
-export interface Maintenance {
-  readonly action: keyof typeof declaration.subcommands;
+export interface HypervisorsRequest {
+  readonly action: keyof typeof hypervisorsSpec.subcommands;
   /** Host names. Empty for all hosts. */
   readonly hosts: readonly string[];
   /** Hosts that a forecast treats as removed. Default: none. */
@@ -13,15 +13,15 @@ export interface Maintenance {
 }
 
 type Line = Pick<
-  ReturnType<typeof readLine<typeof declaration.options>>,
-  "words" | "all" | "without"
+  ReturnType<typeof parseStackArguments<typeof hypervisorsSpec.options>>,
+  "positionals" | "all" | "without"
 >;
 
-export function maintenanceIn(line: Line): Maintenance {
-  const { words, all } = line;
-  const action = chosenAction(declaration, words);
-  checkOwn(declaration, action, line);
-  const hosts = words.slice(1).flatMap(splitHosts);
+export function parseHypervisorsRequest(line: Line): HypervisorsRequest {
+  const { positionals, all } = line;
+  const action = selectSubcommand(hypervisorsSpec, positionals);
+  checkSubcommandOptions(hypervisorsSpec, action, line);
+  const hosts = positionals.slice(1).flatMap(splitHosts);
   const without = splitHosts(line.without ?? "");
   if (all && hosts.length > 0) {
     throw new UsageError("ConflictingOptions", "Specify hosts or --all, not both.");

@@ -1,62 +1,70 @@
 import { CodedError } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { withBalancer } from "../../lib/evaluate/resources/placeholders";
-import { passwordOf } from "../../lib/frontend/adminPassword";
-import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
-import { addressesOf, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import { frontEndsOf } from "../../lib/pulumi/desiredState";
-import { type Cluster, openStack } from "../../lib/pulumi/openStack";
-import type { Options } from "../../lib/pulumi/stackOptions";
+import { resolveLoadBalancerAddress } from "../../lib/evaluate/resources/placeholders";
+import { readAdminPassword } from "../../lib/frontend/adminPassword";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
+import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { getName } from "../../lib/kubernetes/objectMeta";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { listFrontEndStatefulSets } from "../../lib/pulumi/desiredState";
+import { type ClusterConnection, openStack } from "../../lib/pulumi/openStack";
+import type { StackOptions } from "../../lib/pulumi/stackOptions";
 import type { JsonObject } from "../../lib/util/json";
-import { enumeratedBriefly } from "../../lib/util/text";
-import { isOff, type Login, type Logins } from "./fromState";
+import { formatShortList } from "../../lib/util/text";
+import { sunstoneDisabled, type SunstoneLogin, type StackLogins } from "./fromState";
 
 /** Reads the logins of a stack's front-ends from the cluster, independently of the Pulumi state. */
-export async function runningLogins(options: Options, tools: Tools): Promise<Logins> {
+export async function readLoginsFromCluster(
+  options: StackOptions,
+  tools: CommandContext,
+): Promise<StackLogins> {
   const { stack, cluster } = await openStack(options, tools);
-  const declared = frontEndsOf(stack).map(addressOf);
+  const declared = listFrontEndStatefulSets(stack).map(toObjectRef);
   const found = await Promise.all(declared.map((ref) => cluster.api.find(ref)));
   const running = found.filter((statefulSet) => statefulSet !== undefined);
   if (running.length === 0) throw await createNotDeployedError(options.stack, declared, cluster);
   const logins = running.map((statefulSet) =>
-    readLogin(cluster.api, statefulSet, stack.sunstones?.[nameOf(statefulSet) ?? ""]),
+    readLogin(cluster.api, statefulSet, stack.sunstones?.[getName(statefulSet) ?? ""]),
   );
   return {
     logins: await Promise.all(logins),
-    statefulSets: running.map(addressOf),
+    statefulSets: running.map(toObjectRef),
     connect: () => Promise.resolve(cluster.api),
   };
 }
 
-async function readLogin(api: Api, statefulSet: JsonObject, sunstone?: string): Promise<Login> {
-  const service = { ...addressOf(statefulSet), apiVersion: "v1", kind: "Service" };
-  const [loadBalancer] = addressesOf((await api.find(service)) ?? {});
-  const url = sunstone === undefined ? isOff : withBalancer(sunstone, loadBalancer);
+async function readLogin(
+  api: KubeApi,
+  statefulSet: JsonObject,
+  sunstone?: string,
+): Promise<SunstoneLogin> {
+  const service = { ...toObjectRef(statefulSet), apiVersion: "v1", kind: "Service" };
+  const [loadBalancer] = getLoadBalancerAddresses((await api.find(service)) ?? {});
+  const url =
+    sunstone === undefined ? sunstoneDisabled : resolveLoadBalancerAddress(sunstone, loadBalancer);
   const address = url ?? "has no load balancer address yet";
-  const password = await passwordOf(api, statefulSet);
+  const password = await readAdminPassword(api, statefulSet);
   return { frontEnd: service.name, address, user: "oneadmin", password };
 }
 
 async function createNotDeployedError(
   stack: string,
-  declared: readonly Address[],
-  { api, name }: Cluster,
+  declared: readonly ObjectRef[],
+  { api, name }: ClusterConnection,
 ): Promise<Error> {
   const sought = declared.map(formatRef);
   // The user may not be allowed to list StatefulSets in all namespaces.
   const all = await api.list("apps/v1", "StatefulSet").catch(() => []);
-  const others = all.filter(isFrontEnd).map(addressOf).map(formatRef);
-  const expected = `${enumeratedBriefly(sought) || "none is declared"}, ${name}`;
+  const others = all.filter(isFrontEnd).map(toObjectRef).map(formatRef);
+  const expected = `${formatShortList(sought) || "none is declared"}, ${name}`;
   const hint =
     others.length === 0
       ? `Deploy it with ${commandName} up.`
-      : `The cluster runs ${enumeratedBriefly(others)}. Select the matching stack with --stack.`;
+      : `The cluster runs ${formatShortList(others)}. Select the matching stack with --stack.`;
   const message = `Stack "${stack}" has no deployed front-end (${expected}). ${hint}`;
   return new CodedError("NotDeployed", message);
 }
 
-function formatRef({ name, namespace = "default" }: Address): string {
+function formatRef({ name, namespace = "default" }: ObjectRef): string {
   return `${name} in namespace ${namespace}`;
 }

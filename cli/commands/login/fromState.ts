@@ -1,13 +1,13 @@
 import { componentType } from "../../../components/util";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import { backendOf, openCluster } from "../../lib/pulumi/openStack";
-import type { Options } from "../../lib/pulumi/stackOptions";
-import { plain } from "../../lib/pulumi/state/checkpoint";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../lib/util/json";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { findStackBackend, openCluster } from "../../lib/pulumi/openStack";
+import type { StackOptions } from "../../lib/pulumi/stackOptions";
+import { unwrapString } from "../../lib/pulumi/state/checkpoint";
+import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
 
 /** The Sunstone URL and credentials of a front-end. */
-export interface Login {
+export interface SunstoneLogin {
   readonly frontEnd: string;
   readonly address: string;
   readonly user: string;
@@ -15,26 +15,29 @@ export interface Login {
 }
 
 /** The API methods that password verification needs. */
-export type Asked = Pick<Api, "exec" | "find" | "list">;
+export type LoginApi = Pick<KubeApi, "exec" | "find" | "list">;
 
 /** Logins, with what is needed to verify them against the running front-ends. */
-export interface Logins {
-  readonly logins: readonly Login[];
-  readonly statefulSets: readonly Address[];
-  readonly connect: () => Promise<Asked>;
+export interface StackLogins {
+  readonly logins: readonly SunstoneLogin[];
+  readonly statefulSets: readonly ObjectRef[];
+  readonly connect: () => Promise<LoginApi>;
 }
 
 /** Shown instead of the Sunstone URL if FireEdge is disabled. */
-export const isOff = "is off";
+export const sunstoneDisabled = "is off";
 
 /**
  * Reads the logins from the Pulumi state. Returns undefined if any is unavailable: a failed `up` leaves a front-end
  * without outputs, and the state or its passphrase may be lost.
  */
-export async function recordedLogins(options: Options, tools: Tools): Promise<Logins | undefined> {
-  const backend = await backendOf(options, tools).catch(() => undefined);
-  const state = await backend?.state("--show-secrets").catch(() => undefined);
-  const resources = objectsAt(state, "deployment", "resources");
+export async function readLoginsFromState(
+  options: StackOptions,
+  tools: CommandContext,
+): Promise<StackLogins | undefined> {
+  const backend = await findStackBackend(options, tools).catch(() => undefined);
+  const state = await backend?.exportState("--show-secrets").catch(() => undefined);
+  const resources = getObjects(state, "deployment", "resources");
   const frontEnds = resources.filter((resource) => resource["type"] === componentType);
   const logins = frontEnds.flatMap((resource) => parseLogin(resource) ?? []);
   if (logins.length === 0 || logins.length < frontEnds.length) return undefined;
@@ -47,21 +50,21 @@ export async function recordedLogins(options: Options, tools: Tools): Promise<Lo
   };
 }
 
-function parseLogin(component: JsonObject): Login | undefined {
-  const outputs = valueAt(component, "outputs");
-  const endpoints = valueAt(outputs, "endpoints");
-  const password = plain(valueAt(outputs, "oneadminPassword"));
+function parseLogin(component: JsonObject): SunstoneLogin | undefined {
+  const outputs = getValue(component, "outputs");
+  const endpoints = getValue(outputs, "endpoints");
+  const password = unwrapString(getValue(outputs, "oneadminPassword"));
   if (endpoints === undefined || password === undefined) return undefined;
-  const address = textAt(endpoints, "fireedge") ?? isOff;
+  const address = getString(endpoints, "fireedge") ?? sunstoneDisabled;
   return { frontEnd: getComponentName(component), address, user: "oneadmin", password };
 }
 
 function getComponentName(component: JsonObject): string {
-  return textAt(component, "urn")?.split("::").at(-1) ?? "";
+  return getString(component, "urn")?.split("::").at(-1) ?? "";
 }
 
-function toStatefulSetRef(component: JsonObject): Address {
+function toStatefulSetRef(component: JsonObject): ObjectRef {
   const name = getComponentName(component);
-  const namespace = textAt(component, "outputs", "namespace");
+  const namespace = getString(component, "outputs", "namespace");
   return { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
 }

@@ -1,18 +1,18 @@
 import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
-import { type Address, ApiError } from "../../lib/kubernetes/client";
-import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
+import { type ObjectRef, ApiError } from "../../lib/kubernetes/client";
+import { findCommandPod } from "../../lib/kubernetes/frontEndLabels";
 import { isReady } from "../../lib/kubernetes/podStatus";
-import { inTime } from "../../lib/util/async";
-import type { Asked, Logins } from "./fromState";
+import { withTimeoutFallback } from "../../lib/util/async";
+import type { LoginApi, StackLogins } from "./fromState";
 
 /** Returns warnings about replicas on failed nodes and about rejected passwords. Gives up after five seconds. */
-export async function refusals({ statefulSets, connect }: Logins): Promise<string[]> {
+export async function verifyLogins({ statefulSets, connect }: StackLogins): Promise<string[]> {
   const api = connect();
   const checks = statefulSets.map(async (ref) => {
     const rejection = api.then((connected) => isPasswordRejected(connected, ref));
     const replicas = api.then((connected) => findReplicas(connected, ref.name, ref.namespace));
-    const outages = inTime(replicas.then(describeNodeOutages), 5, []);
-    if (!(await inTime(rejection, 5, false))) return outages;
+    const outages = withTimeoutFallback(replicas.then(describeNodeOutages), 5, []);
+    if (!(await withTimeoutFallback(rejection, 5, false))) return outages;
     return [
       ...(await outages),
       `OpenNebula on ${ref.name} rejects this password because it was changed in OpenNebula. ` +
@@ -22,11 +22,11 @@ export async function refusals({ statefulSets, connect }: Logins): Promise<strin
   return (await Promise.all(checks)).flat();
 }
 
-async function isPasswordRejected(api: Asked, ref: Address): Promise<boolean> {
+async function isPasswordRejected(api: LoginApi, ref: ObjectRef): Promise<boolean> {
   try {
     const statefulSet = await api.find(ref);
     if (statefulSet === undefined) return false;
-    const pod = await commandingPod(api, statefulSet);
+    const pod = await findCommandPod(api, statefulSet);
     if (!isReady((await api.find(pod)) ?? {})) return false;
     await api.exec(pod, "oned", ["oneuser", "show", "0"]);
     return false;

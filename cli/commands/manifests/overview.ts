@@ -1,22 +1,22 @@
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import type { Rehearsal } from "../../lib/evaluate/evaluate";
+import type { Evaluation } from "../../lib/evaluate/evaluate";
 import type { Registration } from "../../lib/evaluate/resources/resource";
 import { isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
-import { kindOf, nameOf, namespaceOf } from "../../lib/kubernetes/objectMeta";
+import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMeta";
 import {
   isObject,
   type Json,
   type JsonObject,
-  objectsAt,
-  textAt,
-  valueAt,
+  getObjects,
+  getString,
+  getValue,
 } from "../../lib/util/json";
-import { enumerated, enumeratedBriefly } from "../../lib/util/text";
+import { formatList, formatShortList } from "../../lib/util/text";
 import { shownFolder } from "./summary";
 
 /** Summary of a rehearsal: what you get, what is missing, and what to type next. */
-export function overview(rehearsal: Rehearsal, out: string): string {
+export function overview(rehearsal: Evaluation, out: string): string {
   const { stack, resources, files, warnings } = rehearsal;
   const frontEnds = resources.filter(({ type }) => type === componentType);
   const rows: Row[] = [
@@ -40,41 +40,42 @@ export function overview(rehearsal: Rehearsal, out: string): string {
 
 type Row = readonly [title: string, text: string];
 
-function frontEndRows({ name, inputs, state }: Registration, rehearsal: Rehearsal): Row[] {
+function frontEndRows({ name, inputs, state }: Registration, rehearsal: Evaluation): Row[] {
   const objects = rehearsal.files.map(({ manifest }) => manifest.shown);
-  const own = objects.find((object) => isFrontEnd(object) && nameOf(object) === name);
-  const pods = Number(valueAt(own, "spec", "replicas") ?? 1);
-  const place = `${name} in namespace ${(own && namespaceOf(own)) ?? "default"}`;
+  const own = objects.find((object) => isFrontEnd(object) && getName(object) === name);
+  const pods = Number(getValue(own, "spec", "replicas") ?? 1);
+  const place = `${name} in namespace ${(own && getNamespace(own)) ?? "default"}`;
   const sunstone =
-    textAt(state, "endpoints", "fireedge") ?? textAt(rehearsal.outputs, "endpoints", "fireedge");
-  const hosts = objectsAt(inputs, "hypervisors").map((host) => textAt(host, "name") ?? "");
+    getString(state, "endpoints", "fireedge") ??
+    getString(rehearsal.outputs, "endpoints", "fireedge");
+  const hosts = getObjects(inputs, "hypervisors").map((host) => getString(host, "name") ?? "");
   return [
     [
       "OpenNebula",
-      `${textAt(inputs, "version") ?? ""}, ${place}, ${pods === 1 ? "1 pod" : `${pods} pods`}`,
+      `${getString(inputs, "version") ?? ""}, ${place}, ${pods === 1 ? "1 pod" : `${pods} pods`}`,
     ],
     ...(sunstone === undefined ? [] : [["Sunstone", addressText(sunstone, rehearsal)] as const]),
     ...volumeRows(objects, own),
-    ...(hosts.length === 0 ? [] : [["Hypervisors", enumeratedBriefly(hosts)] as const]),
+    ...(hosts.length === 0 ? [] : [["Hypervisors", formatShortList(hosts)] as const]),
   ];
 }
 
 /** An address. If only a deployment knows it, the port and the source of the rest. */
-function addressText(url: string, { placeholders }: Rehearsal): string {
+function addressText(url: string, { placeholders }: Evaluation): string {
   const unknown = placeholders.find(({ text }) => url.includes(text));
   return unknown === undefined ? url : `port ${new URL(url).port} of the ${unknown.meaning}`;
 }
 
 function volumeRows(objects: readonly JsonObject[], own: JsonObject | undefined): Row[] {
   const isOwn = (object: JsonObject): boolean =>
-    own !== undefined && namespaceOf(object) === namespaceOf(own);
+    own !== undefined && getNamespace(object) === getNamespace(own);
   const sizes = objects
-    .filter((object) => kindOf(object) === "PersistentVolumeClaim" && isOwn(object))
+    .filter((object) => getKind(object) === "PersistentVolumeClaim" && isOwn(object))
     .map((claim) => {
-      const size = textAt(claim, "spec", "resources", "requests", "storage") ?? "";
-      return `${nameOf(claim) ?? ""} (${size})`;
+      const size = getString(claim, "spec", "resources", "requests", "storage") ?? "";
+      return `${getName(claim) ?? ""} (${size})`;
     });
-  return sizes.length === 0 ? [] : [["Volumes", enumeratedBriefly(sizes)]];
+  return sizes.length === 0 ? [] : [["Volumes", formatShortList(sizes)]];
 }
 
 /** Features that most front-ends need later, and this one lacks. */
@@ -85,7 +86,7 @@ function missingLine({ inputs }: Registration): string {
     has("backup") ? "" : "backups (`backup`)",
     has("expose") || has("ingress") || has("gateway") ? "" : "a way in from outside (`expose`)",
   ].filter((text) => text !== "");
-  return missing.length === 0 ? "" : `\nStill missing: ${enumerated(missing)}.\n`;
+  return missing.length === 0 ? "" : `\nStill missing: ${formatList(missing)}.\n`;
 }
 
 function isGiven(value: Json | undefined): boolean {

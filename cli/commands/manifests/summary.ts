@@ -1,13 +1,13 @@
 import * as path from "node:path";
-import type { Rehearsal } from "../../lib/evaluate/evaluate";
+import type { Evaluation } from "../../lib/evaluate/evaluate";
 import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
-import { className, type Registration } from "../../lib/evaluate/resources/resource";
+import { getResourceClass, type Registration } from "../../lib/evaluate/resources/resource";
 import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
-import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
+import { getKind, getName } from "../../lib/kubernetes/objectMeta";
 import type { Json } from "../../lib/util/json";
 
 /** A rehearsal as text for a terminal. `out` is the folder of the manifests. */
-export function summary(rehearsal: Rehearsal, out: string): string {
+export function summary(rehearsal: Evaluation, out: string): string {
   const sections = [
     [`Rehearsal of ${rehearsal.project}, stack ${rehearsal.stack}: nothing is deployed.`],
     section("Resources", treeLines(resourceTree(rehearsal))),
@@ -27,7 +27,7 @@ export function summary(rehearsal: Rehearsal, out: string): string {
 }
 
 /** A rehearsal as JSON. It contains no secrets, even if the manifests do. */
-export function document(rehearsal: Rehearsal, out: string): string {
+export function document(rehearsal: Evaluation, out: string): string {
   const content = {
     project: rehearsal.project,
     stack: rehearsal.stack,
@@ -60,7 +60,7 @@ function imageLines(image: ImageBuild): string[] {
   return [`  ${name}`, ...details.flatMap((text) => (text ? [`    ${text}`] : []))];
 }
 
-function outputLines(rehearsal: Rehearsal): string[] {
+function outputLines(rehearsal: Evaluation): string[] {
   return Object.entries(rehearsal.outputs)
     .filter(([, value]) => !isEmpty(value))
     .flatMap(([key, value]) => outputLine(key, value, "  "));
@@ -80,7 +80,7 @@ function outputLine(key: string, value: Json, indent: string): string[] {
   ];
 }
 
-function placeholderLines({ placeholders, files }: Rehearsal): string[] {
+function placeholderLines({ placeholders, files }: Evaluation): string[] {
   const incomplete = files.filter(({ manifest }) =>
     JSON.stringify(manifest.content).includes(placeholderPrefix),
   );
@@ -99,7 +99,7 @@ export function shownFolder(out: string): string {
   return relative.startsWith("..") ? out : relative;
 }
 
-function filesSection({ files }: Rehearsal, out: string): string[] {
+function filesSection({ files }: Evaluation, out: string): string[] {
   const lines = files.map(
     ({ file, manifest }) => `  ${file}${manifest.confidential ? "  (holds secrets)" : ""}`,
   );
@@ -130,7 +130,7 @@ interface ResourceNode {
 }
 
 /** The tree of resources. They are sorted, since the order of registration varies with the loader. */
-function resourceTree(rehearsal: Rehearsal): ResourceNode[] {
+function resourceTree(rehearsal: Evaluation): ResourceNode[] {
   const files = new Map(rehearsal.files.map((file) => [file.urn, file]));
   const byParent = new Map<string, Registration[]>();
   for (const resource of rehearsal.resources) {
@@ -145,7 +145,7 @@ function resourceTree(rehearsal: Rehearsal): ResourceNode[] {
     const { file, manifest } = files.get(urn) ?? {};
     return {
       ...{ type, name },
-      object: manifest && `${kindOf(manifest.shown)}/${nameOf(manifest.shown) ?? ""}`,
+      object: manifest && `${getKind(manifest.shown)}/${getName(manifest.shown) ?? ""}`,
       file,
       existing: existing || undefined,
       children: nodes(urn),
@@ -177,7 +177,9 @@ function labelOf(node: ResourceNode): string {
 }
 
 function classOf(type: string): string {
-  return type.startsWith("pulumi:providers:") ? `${className(type)} provider` : className(type);
+  return type.startsWith("pulumi:providers:")
+    ? `${getResourceClass(type)} provider`
+    : getResourceClass(type);
 }
 
 function sortKey(node: ResourceNode): string {

@@ -1,7 +1,7 @@
 const optionsWithValue = ["--stack", "-s", "--cwd", "--program", "--front-end"];
 
 /** Expands a shorthand to the OpenNebula command: `vm list` becomes `onevm list`. */
-export function objectCommand([first = "", ...rest]: readonly string[]): readonly string[] {
+export function expandShorthand([first = "", ...rest]: readonly string[]): readonly string[] {
   const [, object] =
     /^(vm|host|image|vnet|user|group|template|cluster|datastore|vrouter|market)s?$/.exec(first) ??
     [];
@@ -11,11 +11,11 @@ export function objectCommand([first = "", ...rest]: readonly string[]): readonl
 }
 
 /** Splits the arguments into the options of `one` and the command to run in the pod. */
-export function parted(args: readonly string[]) {
+export function splitArguments(args: readonly string[]) {
   const start = args.findIndex(
     (arg, index) => !arg.startsWith("-") && !optionsWithValue.includes(args[index - 1] ?? ""),
   );
   const [own, command] =
-    start < 0 ? [args, []] : [args.slice(0, start), objectCommand(args.slice(start))];
+    start < 0 ? [args, []] : [args.slice(0, start), expandShorthand(args.slice(start))];
   return { own: own.filter((arg) => arg !== "--"), command };
 }

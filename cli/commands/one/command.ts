@@ -1,19 +1,19 @@
 import { randomUUID } from "node:crypto";
-import { usageOf } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/help";
 import { checkReplicas } from "../../lib/frontend/replicas";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { Text } from "../../lib/kubernetes/execStreams";
-import { commandingPod } from "../../lib/kubernetes/frontEndLabels";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import { TextSink } from "../../lib/kubernetes/execStreams";
+import { findCommandPod } from "../../lib/kubernetes/frontEndLabels";
+import { getName } from "../../lib/kubernetes/objectMeta";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/desiredState";
 import { openStack } from "../../lib/pulumi/openStack";
-import { frontEndOption, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { frontEndOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { enumerated } from "../../lib/util/text";
-import { parted } from "./args";
-import { endingCall } from "./stdin";
-import { Screen } from "./tty";
+import { formatList } from "../../lib/util/text";
+import { splitArguments } from "./args";
+import { wrapPipedInput } from "./stdin";
+import { SanitizedTerminal } from "./tty";
 
 const spec = {
   name: "one",
@@ -33,30 +33,33 @@ const slowWarning =
   'OpenNebula hasn\'t responded for 10 s. See "OpenNebula hangs" in docs/operations/troubleshooting.md.';
 
 /** Runs the `one` command. */
-export async function one(args: readonly string[], context: Tools): Promise<Answer> {
-  const { own, command } = parted(args);
-  const options = await readOptions(spec, own, context);
-  if (options === undefined || command.length === 0) return { text: usageOf(spec), code: 0 };
+export async function one(
+  args: readonly string[],
+  context: CommandContext,
+): Promise<CommandResult> {
+  const { own, command } = splitArguments(args);
+  const options = await parseStackOptions(spec, own, context);
+  if (options === undefined || command.length === 0) return { text: formatHelp(spec), code: 0 };
   const { stack, cluster } = await openStack(options, context);
   const statefulSet = selectFrontEnd(stack, options["front-end"]);
-  const pod = await commandingPod(cluster.api, statefulSet);
-  await checkReplicas(cluster.api, { name: nameOf(statefulSet) ?? "", pod }, context.say);
+  const pod = await findCommandPod(cluster.api, statefulSet);
+  await checkReplicas(cluster.api, { name: getName(statefulSet) ?? "", pod }, context.log);
   // Only `list` and `show` are expected to be fast. Other commands may run long or wait for input.
   const isList = /^one[a-z]+$/.test(command[0] ?? "") && /^(list|show)$/.test(command[1] ?? "");
   const timer = setTimeout(() => {
-    if (isList) context.say(slowWarning);
+    if (isList) context.log(slowWarning);
   }, 10_000);
   const code = await execAttached(cluster.api, pod, command, supportsStdinClose(cluster.version));
   clearTimeout(timer);
   return { text: "", code };
 }
 
-function selectFrontEnd(stack: RehearsedStack, name: string | undefined) {
-  const frontEnds = frontEndsOf(stack);
+function selectFrontEnd(stack: DesiredState, name: string | undefined) {
+  const frontEnds = listFrontEndStatefulSets(stack);
   const named =
-    name === undefined ? frontEnds : frontEnds.filter((object) => nameOf(object) === name);
+    name === undefined ? frontEnds : frontEnds.filter((object) => getName(object) === name);
   const [found, ...others] = named;
-  const names = enumerated(frontEnds.map((object) => nameOf(object) ?? ""));
+  const names = formatList(frontEnds.map((object) => getName(object) ?? ""));
   if (found === undefined) {
     throw new UsageError(
       "FrontEndNotFound",
@@ -80,26 +83,24 @@ function supportsStdinClose(version: string): boolean {
 
 /** Runs a command in the pod with this process's stdio, and forwards signals. */
 async function execAttached(
-  api: Api,
-  pod: Address,
+  api: KubeApi,
+  pod: ObjectRef,
   command: readonly string[],
   canCloseStdin: boolean,
 ): Promise<number> {
   const { stdin, stderr } = process;
   const isTerminal = stdin.isTTY && process.stdout.isTTY;
-  const stdout = isTerminal ? new Screen(process.stdout) : process.stdout;
+  const stdout = isTerminal ? new SanitizedTerminal(process.stdout) : process.stdout;
   const marker = `OPENNEBULA_CALL=${randomUUID()}`;
   const terminal = process.env["TERM"] ?? "xterm";
-  const direct = { words: command, stdin, stderr };
-  const { words: args, ...streams } = stdin.isTTY
-    ? direct
-    : endingCall(direct, marker, canCloseStdin);
+  const direct = { args: command, stdin, stderr };
+  const { args, ...streams } = stdin.isTTY ? direct : wrapPipedInput(direct, marker, canCloseStdin);
   const argv = ["env", marker, ...(isTerminal ? [`TERM=${terminal}`] : []), ...args];
   // With a TTY, Ctrl-C reaches the command as a character. Otherwise signals need a second exec session.
   if (isTerminal) stdin.setRawMode(true);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
-      const output = new Text();
+      const output = new TextSink();
       const kill = ["bash", "-c", killScript, "kill", signal.slice(3), marker];
       api.run(pod, "oned", kill, { stdout: output, stderr: output }).catch(() => undefined);
     });

@@ -1,8 +1,8 @@
 import { PassThrough, type Readable, Transform, type Writable } from "node:stream";
 
 /** A command to run in a container, with its streams. */
-export interface Call {
-  readonly words: readonly string[];
+export interface ExecCall {
+  readonly args: readonly string[];
   readonly stdin: Readable;
   readonly stderr: Writable;
 }
@@ -12,11 +12,11 @@ export interface Call {
  * there is unread input. So the wrapper writes a marker to stderr on exit, we then close the input, and the wrapper
  * drains the rest.
  */
-export function endingCall(
-  { words: args, stdin, stderr }: Call,
+export function wrapPipedInput(
+  { args, stdin, stderr }: ExecCall,
   marker: string,
   canCloseStdin: boolean,
-): Call {
+): ExecCall {
   const input = stdin.pipe(new PassThrough());
   const errors = stripMarker(marker, () => {
     stdin.unpipe(input);
@@ -25,7 +25,7 @@ export function endingCall(
   errors.pipe(stderr, { end: false });
   const script = canCloseStdin ? plainScript : lineScript;
   return {
-    words: ["bash", "-c", script, marker, ...args],
+    args: ["bash", "-c", script, marker, ...args],
     stdin: canCloseStdin ? input : encodeAsLines(input),
     stderr: errors,
   };

@@ -8,7 +8,7 @@ import { StringDecoder } from "node:string_decoder";
 const unsafeCharacters = /[\u0080-\u009F\u202A-\u202E\u2066-\u2069]/g;
 
 /** Terminal output for an interactive command in the pod. Replaces unsafe characters and forwards resize events. */
-export class Screen extends Writable {
+export class SanitizedTerminal extends Writable {
   private readonly decoder = new StringDecoder();
 
   constructor(private readonly terminal: NodeJS.WriteStream) {

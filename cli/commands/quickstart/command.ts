@@ -1,16 +1,16 @@
 import { resolve } from "node:path";
 import { flag, imageOption, option } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
-import { readArguments } from "../../lib/args/parse";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { isConfirmed } from "../../lib/terminal/prompt";
+import { formatHelp } from "../../lib/args/help";
+import { parseCommandArguments } from "../../lib/args/parse";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import { confirm } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
-import { Work } from "./context";
+import { QuickstartContext } from "./context";
 import { createHost } from "./host/host";
-import { planFor } from "./plan";
+import { createPlan } from "./plan";
 import { runSteps } from "./steps";
-import { endingOf } from "./summary";
-import { removeAll } from "./teardown/teardown";
+import { buildSummary } from "./summary";
+import { tearDown } from "./teardown/teardown";
 
 const declaration = {
   name: "quickstart",
@@ -37,15 +37,18 @@ and prompts before the first change. Run it again to resume. It supports Debian 
 } as const;
 
 /** Runs the `quickstart` command. */
-export async function quickstart(args: readonly string[], commandContext: Tools): Promise<Answer> {
-  const flags = readArguments(declaration, args, commandContext.place.env);
-  if (flags.help) return { text: usageOf(declaration), code: 0 };
+export async function quickstart(
+  args: readonly string[],
+  commandContext: CommandContext,
+): Promise<CommandResult> {
+  const flags = parseCommandArguments(declaration, args, commandContext.execOptions.env);
+  if (flags.help) return { text: formatHelp(declaration), code: 0 };
   const { stack, image, registry } = flags;
   const disk =
-    flags.disk === undefined ? undefined : resolve(commandContext.place.folder, flags.disk);
-  const host = createHost(commandContext.place);
+    flags.disk === undefined ? undefined : resolve(commandContext.execOptions.cwd, flags.disk);
+  const host = createHost(commandContext.execOptions);
   const confirmPlan = async (plan: string): Promise<void> => {
-    commandContext.say(plan);
+    commandContext.log(plan);
     if (flags.yes) return;
     if (!process.stdin.isTTY) {
       throw new UsageError(
@@ -53,13 +56,14 @@ export async function quickstart(args: readonly string[], commandContext: Tools)
         "Can't prompt without a terminal. Add --yes to confirm.",
       );
     }
-    if (!(await isConfirmed("Continue?"))) throw new UsageError("Canceled", "Nothing was changed.");
+    if (!(await confirm("Continue?"))) throw new UsageError("Canceled", "Nothing was changed.");
   };
-  if (flags.delete) return { text: await removeAll(stack, host, confirmPlan, commandContext), code: 0 };
+  if (flags.delete)
+    return { text: await tearDown(stack, host, confirmPlan, commandContext), code: 0 };
   const options = { stack, disk, image, registry };
-  const plan = await planFor(options, host, commandContext);
+  const plan = await createPlan(options, host, commandContext);
   await confirmPlan(plan.text);
-  const context = new Work(plan, options, host, commandContext);
+  const context = new QuickstartContext(plan, options, host, commandContext);
   await runSteps(context);
-  return { text: await endingOf(context), code: 0 };
+  return { text: await buildSummary(context), code: 0 };
 }

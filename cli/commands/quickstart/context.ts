@@ -1,69 +1,69 @@
-import { podName } from "../../../components/kubernetes";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import type { OwnCluster } from "./cluster";
+import { getPodName } from "../../../components/kubernetes";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import type { LocalCluster } from "./cluster";
 import type { Host } from "./host/host";
-import type { Wishes } from "./options";
-import type { Plan } from "./plan";
+import type { QuickstartOptions } from "./options";
+import type { QuickstartPlan } from "./plan";
 import { StackSettings } from "./settings";
 import type { FirstVm } from "./vm/firstVm";
 
 /** State that the steps of `quickstart` share. */
-export class Work {
-  private stack: StackSettings | undefined;
-  private found: OwnCluster | undefined;
-  private started: FirstVm | undefined;
+export class QuickstartContext {
+  private stackSettings: StackSettings | undefined;
+  private localCluster: LocalCluster | undefined;
+  private firstVm: FirstVm | undefined;
 
   constructor(
-    readonly plan: Plan,
-    readonly wishes: Wishes,
+    readonly plan: QuickstartPlan,
+    readonly options: QuickstartOptions,
     readonly host: Host,
-    readonly tools: Tools,
+    readonly tools: CommandContext,
   ) {
-    this.found = plan.cluster;
+    this.localCluster = plan.cluster;
   }
 
   get hasCluster(): boolean {
-    return this.found !== undefined;
+    return this.localCluster !== undefined;
   }
 
-  get cluster(): OwnCluster {
-    if (this.found === undefined) throw new Error("the cluster hasn't been installed yet");
-    return this.found;
+  get cluster(): LocalCluster {
+    if (this.localCluster === undefined) throw new Error("the cluster hasn't been installed yet");
+    return this.localCluster;
   }
 
-  set cluster(cluster: OwnCluster) {
-    this.found = cluster;
+  set cluster(cluster: LocalCluster) {
+    this.localCluster = cluster;
   }
 
   get vm(): FirstVm {
-    if (this.started === undefined) throw new Error("the VM hasn't been created yet");
-    return this.started;
+    if (this.firstVm === undefined) throw new Error("the VM hasn't been created yet");
+    return this.firstVm;
   }
 
   set vm(vm: FirstVm) {
-    this.started = vm;
+    this.firstVm = vm;
   }
 
-  get api(): Api {
+  get api(): KubeApi {
     return this.cluster.api;
   }
 
   /** Returns the stack's settings. Creates the stack if it doesn't exist. */
-  async settings(): Promise<StackSettings> {
-    const { wishes, tools, cluster } = this;
-    this.stack ??= await StackSettings.open(wishes.stack, cluster, tools);
-    return this.stack;
+  async openSettings(): Promise<StackSettings> {
+    const { options, tools, cluster } = this;
+    this.stackSettings ??= await StackSettings.open(options.stack, cluster, tools);
+    return this.stackSettings;
   }
 
   /** Returns a reference to the object of a kind that has the front-end's name. */
-  async object(apiVersion: string, kind: string): Promise<Address> {
-    const { name, namespace } = await this.settings();
+  async getObjectRef(apiVersion: string, kind: string): Promise<ObjectRef> {
+    const { name, namespace } = await this.openSettings();
     return { apiVersion, kind, name, namespace };
   }
 
-  async pod(): Promise<Address> {
-    const { name, namespace } = await this.settings();
-    return { apiVersion: "v1", kind: "Pod", name: podName(name), namespace };
+  async getPodRef(): Promise<ObjectRef> {
+    const { name, namespace } = await this.openSettings();
+    return { apiVersion: "v1", kind: "Pod", name: getPodName(name), namespace };
   }
 }

@@ -1,8 +1,8 @@
 import { hasImage, loadImage, pinImage, planDelivery } from "../../lib/images/loadIntoCluster";
-import type { Tools } from "../../lib/pulumi/commandContext";
-import { imageFor, type Recipient } from "../../lib/simulation/frontEndImage";
-import { type JsonObject, textAt } from "../../lib/util/json";
-import type { OwnCluster } from "./cluster";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import { provideFrontEndImage, type ImageTarget } from "../../lib/simulation/frontEndImage";
+import { type JsonObject, getString } from "../../lib/util/json";
+import type { LocalCluster } from "./cluster";
 import type { Host } from "./host/host";
 
 const imageKey = "opennebula-kubernetes:image";
@@ -13,31 +13,31 @@ export function isLocalBuild(reference: string | undefined): reference is string
 }
 
 /** Returns the target of a locally built image. The front-end runs on this host's node, so other nodes don't need the image. */
-export function selectRecipient({ login, node }: OwnCluster, registry?: string): Recipient {
+export function selectRecipient({ login, node }: LocalCluster, registry?: string): ImageTarget {
   return { login, nodes: [node], registry };
 }
 
 /** Returns true if the stack has no image yet, or if its locally built image is no longer on the node. */
 export async function needsImage(
   config: JsonObject,
-  cluster: Pick<OwnCluster, "node"> | undefined,
+  cluster: Pick<LocalCluster, "node"> | undefined,
   host: Host,
 ): Promise<boolean> {
   if (!(imageKey in config)) return true;
-  const reference = textAt(config, imageKey, "reference");
+  const reference = getString(config, imageKey, "reference");
   if (cluster === undefined || !isLocalBuild(reference)) return false;
-  const info = (key: string): string => textAt(cluster.node, "status", "nodeInfo", key) ?? "";
+  const info = (key: string): string => getString(cluster.node, "status", "nodeInfo", key) ?? "";
   if (!info("kubeletVersion").includes("+k3s")) return false;
   if (info("containerRuntimeVersion").startsWith("docker://")) return false;
   // The node's status lists only its 50 largest images, and lags behind.
-  const names = await host.asRoot("k3s", "ctr", "-n", "k8s.io", "images", "list", "--quiet");
+  const names = await host.runAsRoot("k3s", "ctr", "-n", "k8s.io", "images", "list", "--quiet");
   return !names.split("\n").includes(`docker.io/library/${reference}`);
 }
 
 /** Pins a locally built image that is on the node already. */
 export async function pinLocalBuild(
   reference: string | undefined,
-  { login, node }: OwnCluster,
+  { login, node }: LocalCluster,
   host: Host,
 ): Promise<void> {
   const delivery = isLocalBuild(reference) && planDelivery(reference, login, [node]);
@@ -47,16 +47,16 @@ export async function pinLocalBuild(
 /** Delivers the stack's image again if Docker still has it. Otherwise uses the published image or builds one. Returns the reference. */
 export async function ensureFrontEndImage(
   { version, current }: { readonly version: string; readonly current: string | undefined },
-  to: Recipient,
+  to: ImageTarget,
   host: Host,
-  tools: Tools,
+  tools: CommandContext,
 ): Promise<string> {
   if (to.registry === undefined && isLocalBuild(current) && (await hasImage(current, host.shell))) {
     const delivery = planDelivery(current, to.login, to.nodes);
     if (delivery !== undefined) {
-      await loadImage(current, delivery, host.shell, tools.say);
+      await loadImage(current, delivery, host.shell, tools.log);
       return current;
     }
   }
-  return (await imageFor(version, to, tools)).reference;
+  return (await provideFrontEndImage(version, to, tools)).reference;
 }

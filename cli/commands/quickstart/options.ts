@@ -1,5 +1,5 @@
 /** Parsed options of `quickstart`. */
-export interface Wishes {
+export interface QuickstartOptions {
   readonly stack: string;
   /** Path of the VM's disk image, or undefined to download one from the marketplace. */
   readonly disk: string | undefined;

@@ -1,19 +1,25 @@
 import { machine } from "node:os";
-import { officialPackages, publishedImage } from "../../../components/image";
+import { officialPackages, findPublishedImage } from "../../../components/image";
 import { readProxy } from "../../lib/images/buildProxy";
 import { findDockerProblem } from "../../lib/images/dockerAccess";
-import { loginName } from "../../lib/kubernetes/auth/kubeconfig";
+import { formatKubeContext } from "../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
-import { nodeAddress } from "../../lib/kubernetes/localNode";
-import type { Tools } from "../../lib/pulumi/commandContext";
+import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { chooseDelivery } from "../../lib/simulation/frontEndImage";
-import { errorText, UsageError } from "../../lib/util/errors";
-import { type JsonObject, textAt } from "../../lib/util/json";
-import { findCluster, type OwnCluster } from "./cluster";
+import { getErrorMessage, UsageError } from "../../lib/util/errors";
+import { type JsonObject, getString } from "../../lib/util/json";
+import { findCluster, type LocalCluster } from "./cluster";
 import { needsImage, selectRecipient } from "./frontEndImage";
-import { type Architecture, hasKvm, type Host, knownSystem, missingRoom } from "./host/host";
+import {
+  type Architecture,
+  hasKvm,
+  type Host,
+  parseSupportedDistribution,
+  getMissingDiskGiB,
+} from "./host/host";
 import { findForwardingWarning } from "./host/ipForwarding";
-import { isForeignNode, isOwnK3s, k3sRanges } from "./host/k3s";
+import { isForeignNode, isManagedK3s, k3sRanges } from "./host/k3s";
 import { hasPackages } from "./host/packages";
 import {
   checkCluster,
@@ -27,11 +33,11 @@ import {
 } from "./host/preflight";
 import { inspectSshServer } from "./host/sshServer";
 import { findUser, readUserKeys, type User } from "./host/userKeys";
-import type { Wishes } from "./options";
-import { readVersion, StackSettings, writtenSettings } from "./settings";
+import type { QuickstartOptions } from "./options";
+import { readVersion, StackSettings, readStackSettings } from "./settings";
 
 /** What `quickstart` has found out before its first change. */
-export interface Plan {
+export interface QuickstartPlan {
   /** The description that the user confirms. */
   readonly text: string;
   readonly architecture: Architecture;
@@ -40,38 +46,42 @@ export interface Plan {
   /** The OpenNebula version of the stack. */
   readonly version: string;
   /** Undefined if k3s has to be installed. */
-  readonly cluster: OwnCluster | undefined;
+  readonly cluster: LocalCluster | undefined;
   /** Ports of this host's SSH server. */
   readonly sshPorts: readonly number[];
   readonly user: User;
 }
 
 /** What the checks know about the host and the stack. */
-interface Facts extends Omit<Plan, "text" | "sshPorts"> {
+interface Facts extends Omit<QuickstartPlan, "text" | "sshPorts"> {
   readonly host: Host;
-  readonly wishes: Wishes;
+  readonly options: QuickstartOptions;
   readonly env: NodeJS.ProcessEnv;
   /** The contents of the stack configuration file. */
   readonly config: JsonObject;
   readonly system: string;
   readonly network: HostNetwork;
   readonly address: string;
-  readonly hasOwnK3s: boolean;
+  readonly hasManagedK3s: boolean;
 }
 
 const prefix = "opennebula-kubernetes";
 
 /** Inspects this host without changing it. Rejects with all problems that would make a later step fail. */
-export async function planFor(options: Wishes, host: Host, tools: Tools): Promise<Plan> {
+export async function createPlan(
+  options: QuickstartOptions,
+  host: Host,
+  tools: CommandContext,
+): Promise<QuickstartPlan> {
   const facts = await gatherFacts(options, host, tools);
   const { config, cluster, address } = facts;
   const ssh = await inspectSshServer(host, {
-    user: textAt(config, `${prefix}:enrolment`, "login", "user") ?? "root",
+    user: getString(config, `${prefix}:enrolment`, "login", "user") ?? "root",
     address,
     podRange: findPodRange(cluster),
   });
   const problems = [
-    ...checkOptions(options, textAt(config, `${prefix}:name`) ?? options.stack),
+    ...checkOptions(options, getString(config, `${prefix}:name`) ?? options.stack),
     ...(await checkPlatform(facts)),
     ...ssh.problems,
     ...(await checkImage(facts)),
@@ -83,7 +93,7 @@ export async function planFor(options: Wishes, host: Host, tools: Tools): Promis
     );
   }
   // While the managed k3s is down, the cluster ID is unknown, so ownership is checked later.
-  if (cluster !== undefined || !facts.hasOwnK3s) {
+  if (cluster !== undefined || !facts.hasManagedK3s) {
     await StackSettings.checkOwnership(options.stack, cluster, tools);
   }
   const warnings = [...(await listHostWarnings(facts)), ...(await listDownloadWarnings(facts))];
@@ -93,15 +103,21 @@ export async function planFor(options: Wishes, host: Host, tools: Tools): Promis
 }
 
 /** Returns the IPv4 range of this node's pods. Some network plugins don't record it in the node. */
-function findPodRange(cluster: OwnCluster | undefined): string {
+function findPodRange(cluster: LocalCluster | undefined): string {
   if (cluster === undefined) return k3sRanges[0];
-  const range = textAt(cluster.node, "spec", "podCIDR") ?? "";
+  const range = getString(cluster.node, "spec", "podCIDR") ?? "";
   return range.includes(".") ? range : "0.0.0.0/0";
 }
 
-async function gatherFacts(options: Wishes, host: Host, { place }: Tools): Promise<Facts> {
+async function gatherFacts(
+  options: QuickstartOptions,
+  host: Host,
+  { execOptions }: CommandContext,
+): Promise<Facts> {
   const system =
-    process.platform === "linux" ? knownSystem(host.read("/etc/os-release")) : undefined;
+    process.platform === "linux"
+      ? parseSupportedDistribution(host.read("/etc/os-release"))
+      : undefined;
   const architecture = machine();
   if (system === undefined || (architecture !== "x86_64" && architecture !== "aarch64")) {
     throw new UsageError(
@@ -109,11 +125,11 @@ async function gatherFacts(options: Wishes, host: Host, { place }: Tools): Promi
       "`quickstart` needs Debian 12 or 13, or Ubuntu 24.04 or 26.04, on x86_64 or aarch64. `demo` shows OpenNebula on any computer with Docker.",
     );
   }
-  const config = writtenSettings(place.folder, options.stack);
+  const config = readStackSettings(execOptions.cwd, options.stack);
   await host.checkRootAccess();
-  const cluster = await findCluster(place).catch(async (error: unknown) => {
+  const cluster = await findCluster(execOptions).catch(async (error: unknown) => {
     // The last run may have been stopped before its k3s answered.
-    if (error instanceof UsageError || !(await isOwnK3s(host))) throw error;
+    if (error instanceof UsageError || !(await isManagedK3s(host))) throw error;
     return undefined;
   });
   if (cluster === undefined && (await isForeignNode(host))) {
@@ -123,14 +139,14 @@ async function gatherFacts(options: Wishes, host: Host, { place }: Tools): Promi
     );
   }
   const network = await readHostNetwork(host);
-  const registered = cluster && nodeAddress(cluster.node);
+  const registered = cluster && getNodeAddress(cluster.node);
   return {
-    ...{ host, wishes: options, env: place.env, config, system, architecture, cluster, network },
+    ...{ host, options, env: execOptions.env, config, system, architecture, cluster, network },
     address: (isLocalAddress(registered) ? registered : network.address) ?? "127.0.0.1",
     driver: hasKvm(host, architecture) ? "kvm" : "qemu",
-    version: readVersion(place.folder, options.stack),
-    hasOwnK3s: await isOwnK3s(host, cluster),
-    user: await findUser(host, place.env),
+    version: readVersion(execOptions.cwd, options.stack),
+    hasManagedK3s: await isManagedK3s(host, cluster),
+    user: await findUser(host, execOptions.env),
   };
 }
 
@@ -139,35 +155,37 @@ async function checkPlatform({
   cluster,
   config,
   network,
-  hasOwnK3s,
+  hasManagedK3s,
 }: Facts): Promise<string[]> {
   const systemd = cluster === undefined || isWsl(host) ? findSystemdProblem(host) : undefined;
-  const gigabytes = `${prefix}:hypervisors` in config ? 0 : missingRoom();
+  const gigabytes = `${prefix}:hypervisors` in config ? 0 : getMissingDiskGiB();
   const needsDefaultStorage = !(`${prefix}:storage` in config);
   return [
     ...(systemd === undefined ? [] : [systemd]),
     ...(gigabytes > 0
       ? [`The file system of /var/lib needs ${gigabytes} GiB more free space.`]
       : []),
-    ...(cluster === undefined && !hasOwnK3s ? await checkK3sRequirements(host, network) : []),
-    ...(cluster ? await checkCluster(cluster, { isOwnK3s: hasOwnK3s, needsDefaultStorage }) : []),
+    ...(cluster === undefined && !hasManagedK3s ? await checkK3sRequirements(host, network) : []),
+    ...(cluster
+      ? await checkCluster(cluster, { isOwnK3s: hasManagedK3s, needsDefaultStorage })
+      : []),
   ];
 }
 
 /** Checks that the front-end's image can be built and delivered, if it has to be. */
 async function checkImage(facts: Facts): Promise<string[]> {
-  const { host, wishes, config, cluster, architecture, version } = facts;
-  const isPublished = architecture === "x86_64" && publishedImage(version) !== undefined;
-  if (wishes.image !== undefined || isPublished || !(await needsImage(config, cluster, host))) {
+  const { host, options, config, cluster, architecture, version } = facts;
+  const isPublished = architecture === "x86_64" && findPublishedImage(version) !== undefined;
+  if (options.image !== undefined || isPublished || !(await needsImage(config, cluster, host))) {
     return [];
   }
   const docker = await findDockerProblem(host.shell, facts.env);
   const problems = docker === undefined ? [] : [`The front-end's image has to be built. ${docker}`];
   try {
-    if (cluster) chooseDelivery("opennebula", selectRecipient(cluster, wishes.registry));
+    if (cluster) chooseDelivery("opennebula", selectRecipient(cluster, options.registry));
     return problems;
   } catch (error) {
-    return [...problems, errorText(error)];
+    return [...problems, getErrorMessage(error)];
   }
 }
 
@@ -185,20 +203,20 @@ async function listHostWarnings(facts: Facts): Promise<string[]> {
       `The proxy in your environment ${proxyProblem}, so image builds and pods can't use it. Set \`internetProxy\` to another proxy, or pass --image and --disk.`,
     await findForwardingWarning(host).catch(
       (error: unknown) =>
-        `The iptables rules can't be read (${errorText(error)}), so they may block the VM's network.`,
+        `The iptables rules can't be read (${getErrorMessage(error)}), so they may block the VM's network.`,
     ),
   ].filter((warning) => typeof warning === "string");
 }
 
 // These are only warnings, because apt and the pods may have their own proxy or mirror.
 async function listDownloadWarnings(facts: Facts): Promise<string[]> {
-  const { host, wishes, config, version, system } = facts;
-  if (!host.has("curl")) return [];
+  const { host, options, config, version, system } = facts;
+  if (!host.hasCommand("curl")) return [];
   const repository =
-    textAt(config, `${prefix}:enrolment`, "packageRepository") ??
+    getString(config, `${prefix}:enrolment`, "packageRepository") ??
     officialPackages.packageRepository;
   const release = `${repository.replace(/\/+$/, "")}/${version}/${system.replace(" ", "/")}/dists/stable/Release`;
-  const needsAppliance = wishes.disk === undefined && !("quickstart:network" in config);
+  const needsAppliance = options.disk === undefined && !("quickstart:network" in config);
   const [packages, marketplace] = await Promise.all([
     hasPackages(host).then((isInstalled) => (isInstalled ? undefined : tryDownload(host, release))),
     needsAppliance ? tryDownload(host, "https://marketplace.opennebula.io/appliance") : undefined,
@@ -212,9 +230,9 @@ async function listDownloadWarnings(facts: Facts): Promise<string[]> {
 }
 
 function formatPlan({ address, system, driver, cluster, version, user }: Facts): string {
-  const base = cluster === undefined ? "k3s" : `in ${loginName(cluster.login)}`;
+  const base = cluster === undefined ? "k3s" : `in ${formatKubeContext(cluster.login)}`;
   const { needsKey, identityFile } = readUserKeys(user);
-  const hasMoved = cluster !== undefined && nodeAddress(cluster.node) !== address;
+  const hasMoved = cluster !== undefined && getNodeAddress(cluster.node) !== address;
   return [
     `This host (${address}, ${system}, ${driver === "kvm" ? "KVM" : "no KVM"}) becomes a small cloud:`,
     `${base}, OpenNebula ${version}, libvirt, and one VM.`,

@@ -4,7 +4,7 @@ import type { Host } from "./host/host";
 /**
  * Runs another command of this CLI as a subprocess. If it fails, the error includes the last 20 lines of its output.
  */
-export async function runVerb(host: Host, ...commandArgs: readonly string[]): Promise<void> {
+export async function runSubcommand(host: Host, ...commandArgs: readonly string[]): Promise<void> {
   const tail: string[] = [];
   const onLine = (line: string): void => {
     if (line.trim() !== "") tail.push(line);

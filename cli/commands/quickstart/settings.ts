@@ -1,24 +1,24 @@
 import { hostname } from "node:os";
 import sshpk from "sshpk";
-import { fileOfStack } from "../../lib/evaluate/config/stackConfig";
-import type { Api } from "../../lib/kubernetes/client";
-import { numberOf } from "../../lib/kubernetes/clusterId";
-import { failureOf } from "../../lib/pulumi/cli/runner";
-import type { Tools } from "../../lib/pulumi/commandContext";
+import { findStackFile } from "../../lib/evaluate/config/stackConfig";
+import type { KubeApi } from "../../lib/kubernetes/client";
+import { getClusterId } from "../../lib/kubernetes/clusterId";
+import { toPulumiError } from "../../lib/pulumi/cli/runner";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
-import { makeLocalState } from "../../lib/pulumi/state/localBackend";
+import { createLocalBackend } from "../../lib/pulumi/state/localBackend";
 import { UsageError } from "../../lib/util/errors";
 import {
   type JsonObject,
-  objectAt,
-  objectsAt,
-  replaceIn,
-  textAt,
-  valueAt,
+  getObject,
+  getObjects,
+  replaceDeep,
+  getString,
+  getValue,
 } from "../../lib/util/json";
 import { readProject, readYaml } from "../../lib/yaml/projectFile";
-import type { OwnCluster } from "./cluster";
-import type { ChosenNetwork } from "./host/libvirtNetwork";
+import type { LocalCluster } from "./cluster";
+import type { NetworkRecord } from "./host/libvirtNetwork";
 import { enrollmentKeyComment } from "./host/userKeys";
 
 const keyPath = "opennebula-kubernetes:enrolment.login.privateKey";
@@ -44,18 +44,18 @@ export class StackSettings {
    */
   static async open(
     stack: string,
-    { api }: Pick<OwnCluster, "api">,
-    tools: Pick<Tools, "place" | "pulumi">,
+    { api }: Pick<LocalCluster, "api">,
+    tools: Pick<CommandContext, "execOptions" | "pulumi">,
   ): Promise<StackSettings> {
-    const { pulumi, place } = tools;
+    const { pulumi, execOptions: place } = tools;
     const found = await findBackend(pulumi, stack, place);
-    const execOptions = found?.place ?? (await makeLocalState(place, true));
+    const execOptions = found?.execOptions ?? (await createLocalBackend(place, true));
     if (found?.configuration === undefined) {
-      const result = await pulumi.ask(["stack", "select", "--create", stack], execOptions);
-      if (result.code !== 0) throw failureOf(result);
+      const result = await pulumi.query(["stack", "select", "--create", stack], execOptions);
+      if (result.code !== 0) throw toPulumiError(result);
     }
     const settings = new StackSettings(await openBackend(stack, execOptions, tools));
-    const clusterId = await numberOf(api);
+    const clusterId = await getClusterId(api);
     await settings.rejectIfForeign(clusterId);
     if (!settings.has(clusterIdKey)) await settings.write({ [clusterIdKey]: clusterId });
     return settings;
@@ -64,17 +64,17 @@ export class StackSettings {
   /** Rejects a stack that `open` would reject, without creating anything. `cluster` is undefined before k3s is installed. */
   static async checkOwnership(
     stack: string,
-    cluster: Pick<OwnCluster, "api"> | undefined,
-    { pulumi, place }: Pick<Tools, "place" | "pulumi">,
+    cluster: Pick<LocalCluster, "api"> | undefined,
+    { pulumi, execOptions }: Pick<CommandContext, "execOptions" | "pulumi">,
   ): Promise<void> {
-    const backend = await findBackend(pulumi, stack, place);
+    const backend = await findBackend(pulumi, stack, execOptions);
     if (backend?.configuration === undefined) return;
-    await new StackSettings(backend).rejectIfForeign(cluster && (await numberOf(cluster.api)));
+    await new StackSettings(backend).rejectIfForeign(cluster && (await getClusterId(cluster.api)));
   }
 
   private async rejectIfForeign(clusterId: string | undefined): Promise<void> {
-    if (this.has(clusterIdKey) && textAt(this.written, clusterIdKey) === clusterId) return;
-    if (!this.has(clusterIdKey) && (await this.resources()).length === 0) return;
+    if (this.has(clusterIdKey) && getString(this.values, clusterIdKey) === clusterId) return;
+    if (!this.has(clusterIdKey) && (await this.listResources()).length === 0) return;
     throw new UsageError(
       "StackNotManaged",
       `The stack "${this.stack}" already exists, and \`quickstart\` didn't create it for this cluster. Choose another name with --stack.`,
@@ -82,15 +82,17 @@ export class StackSettings {
   }
 
   /** Returns the stack if `quickstart` created it for this cluster. */
-  static async made(
+  static async find(
     stack: string,
-    { api }: Pick<OwnCluster, "api">,
-    { pulumi, place }: Pick<Tools, "place" | "pulumi">,
+    { api }: Pick<LocalCluster, "api">,
+    { pulumi, execOptions }: Pick<CommandContext, "execOptions" | "pulumi">,
   ): Promise<StackSettings | undefined> {
-    const backend = await findBackend(pulumi, stack, place);
+    const backend = await findBackend(pulumi, stack, execOptions);
     if (backend?.configuration === undefined) return undefined;
     const settings = new StackSettings(backend);
-    return textAt(settings.written, clusterIdKey) === (await numberOf(api)) ? settings : undefined;
+    return getString(settings.values, clusterIdKey) === (await getClusterId(api))
+      ? settings
+      : undefined;
   }
 
   get stack(): string {
@@ -99,22 +101,22 @@ export class StackSettings {
 
   /** Name of this host in OpenNebula. */
   get hypervisor(): string | undefined {
-    const [first] = objectsAt(this.written, "opennebula-kubernetes:hypervisors");
-    return textAt(this.localHypervisor?.entry ?? first, "name");
+    const [first] = getObjects(this.values, "opennebula-kubernetes:hypervisors");
+    return getString(this.localHypervisor?.entry ?? first, "name");
   }
 
   /** The entry of this host in `hypervisors`, and its property path. The user may have reordered the list. */
   get localHypervisor(): { readonly path: string; readonly entry: JsonObject } | undefined {
-    const [key, { written }] = ["opennebula-kubernetes:hypervisors", this];
-    const name = textAt(written, "quickstart:localHost") ?? hostname().split(".")[0];
-    const entries = objectsAt(written, key);
+    const [key, { values }] = ["opennebula-kubernetes:hypervisors", this];
+    const name = getString(values, "quickstart:localHost") ?? hostname().split(".")[0];
+    const entries = getObjects(values, key);
     const entry = entries.find((hypervisor) => hypervisor["name"] === name);
     return entry && { path: `${key}[${entries.indexOf(entry)}]`, entry };
   }
 
   /** True if `writePending` has written settings that `up` hasn't deployed yet. */
   get isPending(): boolean {
-    return textAt(this.written, pendingKey) === "yes";
+    return getString(this.values, pendingKey) === "yes";
   }
 
   /** Writes settings, and records that they need an `up`, in case this command is interrupted before it. */
@@ -123,7 +125,7 @@ export class StackSettings {
   }
 
   async clearPending(): Promise<void> {
-    if (this.isPending) await this.backend.succeed(["config", "rm", pendingKey]);
+    if (this.isPending) await this.backend.queryOrThrow(["config", "rm", pendingKey]);
   }
 
   /**
@@ -141,31 +143,31 @@ export class StackSettings {
   }
 
   /** The libvirt network of the first VM. */
-  get network(): ChosenNetwork | undefined {
-    const [name, isStarted] = networkKeys.map((key) => textAt(this.written, key));
+  get network(): NetworkRecord | undefined {
+    const [name, isStarted] = networkKeys.map((key) => getString(this.values, key));
     return name === undefined ? undefined : { name, isStarted: isStarted === "yes" };
   }
 
-  async writeNetwork({ name, isStarted }: ChosenNetwork): Promise<void> {
+  async writeNetwork({ name, isStarted }: NetworkRecord): Promise<void> {
     const [key, startedKey] = networkKeys;
     await this.write({ [key]: name, [startedKey]: isStarted ? "yes" : "no" });
   }
 
   get name(): string {
-    return textAt(this.written, "opennebula-kubernetes:name") ?? this.backend.stack;
+    return getString(this.values, "opennebula-kubernetes:name") ?? this.backend.stack;
   }
 
   get namespace(): string {
-    return textAt(this.written, "opennebula-kubernetes:namespace") ?? this.name;
+    return getString(this.values, "opennebula-kubernetes:namespace") ?? this.name;
   }
 
   /** Version and repository of the host's OpenNebula packages. */
   get packages(): { version: string; packageRepository?: string; packageKey?: string } {
-    const enrolment = objectAt(this.written, "opennebula-kubernetes:enrolment");
-    const packageRepository = textAt(enrolment, "packageRepository");
-    const packageKey = textAt(enrolment, "packageKey");
+    const enrolment = getObject(this.values, "opennebula-kubernetes:enrolment");
+    const packageRepository = getString(enrolment, "packageRepository");
+    const packageKey = getString(enrolment, "packageKey");
     return {
-      version: readVersion(this.backend.place.folder, this.stack),
+      version: readVersion(this.backend.execOptions.cwd, this.stack),
       ...(packageRepository !== undefined && { packageRepository }),
       ...(packageKey !== undefined && { packageKey }),
     };
@@ -173,12 +175,12 @@ export class StackSettings {
 
   /** Returns true if the stack configuration file has the key, regardless of who set it. */
   has(key: string): boolean {
-    return this.written[key] !== undefined;
+    return this.values[key] !== undefined;
   }
 
   /** The contents of the stack configuration file. `pulumi config` would also list the project's defaults. */
-  get written(): JsonObject {
-    return writtenSettings(this.backend.place.folder, this.backend.stack);
+  get values(): JsonObject {
+    return readStackSettings(this.backend.execOptions.cwd, this.backend.stack);
   }
 
   /** Writes values by property path. */
@@ -187,16 +189,16 @@ export class StackSettings {
       "--plaintext",
       `${path}=${value}`,
     ]);
-    await this.backend.succeed(["config", "set-all", "--path", ...args]);
+    await this.backend.queryOrThrow(["config", "set-all", "--path", ...args]);
   }
 
   /** The front-end's image reference, or undefined if `up` builds the image. */
   get reference(): string | undefined {
-    return textAt(this.written, "opennebula-kubernetes:image", "reference");
+    return getString(this.values, "opennebula-kubernetes:image", "reference");
   }
 
   /** Returns false if the StatefulSet has a different image than the stack configuration file. */
-  async isDeployed(api: Api): Promise<boolean> {
+  async isDeployed(api: KubeApi): Promise<boolean> {
     const { name, namespace, reference } = this;
     const statefulSet = await api.find({
       apiVersion: "apps/v1",
@@ -204,48 +206,48 @@ export class StackSettings {
       name,
       namespace,
     });
-    const [container] = objectsAt(statefulSet, "spec", "template", "spec", "containers");
-    return reference === undefined || textAt(container, "image") === reference;
+    const [container] = getObjects(statefulSet, "spec", "template", "spec", "containers");
+    return reference === undefined || getString(container, "image") === reference;
   }
 
   /** Returns the `authorized_keys` line for the enrollment key, or undefined if the stack has no key yet. */
-  async loginLine(): Promise<string | undefined> {
-    const { code, stdout } = await this.backend.ask(["config", "get", "--path", keyPath]);
+  async readAuthorizedKey(): Promise<string | undefined> {
+    const { code, stdout } = await this.backend.query(["config", "get", "--path", keyPath]);
     return code === 0
       ? formatAuthorizedKey(sshpk.parsePrivateKey(stdout.trim(), "auto"))
       : undefined;
   }
 
   /** Generates the enrollment key, stores it as a secret, and returns its `authorized_keys` line. */
-  async makeKey(): Promise<string> {
+  async generateKey(): Promise<string> {
     const key = sshpk.generatePrivateKey("ed25519");
     const args = ["config", "set", "--secret", "--path", keyPath];
-    await this.backend.succeed(args, key.toString("openssh"));
+    await this.backend.queryOrThrow(args, key.toString("openssh"));
     return formatAuthorizedKey(key);
   }
 
   /** Returns the resources in the stack's state. */
-  async resources(): Promise<JsonObject[]> {
-    return objectsAt(await this.backend.state(), "deployment", "resources");
+  async listResources(): Promise<JsonObject[]> {
+    return getObjects(await this.backend.exportState(), "deployment", "resources");
   }
 
   /** Removes the state lock that a killed process left. */
   async unlock(): Promise<void> {
-    await this.backend.succeed(["cancel", "--yes"]);
+    await this.backend.queryOrThrow(["cancel", "--yes"]);
   }
 
   /**
    * Deletes the empty stack. If the user has added settings, keeps the configuration file and returns a note about it.
    */
   async remove(): Promise<string> {
-    const { written, stack } = this;
-    const managedKeys = Object.keys(written).filter((key) => isManagedSetting(key, written));
-    if (managedKeys.length === Object.keys(written).length) {
-      await this.backend.succeed(["stack", "rm", "--yes"]);
+    const { values, stack } = this;
+    const managedKeys = Object.keys(values).filter((key) => isManagedSetting(key, values));
+    if (managedKeys.length === Object.keys(values).length) {
+      await this.backend.queryOrThrow(["stack", "rm", "--yes"]);
       return "";
     }
-    await this.backend.succeed(["config", "rm-all", ...managedKeys]);
-    await this.backend.succeed(["stack", "rm", "--yes", "--preserve-config"]);
+    await this.backend.queryOrThrow(["config", "rm-all", ...managedKeys]);
+    await this.backend.queryOrThrow(["stack", "rm", "--yes", "--preserve-config"]);
     return ` Pulumi.${stack}.yaml was kept, because it has your settings.`;
   }
 }
@@ -255,7 +257,7 @@ function isManagedSetting(key: string, written: JsonObject): boolean {
   const value = written[key] ?? null;
   const hasMarker = key.replace(/^[^:]+:/, "quickstart:wrote-") in written;
   const parts: string[] = [];
-  replaceIn(value, (part, path) => {
+  replaceDeep(value, (part, path) => {
     if (typeof part === "object" && Object.keys(part ?? {}).length > 0) return undefined;
     parts.push([key, ...path].join("."));
     return part;
@@ -272,10 +274,10 @@ function formatAuthorizedKey(key: sshpk.PrivateKey): string {
 }
 
 /** Returns the values in a stack configuration file by namespaced key, or an empty object if the file is missing. */
-export function writtenSettings(directory: string, stack: string): JsonObject {
+export function readStackSettings(directory: string, stack: string): JsonObject {
   const project = readProject(directory);
-  const file = fileOfStack(project, stack);
-  const settings = file === undefined ? {} : objectAt(readYaml(file), "config");
+  const file = findStackFile(project, stack);
+  const settings = file === undefined ? {} : getObject(readYaml(file), "config");
   return Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [
       key.includes(":") ? key : `${project.name}:${key}`,
@@ -288,7 +290,8 @@ export function writtenSettings(directory: string, stack: string): JsonObject {
 export function readVersion(directory: string, stack: string): string {
   const { name, config } = readProject(directory);
   const version =
-    writtenSettings(directory, stack)[`${name}:version`] ?? valueAt(config, "version", "default");
+    readStackSettings(directory, stack)[`${name}:version`] ??
+    getValue(config, "version", "default");
   // YAML reads an unquoted 7.4 as a number.
   return typeof version === "string" || typeof version === "number" ? String(version) : "7.4";
 }
@@ -304,8 +307,8 @@ export function chooseHypervisorName(name = hostname()): string {
 
 async function openBackend(
   stack: string,
-  execOptions: Tools["place"],
-  { pulumi }: Pick<Tools, "pulumi">,
+  execOptions: CommandContext["execOptions"],
+  { pulumi }: Pick<CommandContext, "pulumi">,
 ): Promise<Backend> {
   const backend = await findBackend(pulumi, stack, execOptions);
   if (backend?.configuration !== undefined) return backend;

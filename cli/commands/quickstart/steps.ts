@@ -3,16 +3,16 @@ import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { commandName } from "../../lib/args/parse";
 import { readProxy } from "../../lib/images/buildProxy";
-import { proxyFor } from "../../lib/kubernetes/auth/proxy";
-import { Text } from "../../lib/kubernetes/execStreams";
+import { getProxyUrl } from "../../lib/kubernetes/auth/proxy";
+import { TextSink } from "../../lib/kubernetes/execStreams";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
-import { nodeAddress } from "../../lib/kubernetes/localNode";
-import { locksAt } from "../../lib/pulumi/state/lock";
-import { errorText } from "../../lib/util/errors";
-import { telling } from "../../lib/util/heartbeat";
-import { textAt } from "../../lib/util/json";
-import { startedCluster } from "./cluster";
-import type { Work } from "./context";
+import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import { readLocks } from "../../lib/pulumi/state/lock";
+import { getErrorMessage } from "../../lib/util/errors";
+import { withHeartbeat } from "../../lib/util/heartbeat";
+import { getString } from "../../lib/util/json";
+import { waitForCluster } from "./cluster";
+import type { QuickstartContext } from "./context";
 import {
   isLocalBuild,
   needsImage,
@@ -20,15 +20,15 @@ import {
   ensureFrontEndImage,
   selectRecipient,
 } from "./frontEndImage";
-import { admit, isAdmitted } from "./host/authorizedKeys";
-import { tryPorts } from "./host/firewallCheck";
+import { addAuthorizedKey, hasAuthorizedKey } from "./host/authorizedKeys";
+import { checkFirewall } from "./host/firewallCheck";
 import { allowForwarding } from "./host/ipForwarding";
 import { installK3s } from "./host/k3s";
 import { startNetwork } from "./host/libvirtNetwork";
 import { planHypervisorUpdate, refreshNodeAddress } from "./host/nodeAddress";
 import { configureAptProxy, installPackages } from "./host/packages";
 import { ensureUserKeys } from "./host/userKeys";
-import { runVerb } from "./runSubcommand";
+import { runSubcommand } from "./runSubcommand";
 import { chooseHypervisorName } from "./settings";
 import { ensureFirstVm } from "./vm/firstVm";
 import { OneClient } from "./vm/oneClient";
@@ -38,8 +38,8 @@ import { waitForLock } from "./waitForStackLock";
 /** A part of the cloud. After an interruption, only the missing parts are created. */
 interface Step {
   readonly name: string;
-  readonly isDone: (context: Work) => boolean | Promise<boolean>;
-  readonly run: (context: Work) => Promise<void>;
+  readonly isDone: (context: QuickstartContext) => boolean | Promise<boolean>;
+  readonly run: (context: QuickstartContext) => Promise<void>;
 }
 
 const prefix = "opennebula-kubernetes";
@@ -50,68 +50,68 @@ const steps: readonly Step[] = [
     isDone: ({ hasCluster }) => hasCluster,
     run: async (context) => {
       await installK3s(context.host);
-      context.cluster = await startedCluster(context.tools.place);
+      context.cluster = await waitForCluster(context.tools.execOptions);
     },
   },
   {
     name: "node address",
-    isDone: ({ cluster }) => isLocalAddress(nodeAddress(cluster.node)),
+    isDone: ({ cluster }) => isLocalAddress(getNodeAddress(cluster.node)),
     run: async (context) => {
       context.cluster = await refreshNodeAddress(
         context.cluster,
         context.host,
-        context.tools.place,
+        context.tools.execOptions,
       );
     },
   },
   {
     name: "front-end image",
     isDone: async (context) => {
-      const { written, reference } = await context.settings();
-      const { image } = context.wishes;
+      const { values, reference } = await context.openSettings();
+      const { image } = context.options;
       if (image !== undefined) return reference === image;
-      return !(await needsImage(written, context.cluster, context.host));
+      return !(await needsImage(values, context.cluster, context.host));
     },
     run: async (context) => {
-      const { wishes, cluster, host, tools, plan } = context;
-      const settings = await context.settings();
+      const { options, cluster, host, tools, plan } = context;
+      const settings = await context.openSettings();
       const wanted = { version: plan.version, current: settings.reference };
-      const to = selectRecipient(cluster, wishes.registry);
-      const reference = wishes.image ?? (await ensureFrontEndImage(wanted, to, host, tools));
+      const to = selectRecipient(cluster, options.registry);
+      const reference = options.image ?? (await ensureFrontEndImage(wanted, to, host, tools));
       await settings.write({ [`${prefix}:image.reference`]: reference });
     },
   },
   {
     name: "pod-to-host connections",
-    isDone: async (context) => (await context.settings()).has(`${prefix}:hypervisors`),
+    isDone: async (context) => (await context.openSettings()).has(`${prefix}:hypervisors`),
     run: addHypervisor,
   },
   {
     name: "stack configuration",
     isDone: async (context) => Object.keys(await planSettings(context)).length === 0,
     run: async (context) => {
-      await pinLocalBuild((await context.settings()).reference, context.cluster, context.host);
-      await (await context.settings()).writePending(await planSettings(context));
+      await pinLocalBuild((await context.openSettings()).reference, context.cluster, context.host);
+      await (await context.openSettings()).writePending(await planSettings(context));
     },
   },
   {
     name: "SSH key for this host",
     isDone: async (context) => {
-      const line = await (await context.settings()).loginLine();
-      return line !== undefined && isAdmitted(line, context.host);
+      const line = await (await context.openSettings()).readAuthorizedKey();
+      return line !== undefined && hasAuthorizedKey(line, context.host);
     },
     run: async (context) => {
-      const settings = await context.settings();
-      const line = (await settings.loginLine()) ?? (await settings.makeKey());
-      await admit(line, context.host);
+      const settings = await context.openSettings();
+      const line = (await settings.readAuthorizedKey()) ?? (await settings.generateKey());
+      await addAuthorizedKey(line, context.host);
     },
   },
   {
     name: "front-end and hypervisor",
     isDone: async (context) => {
-      const settings = await context.settings();
+      const settings = await context.openSettings();
       // An `up` that was killed leaves a lock, and then something may be missing.
-      if (locksAt(`file://${context.tools.place.folder}`, context.wishes.stack).length > 0) {
+      if (readLocks(`file://${context.tools.execOptions.cwd}`, context.options.stack).length > 0) {
         return false;
       }
       if (settings.isPending || !(await settings.isDeployed(context.api))) return false;
@@ -125,25 +125,25 @@ const steps: readonly Step[] = [
 ];
 
 /** Runs the steps that aren't done yet, and prints how long each took. */
-export async function runSteps(context: Work): Promise<void> {
+export async function runSteps(context: QuickstartContext): Promise<void> {
   for (const { name, isDone, run } of steps) {
     if (await isDone(context)) continue;
     const startedAt = Date.now();
-    await telling(run(context), (seconds) => {
-      context.tools.say(`  ${name}, ${seconds} s so far`);
+    await withHeartbeat(run(context), (seconds) => {
+      context.tools.log(`  ${name}, ${seconds} s so far`);
     });
     const seconds = Math.round((Date.now() - startedAt) / 1000);
-    context.tools.say(`  ${name.padEnd(26)}${String(seconds).padStart(4)} s`);
+    context.tools.log(`  ${name.padEnd(26)}${String(seconds).padStart(4)} s`);
   }
 }
 
 /** Checks that pods reach this host, and then adds it to the stack as the hypervisor. */
-async function addHypervisor(context: Work): Promise<void> {
+async function addHypervisor(context: QuickstartContext): Promise<void> {
   const { cluster, host, plan } = context;
-  const settings = await context.settings();
+  const settings = await context.openSettings();
   const [sshPort = 22] = plan.sshPorts;
   const image = settings.reference;
-  if (image !== undefined) await tryPorts(cluster, image, host, sshPort);
+  if (image !== undefined) await checkFirewall(cluster, image, host, sshPort);
   const { kubeconfig, context: kubeContext } = cluster.settings;
   const [path, name] = [`${prefix}:hypervisors[0]`, chooseHypervisorName()];
   await settings.write({
@@ -152,7 +152,7 @@ async function addHypervisor(context: Work): Promise<void> {
     ...(kubeContext === undefined ? {} : { "kubernetes:context": kubeContext }),
     "quickstart:localHost": name,
     [`${path}.name`]: name,
-    [`${path}.address`]: nodeAddress(cluster.node) ?? "",
+    [`${path}.address`]: getNodeAddress(cluster.node) ?? "",
     ...(sshPort === 22 ? {} : { [`${path}.sshPort`]: String(sshPort) }),
     [`${path}.imDriver`]: plan.driver,
     [`${path}.vmDriver`]: plan.driver,
@@ -160,16 +160,16 @@ async function addHypervisor(context: Work): Promise<void> {
 }
 
 /** Returns the settings that follow from the current state of this host and are not in the stack yet. */
-async function planSettings(context: Work): Promise<Record<string, string>> {
+async function planSettings(context: QuickstartContext): Promise<Record<string, string>> {
   const { node } = context.cluster;
-  const settings = await context.settings();
-  const proxy = readProxy(context.tools.place.env)?.setting;
+  const settings = await context.openSettings();
+  const proxy = readProxy(context.tools.execOptions.env)?.setting;
   const exceptions = (proxy?.except ?? []).map(
     (entry, index) => [`except[${index}]`, entry] as const,
   );
-  const hostname = textAt(node, "metadata", "labels", "kubernetes.io/hostname");
+  const hostname = getString(node, "metadata", "labels", "kubernetes.io/hostname");
   return {
-    ...planHypervisorUpdate(settings, nodeAddress(node) ?? "", context.plan.sshPorts),
+    ...planHypervisorUpdate(settings, getNodeAddress(node) ?? "", context.plan.sshPorts),
     ...(proxy && settings.planDefault("internetProxy", [["url", proxy.url], ...exceptions])),
     // Only this node has a locally built image, so Jobs must not run on a node that joins later.
     ...(isLocalBuild(settings.reference) &&
@@ -178,23 +178,27 @@ async function planSettings(context: Work): Promise<Record<string, string>> {
   };
 }
 
-async function deploy(context: Work): Promise<void> {
-  const { host, tools, wishes } = context;
-  const settings = await context.settings();
-  await waitForLock(wishes.stack, tools, () => settings.unlock());
-  await configureAptProxy(host, settings, (url) => proxyFor(url, tools.place.env) !== undefined);
+async function deploy(context: QuickstartContext): Promise<void> {
+  const { host, tools, options } = context;
+  const settings = await context.openSettings();
+  await waitForLock(options.stack, tools, () => settings.unlock());
+  await configureAptProxy(
+    host,
+    settings,
+    (url) => getProxyUrl(url, tools.execOptions.env) !== undefined,
+  );
   const packages = installPackages(host, settings).catch((error: unknown) => {
-    tools.say(
-      `  The hypervisor's packages aren't installed yet, so \`up\` retries: ${errorText(error)}`,
+    tools.log(
+      `  The hypervisor's packages aren't installed yet, so \`up\` retries: ${getErrorMessage(error)}`,
     );
   });
   // Only this process has the proxy variables for the distribution's mirrors.
   if (host.usesProxy) await packages;
-  await runVerb(host, "up", "--stack", wishes.stack, "--local-state", "--yes");
+  await runSubcommand(host, "up", "--stack", options.stack, "--local-state", "--yes");
   await packages;
   await settings.clearPending();
   // `up` only warns about a host that it can't reach. The VM would then stay pending, and hide the cause.
-  const one = new OneClient(context.api, await context.pod());
+  const one = new OneClient(context.api, await context.getPodRef());
   if (await one.poll(120, async () => isMonitored(await findHypervisor(context)) || undefined)) {
     return;
   }
@@ -204,9 +208,9 @@ async function deploy(context: Work): Promise<void> {
   );
 }
 
-async function findHypervisor(context: Work): Promise<XmlElement | undefined> {
-  const { hypervisor } = await context.settings();
-  const hosts = await new OneClient(context.api, await context.pod()).list("host");
+async function findHypervisor(context: QuickstartContext): Promise<XmlElement | undefined> {
+  const { hypervisor } = await context.openSettings();
+  const hosts = await new OneClient(context.api, await context.getPodRef()).list("host");
   return hosts.find((host) => host.text("NAME") === hypervisor);
 }
 
@@ -214,31 +218,35 @@ function isMonitored(host: XmlElement | undefined): boolean {
   return ["1", "2"].includes(host?.text("STATE") ?? "");
 }
 
-async function startVm(context: Work): Promise<void> {
+async function startVm(context: QuickstartContext): Promise<void> {
   const {
     host,
     plan,
-    wishes: { disk },
+    options: { disk },
   } = context;
-  const settings = await context.settings();
+  const settings = await context.openSettings();
   const network = await startNetwork(host, settings.network, (chosen) =>
     settings.writeNetwork(chosen),
   );
   await allowForwarding(host, network.bridge);
   const { publicKeys } = await ensureUserKeys(host, plan.user);
   const upload = disk === undefined ? undefined : (path: string) => uploadFile(context, disk, path);
-  const one = new OneClient(context.api, await context.pod());
+  const one = new OneClient(context.api, await context.getPodRef());
   context.vm = await ensureFirstVm(one, { ...plan, network, publicKeys, upload });
 }
 
-async function uploadFile(context: Work, source: string, target: string): Promise<void> {
-  const [stdout, stderr] = [new Text(), new Text()];
+async function uploadFile(
+  context: QuickstartContext,
+  source: string,
+  target: string,
+): Promise<void> {
+  const [stdout, stderr] = [new TextSink(), new TextSink()];
   const stdin = createReadStream(source).pipe(new PassThrough());
   // Older clusters can't signal the end of the input, so the size does.
   const size = String(statSync(source).size);
   const script = 'head -c "$1" >"$2" && [[ $(stat -c %s "$2") == "$1" ]]';
   const command = ["bash", "-c", script, "bash", size, target];
-  const code = await context.api.run(await context.pod(), "oned", command, {
+  const code = await context.api.run(await context.getPodRef(), "oned", command, {
     stdin,
     stdout,
     stderr,
@@ -249,7 +257,7 @@ async function uploadFile(context: Work, source: string, target: string): Promis
 }
 
 // A user-supplied disk image may have no SSH server, so a ping is enough for it.
-async function isGuestUp({ host, vm }: Work): Promise<boolean> {
+async function isGuestUp({ host, vm }: QuickstartContext): Promise<boolean> {
   if (await host.answersSsh(vm.address, 22)) return true;
   if (vm.isAppliance) return false;
   return host.shell.output("ping", "-c", "1", "-W", "1", vm.address).then(
@@ -258,7 +266,7 @@ async function isGuestUp({ host, vm }: Work): Promise<boolean> {
   );
 }
 
-async function waitForGuest(context: Work): Promise<void> {
+async function waitForGuest(context: QuickstartContext): Promise<void> {
   const seconds = context.plan.driver === "kvm" ? 180 : 900;
   const deadline = Date.now() + seconds * 1000;
   while (Date.now() < deadline) {

@@ -1,11 +1,11 @@
 import { BlockList, isIPv4 } from "node:net";
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
-import { passwordOf } from "../../lib/frontend/adminPassword";
-import { loginText } from "../../lib/frontend/sunstonePortForward";
-import { nodeAddress } from "../../lib/kubernetes/localNode";
-import { textAt } from "../../lib/util/json";
-import type { Work } from "./context";
+import { readAdminPassword } from "../../lib/frontend/adminPassword";
+import { formatSunstoneLogin } from "../../lib/frontend/sunstonePortForward";
+import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import { getString } from "../../lib/util/json";
+import type { QuickstartContext } from "./context";
 import { readUserKeys } from "./host/userKeys";
 import { type FirstVm, vmName } from "./vm/firstVm";
 
@@ -28,10 +28,10 @@ export interface Access {
 }
 
 /** Returns the last lines of `quickstart`: where the cloud is, and how to log in. */
-export async function endingOf(context: Work): Promise<string> {
-  const { api, vm, wishes, plan, host } = context;
-  const service = await api.find(await context.object("v1", "Service"));
-  const statefulSet = await api.find(await context.object("apps/v1", "StatefulSet"));
+export async function buildSummary(context: QuickstartContext): Promise<string> {
+  const { api, vm, options, plan, host } = context;
+  const service = await api.find(await context.getObjectRef("v1", "Service"));
+  const statefulSet = await api.find(await context.getObjectRef("apps/v1", "StatefulSet"));
   const knownHosts = `${plan.user.home}/.ssh/known_hosts`;
   const access = formatAccess({
     vm,
@@ -42,13 +42,13 @@ export async function endingOf(context: Work): Promise<string> {
     ),
     identityFile: readUserKeys(plan.user).identityFile,
     user: plan.user.name,
-    hostAddress: nodeAddress(context.cluster.node) ?? "",
+    hostAddress: getNodeAddress(context.cluster.node) ?? "",
     sshPort: plan.sshPorts[0] ?? 22,
-    connection: context.tools.place.env["SSH_CONNECTION"],
-    serviceAddress: textAt(service, "spec", "clusterIP") ?? "",
-    password: await passwordOf(api, statefulSet ?? {}),
+    connection: context.tools.execOptions.env["SSH_CONNECTION"],
+    serviceAddress: getString(service, "spec", "clusterIP") ?? "",
+    password: await readAdminPassword(api, statefulSet ?? {}),
   });
-  const file = `Pulumi.${wishes.stack}.yaml`;
+  const file = `Pulumi.${options.stack}.yaml`;
   return `\nYour cloud is ${file}: change it, then run \`${commandName} up\`.\n\n${access}`;
 }
 
@@ -65,8 +65,10 @@ export function formatAccess(access: Access): string {
   const target = [...alias, `root@${vm.address}`];
   const restart = `${commandName} one onevm`;
   return [
-    loginText(`http://${serviceAddress}:${sunstonePort}${sunstonePath}`, access.password) +
-      `VM         ${vmName}, ${vm.address}, console password ${vm.consolePassword}`,
+    formatSunstoneLogin(
+      `http://${serviceAddress}:${sunstonePort}${sunstonePath}`,
+      access.password,
+    ) + `VM         ${vmName}, ${vm.address}, console password ${vm.consolePassword}`,
     vm.needsRestart &&
       `The VM's new console password or SSH keys apply after \`${restart} poweroff ${vmName}\` and \`${restart} resume ${vmName}\`.`,
     !vm.isAppliance &&

@@ -1,6 +1,6 @@
-import { addressesOf } from "../../lib/kubernetes/frontEndLabels";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
-import { type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../lib/util/json";
+import { getLoadBalancerAddresses } from "../../lib/kubernetes/frontEndLabels";
+import { getName } from "../../lib/kubernetes/objectMeta";
+import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../lib/util/json";
 
 /** Addresses and ports of a Service. */
 export interface ServiceStatus {
@@ -13,18 +13,18 @@ export interface ServiceStatus {
 }
 
 /** Returns the status of a Service, or undefined for a headless Service. */
-export function serviceStatus(service: JsonObject): ServiceStatus | undefined {
-  const spec = objectAt(service, "spec");
-  const clusterIp = textAt(spec, "clusterIP") ?? "None";
+export function getServiceStatus(service: JsonObject): ServiceStatus | undefined {
+  const spec = getObject(service, "spec");
+  const clusterIp = getString(spec, "clusterIP") ?? "None";
   if (clusterIp === "None") return undefined;
-  const type = textAt(spec, "type") ?? "ClusterIP";
-  const external = [...addressesOf(service), ...textsAt(spec, "externalIPs")];
-  const ports = objectsAt(spec, "ports").map((port) => {
+  const type = getString(spec, "type") ?? "ClusterIP";
+  const external = [...getLoadBalancerAddresses(service), ...getStrings(spec, "externalIPs")];
+  const ports = getObjects(spec, "ports").map((port) => {
     const number = Number(port[type === "NodePort" ? "nodePort" : "port"]);
-    return `${textAt(port, "name") ?? ""} ${number}/${textAt(port, "protocol") ?? "TCP"}`;
+    return `${getString(port, "name") ?? ""} ${number}/${getString(port, "protocol") ?? "TCP"}`;
   });
   return {
-    name: nameOf(service) ?? "",
+    name: getName(service) ?? "",
     type,
     addresses: type === "ClusterIP" && external.length === 0 ? [clusterIp] : external,
     ports: ports.map((port) => port.trim()),

@@ -7,10 +7,10 @@ import {
 } from "../../../components/replicas";
 import { commandName } from "../../lib/args/parse";
 import { describeBundledDatabase } from "../../lib/frontend/replicas";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { nameOf } from "../../lib/kubernetes/objectMeta";
-import { inTime } from "../../lib/util/async";
-import { type JsonObject, jsonIn, textAt, valueAt } from "../../lib/util/json";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import { getName } from "../../lib/kubernetes/objectMeta";
+import { withTimeoutFallback } from "../../lib/util/async";
+import { type JsonObject, tryParseJson, getString, getValue } from "../../lib/util/json";
 
 /** Whether a front-end can write, and which failures it would survive. */
 export interface Availability {
@@ -28,10 +28,10 @@ export interface Availability {
 
 /** Reads the availability of a deployed front-end. `leader` is the pod that takes commands, if it can be reached. */
 export async function readAvailability(
-  api: Pick<Api, "exec">,
+  api: Pick<KubeApi, "exec">,
   statefulSet: JsonObject,
   replicas: readonly Replica[],
-  leader: Address | undefined,
+  leader: ObjectRef | undefined,
   hasBundledDatabase: boolean,
 ): Promise<Availability> {
   const isSingle = replicas.length < 2;
@@ -42,11 +42,11 @@ export async function readAvailability(
     risks: [
       ...describeCriticalDomains(replicas),
       ...(hasBundledDatabase && !isSingle
-        ? [describeBundledDatabase(nameOf(statefulSet) ?? "")]
+        ? [describeBundledDatabase(getName(statefulSet) ?? "")]
         : []),
     ],
     isRolloutPaused:
-      valueAt(statefulSet, "metadata", "annotations", pausedAnnotation) !== undefined,
+      getValue(statefulSet, "metadata", "annotations", pausedAnnotation) !== undefined,
   };
 }
 
@@ -55,20 +55,24 @@ type Writes = Pick<Availability, "writable" | "writeError">;
 const unknownWrites: Writes = { writable: undefined, writeError: undefined };
 
 async function readWrites(
-  api: Pick<Api, "exec">,
+  api: Pick<KubeApi, "exec">,
   replicas: readonly Replica[],
-  leader: Address | undefined,
+  leader: ObjectRef | undefined,
 ): Promise<Writes> {
   if (leader === undefined || !replicas.some(({ isLeader }) => isLeader)) {
     const quorum = `writes require ${getQuorum(replicas.length)} of ${replicas.length} replicas`;
     return { writable: false, writeError: `there is no leader; ${quorum}` };
   }
   // Older images don't write this file.
-  const text = await inTime(api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]), 5, "");
-  const status = jsonIn(text);
-  const writable = valueAt(status, "writable");
+  const text = await withTimeoutFallback(
+    api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]),
+    5,
+    "",
+  );
+  const status = tryParseJson(text);
+  const writable = getValue(status, "writable");
   if (typeof writable !== "boolean") return unknownWrites;
-  const reason = textAt(status, "message") ?? `the leader ${leader.name} can't commit`;
+  const reason = getString(status, "message") ?? `the leader ${leader.name} can't commit`;
   return { writable, writeError: writable ? undefined : reason };
 }
 

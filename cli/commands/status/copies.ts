@@ -1,8 +1,8 @@
-import { type JsonObject, textAt } from "../../lib/util/json";
-import { agoText } from "../../lib/util/time";
+import { type JsonObject, getString } from "../../lib/util/json";
+import { formatTimeAgo } from "../../lib/util/time";
 
 /** Status of backup replication to a secondary repository. */
-export interface CopyStatus {
+export interface BackupCopyStatus {
   /** The component input whose backups are replicated. */
   readonly copied: "backup" | "vmBackup";
   /** Time of the last copy (ISO 8601, UTC). Undefined before the first copy. */
@@ -14,22 +14,25 @@ export interface CopyStatus {
 }
 
 /** Parses the result ConfigMap of the copy Jobs. `resources` lists the names of the stack's resources. */
-export function copyStatuses(
+export function parseBackupCopyStatuses(
   frontEnd: string,
   resources: readonly string[],
   result: JsonObject | undefined,
-): CopyStatus[] {
+): BackupCopyStatus[] {
   const jobs = { backup: "backup-copy", vmBackup: "vm-backup-copy" } as const;
   return (["backup", "vmBackup"] as const)
     .filter((copied) => resources.includes(`${frontEnd}-${jobs[copied]}`))
     .map((copied) => {
-      const entry = JSON.parse(textAt(result, "data", copied) ?? "{}") as JsonObject;
-      const get = (key: string) => textAt(entry, key);
+      const entry = JSON.parse(getString(result, "data", copied) ?? "{}") as JsonObject;
+      const get = (key: string) => getString(entry, key);
       return { copied, time: get("time"), lockedUntil: get("lockedUntil"), error: get("error") };
     });
 }
 
-export function copyLines(status: CopyStatus, now: number): (string | undefined)[] {
+export function formatBackupCopyStatus(
+  status: BackupCopyStatus,
+  now: number,
+): (string | undefined)[] {
   const { copied, time, lockedUntil, error } = status;
   const name = copied === "backup" ? "front-end" : "VMs";
   const lock =
@@ -37,7 +40,7 @@ export function copyLines(status: CopyStatus, now: number): (string | undefined)
       ? "not immutable: anyone with the access key can delete it"
       : `immutable until ${lockedUntil}`;
   return [
-    time === undefined ? `${name}: none yet` : `${name}: ${agoText(time, now)}, ${lock}`,
+    time === undefined ? `${name}: none yet` : `${name}: ${formatTimeAgo(time, now)}, ${lock}`,
     error && `${name}: the last copy failed: ${error}`,
   ];
 }

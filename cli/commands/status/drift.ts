@@ -1,24 +1,24 @@
-import { amountOf } from "../../../components/validation";
+import { parseQuantity } from "../../../components/validation";
 import { findPulumiManager, listApplyManagers } from "../../lib/adopt/fieldManagers";
-import { isMade } from "../../lib/evaluate/resources/placeholders";
-import { repositoryOf } from "../../lib/images/registryClient";
-import { type Api, ApiError } from "../../lib/kubernetes/client";
-import { kindOf, nameOf } from "../../lib/kubernetes/objectMeta";
-import { type FieldChange, fieldChanges } from "../../lib/plan/compare/fields";
-import { withIgnored } from "../../lib/plan/compare/ignoreChanges";
-import { fieldLine } from "../../lib/plan/render/text";
-import type { LiveStack, Pair } from "../../lib/pulumi/liveObjects";
+import { hasPlaceholder } from "../../lib/evaluate/resources/placeholders";
+import { parseImageReference } from "../../lib/images/registryClient";
+import { type KubeApi, ApiError } from "../../lib/kubernetes/client";
+import { getKind, getName } from "../../lib/kubernetes/objectMeta";
+import { type FieldChange, diffFields } from "../../lib/plan/compare/fields";
+import { applyIgnoreChanges } from "../../lib/plan/compare/ignoreChanges";
+import { formatFieldChange } from "../../lib/plan/render/text";
+import type { LiveStack, ObjectPair } from "../../lib/pulumi/liveObjects";
 import {
   asObject,
   isObject,
   type Json,
   type JsonObject,
   mapObject,
-  objectAt,
+  getObject,
 } from "../../lib/util/json";
 
 /** Drift between a live object and its desired state. */
-export interface Difference {
+export interface ObjectDrift {
   /** Such as "StatefulSet one". */
   readonly object: string;
   /** One entry per field, with the live and the desired value, or a single message about the whole object. */
@@ -26,10 +26,10 @@ export interface Difference {
 }
 
 /** Drift message for an object that is missing from the cluster. */
-export const absent = "doesn't exist";
+export const missingObjectMessage = "doesn't exist";
 
 interface DriftContext {
-  readonly api: Api;
+  readonly api: KubeApi;
   /** Tags of the images that the stack builds. Live objects refer to these images by digest. */
   readonly built: readonly string[];
   /** True if the stack has values that are unknown until deployment, which makes configuration digests unreliable. */
@@ -37,12 +37,12 @@ interface DriftContext {
 }
 
 /** Compares the live objects with the desired state, ignoring values that are unknown until deployment. */
-export async function differencesOf(
-  api: Api,
+export async function detectDrift(
+  api: KubeApi,
   { pairs, leftOver }: LiveStack,
   built: readonly string[],
-): Promise<Difference[]> {
-  const hasUnknowns = pairs.some(({ declared }) => isMade(declared));
+): Promise<ObjectDrift[]> {
+  const hasUnknowns = pairs.some(({ declared }) => hasPlaceholder(declared));
   const pending = pairs.map((pair) => detectObjectDrift({ api, built, hasUnknowns }, pair));
   const changed = (await Promise.all(pending)).filter(({ fields }) => fields.length > 0);
   const extra = leftOver.map((object) => ({
@@ -53,33 +53,33 @@ export async function differencesOf(
 }
 
 function formatTitle(object: JsonObject): string {
-  return `${kindOf(object)} ${nameOf(object) ?? ""}`;
+  return `${getKind(object)} ${getName(object) ?? ""}`;
 }
 
-async function detectObjectDrift(context: DriftContext, pair: Pair): Promise<Difference> {
+async function detectObjectDrift(context: DriftContext, pair: ObjectPair): Promise<ObjectDrift> {
   const { resource, declared, live } = pair;
   const object = formatTitle(declared);
-  if (live === undefined) return { object, fields: [absent] };
-  const updated = withIgnored(declared, omitServerFields(live), resource.ignored);
+  if (live === undefined) return { object, fields: [missingObjectMessage] };
+  const updated = applyIgnoreChanges(declared, omitServerFields(live), resource.ignored);
   const changes = await listChanges(context.api, updated, live);
   const drifted = changes.filter((change) => isRealDrift(context, change));
-  return { object, fields: drifted.map(fieldLine) };
+  return { object, fields: drifted.map(formatFieldChange) };
 }
 
 /** Returns the changes of a dry-run apply or, if the dry run is rejected, the differences in the declared fields. */
-async function listChanges(api: Api, declared: JsonObject, live: JsonObject) {
-  const isSecret = kindOf(declared) === "Secret";
+async function listChanges(api: KubeApi, declared: JsonObject, live: JsonObject) {
+  const isSecret = getKind(declared) === "Secret";
   // Secret data is unknown here. Applying as a separate field manager keeps the omitted data from showing as removed.
   const { data: _, stringData: __, ...visible } = declared;
   const applied = isSecret ? visible : declared;
   try {
     const manager = isSecret ? statusManager : findFieldManager(live);
     const result = await api.dryRunApply(applied, manager);
-    return fieldChanges(omitServerFields(live), omitServerFields(result));
+    return diffFields(omitServerFields(live), omitServerFields(result));
   } catch (error) {
     if (!(error instanceof ApiError) || ![403, 422].includes(error.code)) throw error;
     const compared = omitServerFields(asObject(pickDeclared(live, applied)));
-    return fieldChanges(compared, omitServerFields(applied)).filter(differsInValue);
+    return diffFields(compared, omitServerFields(applied)).filter(differsInValue);
   }
 }
 
@@ -100,7 +100,7 @@ function omitServerFields(object: JsonObject): JsonObject {
   const { status: _, ...rest } = object;
   const filterFields = (value: JsonObject): JsonObject =>
     Object.fromEntries(Object.entries(value).filter(([key]) => !serverFields.test(key)));
-  const { annotations, ...metadata } = filterFields(objectAt(object, "metadata"));
+  const { annotations, ...metadata } = filterFields(getObject(object, "metadata"));
   const kept = filterFields(asObject(annotations));
   const isAnnotated = Object.keys(kept).length > 0;
   return { ...rest, metadata: { ...metadata, ...(isAnnotated && { annotations: kept }) } };
@@ -124,7 +124,7 @@ function pickDeclared(live: Json | undefined, declared: Json | undefined): Json 
 // Compare quantities by value, because the API server normalizes "1000m" to "1".
 function differsInValue({ before, after }: FieldChange): boolean {
   const [old, now] = [before, after].map((value) =>
-    amountOf(typeof value === "object" ? "" : String(value)),
+    parseQuantity(typeof value === "object" ? "" : String(value)),
   );
   return Number.isNaN(old) || old !== now;
 }
@@ -132,8 +132,8 @@ function differsInValue({ before, after }: FieldChange): boolean {
 function isRealDrift({ built, hasUnknowns }: DriftContext, change: FieldChange): boolean {
   const { path, before, after } = change;
   // The rollout hash includes the StatefulSet's UID, which only the cluster knows.
-  if (isMade(after) || path.includes("[OPENNEBULA_ROLLOUT]")) return false;
+  if (hasPlaceholder(after) || path.includes("[OPENNEBULA_ROLLOUT]")) return false;
   if (hasUnknowns && /\[OPENNEBULA_[A-Z_]*DIGEST\]/.test(path)) return false;
   const isBuilt = typeof after === "string" && built.includes(after) && typeof before === "string";
-  return !isBuilt || repositoryOf(before).path !== repositoryOf(after).path;
+  return !isBuilt || parseImageReference(before).path !== parseImageReference(after).path;
 }

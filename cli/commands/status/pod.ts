@@ -1,10 +1,10 @@
 import type { Replica } from "../../../components/replicas";
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { leads } from "../../lib/kubernetes/frontEndLabels";
-import { isTerminating, nameOf } from "../../lib/kubernetes/objectMeta";
-import { containersOf, problemOf } from "../../lib/kubernetes/podStatus";
-import { inTime } from "../../lib/util/async";
-import { type JsonObject, textAt } from "../../lib/util/json";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import { isLeaderPod } from "../../lib/kubernetes/frontEndLabels";
+import { isTerminating, getName } from "../../lib/kubernetes/objectMeta";
+import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/podStatus";
+import { withTimeoutFallback } from "../../lib/util/async";
+import { type JsonObject, getString } from "../../lib/util/json";
 
 /** The status of a front-end's pod. */
 export interface PodStatus {
@@ -23,22 +23,26 @@ export interface PodStatus {
 }
 
 /** Reads the status of a replica's pod, including its volume usage. Returns undefined if the pod doesn't exist. */
-export async function podStatusAt(
-  api: Pick<Api, "exec" | "find">,
-  ref: Address,
+export async function readPodStatus(
+  api: Pick<KubeApi, "exec" | "find">,
+  ref: ObjectRef,
   isReplicated: boolean,
   replica?: Replica,
 ): Promise<PodStatus | undefined> {
   const pod = await api.find(ref);
   if (pod === undefined) return undefined;
-  const status = podStatus(pod, isReplicated);
+  const status = getPodStatus(pod, isReplicated);
   const { outage, isUnreachable = false, holdsRolloutFor = [] } = replica ?? {};
   // The pod's status is stale, and an exec in it would hang.
   if (outage?.cause === "nodeDown") {
     const state = `not ready: ${outage.reason}`;
     return { ...status, state, ...(isReplicated && { leads: false }) };
   }
-  const volumeUsedPercent = await inTime(usedVolume(api, ref), isUnreachable ? 2 : 5, undefined);
+  const volumeUsedPercent = await withTimeoutFallback(
+    readVolumeUsage(api, ref),
+    isUnreachable ? 2 : 5,
+    undefined,
+  );
   const held = `holds the rollout until ${holdsRolloutFor.join(" and ")} is available`;
   return {
     ...status,
@@ -47,23 +51,25 @@ export async function podStatusAt(
   };
 }
 
-export function podStatus(pod: JsonObject, isReplicated = false): PodStatus {
-  const restarts = containersOf(pod)
-    .map((status) => [textAt(status, "name") ?? "", Number(status["restartCount"] ?? 0)] as const)
+export function getPodStatus(pod: JsonObject, isReplicated = false): PodStatus {
+  const restarts = getContainerStatuses(pod)
+    .map(
+      (status) => [getString(status, "name") ?? "", Number(status["restartCount"] ?? 0)] as const,
+    )
     .filter(([, count]) => count > 0);
   return {
-    name: nameOf(pod) ?? "",
+    name: getName(pod) ?? "",
     state: describeState(pod),
-    node: textAt(pod, "spec", "nodeName"),
-    since: textAt(pod, "metadata", "creationTimestamp"),
-    ...(isReplicated && { leads: leads(pod) }),
+    node: getString(pod, "spec", "nodeName"),
+    since: getString(pod, "metadata", "creationTimestamp"),
+    ...(isReplicated && { leads: isLeaderPod(pod) }),
     restarts: Object.fromEntries(restarts),
   };
 }
 
 function describeState(pod: JsonObject): string {
   if (isTerminating(pod)) return "is being stopped";
-  const problem = problemOf(pod);
+  const problem = diagnosePod(pod);
   return problem === undefined ? "ready" : `not ready: ${problem.text}`;
 }
 
@@ -71,9 +77,9 @@ function describeState(pod: JsonObject): string {
 const dataMounts = { sshd: "/var/lib/one", prepare: "/data" };
 
 /** Returns the usage of a pod's data volume in percent, or undefined if no container can report it. */
-export async function usedVolume(
-  api: Pick<Api, "exec">,
-  pod: Address,
+export async function readVolumeUsage(
+  api: Pick<KubeApi, "exec">,
+  pod: ObjectRef,
 ): Promise<number | undefined> {
   for (const [container, path] of Object.entries(dataMounts)) {
     const command = ["df", "--output=pcent", path];

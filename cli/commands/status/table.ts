@@ -3,23 +3,23 @@ import { commandName } from "../../lib/args/parse";
 import type { HostStatus } from "../../lib/frontend/hostStatus";
 import { hasStrandedVms } from "../../lib/frontend/imageOutput";
 import type { JobStatus } from "../../lib/frontend/jobResults";
-import { inOneLine } from "../../lib/terminal/output";
-import { sizeText } from "../../lib/util/text";
-import { agoText } from "../../lib/util/time";
+import { toSingleLine } from "../../lib/terminal/output";
+import { formatMebibytes } from "../../lib/util/text";
+import { formatTimeAgo } from "../../lib/util/time";
 import { formatAvailability } from "./availability";
-import { certificateLine } from "./certificate";
-import { agreementLines } from "./consistency";
-import { copyLines } from "./copies";
-import { absent } from "./drift";
+import { formatCertificateExpiry } from "./certificate";
+import { formatConsistencyStatus } from "./consistency";
+import { formatBackupCopyStatus } from "./copies";
+import { missingObjectMessage } from "./drift";
 import type { FrontEndStatus, StackStatus } from "./frontEnd";
 import type { PodStatus } from "./pod";
-import { leavingLine } from "./terminatingPvcs";
-import { vmBackupLines } from "./vmBackups";
+import { formatTerminatingPvc } from "./terminatingPvcs";
+import { formatVmBackupStatus } from "./vmBackups";
 
 type Row = readonly [title: string, ...lines: (string | undefined)[]];
 
 /** Formats a stack's status as a table. `now` is in epoch milliseconds. */
-export function statusTable(status: StackStatus, now: number): string {
+export function formatStatusTable(status: StackStatus, now: number): string {
   const rows: Row[] = [
     ...status.frontEnds.flatMap((frontEnd) => buildFrontEndRows(frontEnd, now)),
     ["Drift", ...formatDrift(status)],
@@ -28,7 +28,7 @@ export function statusTable(status: StackStatus, now: number): string {
   const text = rows.flatMap(([title, ...lines]) =>
     lines
       .filter((line) => line !== undefined)
-      .map((line, i) => `${(i === 0 ? title : "").padEnd(width)}${inOneLine(line)}\n`),
+      .map((line, i) => `${(i === 0 ? title : "").padEnd(width)}${toSingleLine(line)}\n`),
   );
   return text.join("");
 }
@@ -36,7 +36,9 @@ export function statusTable(status: StackStatus, now: number): string {
 /** Formats the drift. Before the first `up`, all missing objects are summarized in one line. */
 function formatDrift({ frontEnds, differences }: StackStatus): readonly string[] {
   const isNew = frontEnds.every(({ version }) => version === undefined);
-  const missing = isNew ? differences.filter(({ fields }) => fields.join() === absent) : [];
+  const missing = isNew
+    ? differences.filter(({ fields }) => fields.join() === missingObjectMessage)
+    : [];
   const isSummarized = missing.length > 1;
   const lines = differences
     .filter((drift) => !isSummarized || !missing.includes(drift))
@@ -58,25 +60,25 @@ function buildFrontEndRows(frontEnd: FrontEndStatus, now: number): Row[] {
     ["OpenNebula", version, image],
     ["Pod", ...[pod, ...further].map((replica) => formatPod(replica, now))],
     ["Availability", ...formatAvailability(frontEnd.availability)],
-    ["Volumes", ...(frontEnd.leavingClaims ?? []).map(leavingLine)],
+    ["Volumes", ...(frontEnd.leavingClaims ?? []).map(formatTerminatingPvc)],
     ...services.map(({ name: service, type, addresses, ports }): Row => [
       `Service ${service}`,
       `${type}, ${addresses.join(", ") || "no address yet"}`,
       ports.join(", "),
     ]),
-    ["Certificate", certificateLine(frontEnd.certificateEnd, now)],
+    ["Certificate", formatCertificateExpiry(frontEnd.certificateEnd, now)],
     [
       "Hypervisors",
       ...(hosts.length > 0 ? hosts.map((host) => formatHost(host, now)) : [noHosts]),
       outdated && `(from the last enrollment; OpenNebula didn't respond: ${outdated})`,
     ],
-    ["Consistency", ...(agreement ? agreementLines(agreement, now) : [])],
+    ["Consistency", ...(agreement ? formatConsistencyStatus(agreement, now) : [])],
     ["Recovered", ...hosts.map((host) => host.recovered && `${host.name}: ${host.recovered}`)],
     ["At risk", ...hosts.map(describeRisk)],
     ["Last enrollment", formatEnrollment(frontEnd.enrolment, now)],
     ["Last backup", ...formatBackup(frontEnd.backup, now)],
-    ["VM backups", ...(vmBackup ? vmBackupLines(vmBackup, now) : [])],
-    ["Backup copies", ...copies.flatMap((copy) => copyLines(copy, now))],
+    ["VM backups", ...(vmBackup ? formatVmBackupStatus(vmBackup, now) : [])],
+    ["Backup copies", ...copies.flatMap((copy) => formatBackupCopyStatus(copy, now))],
   ];
 }
 
@@ -92,7 +94,7 @@ function formatPod(pod: PodStatus | undefined, now: number): string {
   return joinParts(
     `${name} ${state}${leads === true ? ", leader" : ""}`,
     node && `on ${node}`,
-    since && `created ${agoText(since, now)}`,
+    since && `created ${formatTimeAgo(since, now)}`,
     counts.length === 0 ? "no restarts" : `restarts: ${counts.join(", ")}`,
     volumeUsedPercent < 90
       ? undefined
@@ -108,7 +110,9 @@ function formatHost(host: HostStatus, now: number): string {
     version && `OpenNebula ${version}`,
     waitingPatches === undefined ? undefined : formatPatches(waitingPatches),
     waitsForRestart ? "reboot required" : undefined,
-    lastMonitored === undefined ? "never monitored" : `monitored ${agoText(lastMonitored, now)}`,
+    lastMonitored === undefined
+      ? "never monitored"
+      : `monitored ${formatTimeAgo(lastMonitored, now)}`,
     error,
   );
 }
@@ -120,7 +124,7 @@ function formatPatches(count: number): string {
 function formatEnrollment(job: JobStatus | undefined, now: number): string {
   if (job === undefined) return "none";
   const { state, time, reason } = job;
-  const line = time === undefined ? state : `${state} ${agoText(time, now)}`;
+  const line = time === undefined ? state : `${state} ${formatTimeAgo(time, now)}`;
   return reason === undefined ? line : `${line}: ${reason}`;
 }
 
@@ -128,11 +132,11 @@ function formatBackup(backup: LastBackup | undefined, now: number): (string | un
   if (backup === undefined) return ["none: backups aren't configured"];
   const { snapshot = "", error, failed, verified, verifyWarning, verifyError, datastores } = backup;
   const failure =
-    failed === undefined ? "the last backup failed" : `failed ${agoText(failed, now)}`;
+    failed === undefined ? "the last backup failed" : `failed ${formatTimeAgo(failed, now)}`;
   return [
     formatNewestBackup(backup, now, `snapshot ${snapshot}`),
     error && `${failure}: ${error}`,
-    verified && `verified by a restore ${agoText(verified, now)}`,
+    verified && `verified by a restore ${formatTimeAgo(verified, now)}`,
     verifyWarning,
     verifyError && `verification failed: ${verifyError}`,
     datastores &&
@@ -142,7 +146,11 @@ function formatBackup(backup: LastBackup | undefined, now: number): (string | un
 
 function formatNewestBackup({ time, size }: LastDatastores, now: number, snapshot?: string) {
   if (time === undefined) return "none yet";
-  return joinParts(agoText(time, now), snapshot, size === undefined ? undefined : sizeText(size));
+  return joinParts(
+    formatTimeAgo(time, now),
+    snapshot,
+    size === undefined ? undefined : formatMebibytes(size),
+  );
 }
 
 function joinParts(...parts: readonly (string | undefined)[]): string {

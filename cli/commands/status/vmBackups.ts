@@ -1,12 +1,12 @@
 import { entrypoint } from "../../lib/frontend/execRole";
-import type { Address, Api } from "../../lib/kubernetes/client";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
 import { truncateLines } from "../../lib/terminal/truncateLines";
-import { errorText } from "../../lib/util/errors";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../lib/util/json";
-import { agoText } from "../../lib/util/time";
+import { getErrorMessage } from "../../lib/util/errors";
+import { type JsonObject, getObject, getObjects, getString, getValue } from "../../lib/util/json";
+import { formatTimeAgo } from "../../lib/util/time";
 
 /** Backup status of one VM. */
-export interface SavedMachine {
+export interface VmBackupEntry {
   readonly id: number;
   readonly name: string;
   /** Time of the newest backup (ISO 8601, UTC), if any. */
@@ -18,7 +18,7 @@ export interface SavedMachine {
 }
 
 /** Result of the last restore test. */
-export interface VmTrial {
+export interface VmRestoreTest {
   readonly time: string;
   /** ID of the restored VM. */
   readonly machine: number | undefined;
@@ -27,38 +27,41 @@ export interface VmTrial {
 }
 
 export interface VmBackupStatus {
-  readonly machines: readonly SavedMachine[];
-  readonly trial: VmTrial | undefined;
+  readonly machines: readonly VmBackupEntry[];
+  readonly trial: VmRestoreTest | undefined;
   /** Why the status couldn't be read from OpenNebula. */
   readonly unknown: string | undefined;
 }
 
-export async function vmBackupStatus(api: Api, pod: Address | undefined): Promise<VmBackupStatus> {
+export async function readVmBackupStatus(
+  api: KubeApi,
+  pod: ObjectRef | undefined,
+): Promise<VmBackupStatus> {
   const empty = { machines: [], trial: undefined };
   if (pod === undefined) return { ...empty, unknown: "the pod isn't ready" };
   try {
     const command = [entrypoint, "vm-backup", "status"];
-    return vmBackupsOf(JSON.parse(await api.exec(pod, "oned", command)) as JsonObject);
+    return parseVmBackupStatus(JSON.parse(await api.exec(pod, "oned", command)) as JsonObject);
   } catch (error) {
-    return { ...empty, unknown: errorText(error) };
+    return { ...empty, unknown: getErrorMessage(error) };
   }
 }
 
 /** Parses the output of the `vm-backup status` entrypoint command. */
-export function vmBackupsOf(response: JsonObject): VmBackupStatus {
-  const trial = valueAt(response, "trial") ? objectAt(response, "trial") : undefined;
+export function parseVmBackupStatus(response: JsonObject): VmBackupStatus {
+  const trial = getValue(response, "trial") ? getObject(response, "trial") : undefined;
   return {
-    machines: objectsAt(response, "machines").map((vm) => ({
+    machines: getObjects(response, "machines").map((vm) => ({
       id: Number(vm["id"]),
-      name: textAt(vm, "name") ?? "",
+      name: getString(vm, "name") ?? "",
       backup: toTimestamp(vm["backup"]),
       failed: vm["failed"] === true,
-      leftOut: textAt(vm, "left_out"),
+      leftOut: getString(vm, "left_out"),
     })),
     trial: trial && {
       time: toTimestamp(trial["time"]) ?? "",
       machine: typeof trial["machine"] === "number" ? trial["machine"] : undefined,
-      error: textAt(trial, "error"),
+      error: getString(trial, "error"),
     },
     unknown: undefined,
   };
@@ -74,7 +77,7 @@ function toTimestamp(seconds: unknown): string | undefined {
 const maxLines = 20;
 
 /** Formats the VM backup status: a count, then one line for each VM that needs attention. */
-export function vmBackupLines(status: VmBackupStatus, now: number): (string | undefined)[] {
+export function formatVmBackupStatus(status: VmBackupStatus, now: number): (string | undefined)[] {
   const { machines, trial, unknown } = status;
   if (unknown !== undefined) return [`unknown: ${unknown}`];
   const included = machines.filter(({ leftOut }) => leftOut === undefined);
@@ -86,17 +89,17 @@ export function vmBackupLines(status: VmBackupStatus, now: number): (string | un
     .map(({ id, name, leftOut }) => `${name} (${id}) is excluded: ${leftOut}`);
   const problems = unprotected.map((vm) => formatUnprotectedVm(vm, now));
   return [
-    `${saved.length} of ${included.length} VMs backed up${oldest === undefined ? "" : `, oldest backup ${agoText(oldest, now)}`}`,
+    `${saved.length} of ${included.length} VMs backed up${oldest === undefined ? "" : `, oldest backup ${formatTimeAgo(oldest, now)}`}`,
     ...truncateLines(problems, maxLines),
     ...truncateLines(excluded, maxLines),
     trial &&
       (trial.error === undefined
-        ? `restore test of VM ${trial.machine} passed ${agoText(trial.time, now)}`
-        : `restore test failed ${agoText(trial.time, now)}: ${trial.error}`),
+        ? `restore test of VM ${trial.machine} passed ${formatTimeAgo(trial.time, now)}`
+        : `restore test failed ${formatTimeAgo(trial.time, now)}: ${trial.error}`),
   ];
 }
 
-function formatUnprotectedVm({ id, name, backup, failed }: SavedMachine, now: number): string {
-  const last = backup === undefined ? "none yet" : `last ${agoText(backup, now)}`;
+function formatUnprotectedVm({ id, name, backup, failed }: VmBackupEntry, now: number): string {
+  const last = backup === undefined ? "none yet" : `last ${formatTimeAgo(backup, now)}`;
   return `${name} (${id}): ${last}${failed ? ", the last backup failed" : ""}`;
 }

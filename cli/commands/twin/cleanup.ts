@@ -1,5 +1,5 @@
-import type { Address, Api } from "../../lib/kubernetes/client";
-import { type JsonObject, textAt } from "../../lib/util/json";
+import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
+import { type JsonObject, getString } from "../../lib/util/json";
 
 const reclaimPolicy = "persistentVolumeReclaimPolicy";
 
@@ -7,7 +7,7 @@ const reclaimPolicy = "persistentVolumeReclaimPolicy";
  * Deletes a clone's namespace and its volumes. Each volume holds a full database, and many StorageClasses retain the
  * volumes of deleted PVCs. Returns a message for each volume that remains.
  */
-export async function removeNamespace(api: Api, namespace: Address): Promise<string[]> {
+export async function deleteCloneNamespace(api: KubeApi, namespace: ObjectRef): Promise<string[]> {
   const pvcs = await api.list("v1", "PersistentVolumeClaim", namespace.name).catch(() => []);
   const results = await Promise.all(pvcs.map((pvc) => releaseVolume(api, pvc)));
   await api.remove(namespace);
@@ -16,15 +16,21 @@ export async function removeNamespace(api: Api, namespace: Address): Promise<str
 }
 
 /** Sets the reclaim policy of a PVC's volume to `Delete`. Returns the volume's name if the volume will remain. */
-async function releaseVolume(api: Api, pvc: JsonObject): Promise<string | undefined> {
-  const name = textAt(pvc, "spec", "volumeName") ?? "";
+async function releaseVolume(api: KubeApi, pvc: JsonObject): Promise<string | undefined> {
+  const name = getString(pvc, "spec", "volumeName") ?? "";
   const ref = { apiVersion: "v1", kind: "PersistentVolume", name };
   const volume = name === "" ? undefined : await api.find(ref).catch(() => undefined);
-  if (volume === undefined || textAt(volume, "spec", reclaimPolicy) !== "Retain") return undefined;
+  if (volume === undefined || getString(volume, "spec", reclaimPolicy) !== "Retain")
+    return undefined;
   // Leave statically provisioned volumes alone: an administrator may want to reuse them.
-  const provisioner = textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by");
-  const uid = textAt(volume, "spec", "claimRef", "uid");
-  if (provisioner === undefined || uid !== textAt(pvc, "metadata", "uid")) return name;
+  const provisioner = getString(
+    volume,
+    "metadata",
+    "annotations",
+    "pv.kubernetes.io/provisioned-by",
+  );
+  const uid = getString(volume, "spec", "claimRef", "uid");
+  if (provisioner === undefined || uid !== getString(pvc, "metadata", "uid")) return name;
   const { apiVersion, kind } = ref;
   const patch = { apiVersion, kind, metadata: { name }, spec: { [reclaimPolicy]: "Delete" } };
   return api.apply(patch).then(

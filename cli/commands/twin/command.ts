@@ -1,21 +1,26 @@
 import { shell } from "../../../components/util";
 import { flag } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/help";
 import { commandName } from "../../lib/args/parse";
-import { loginText, openSunstone } from "../../lib/frontend/sunstonePortForward";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
-import { jsonOption, type Options, readOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import {
+  jsonOption,
+  type StackOptions,
+  parseStackOptions,
+  stackOption,
+} from "../../lib/pulumi/stackOptions";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { writeForecasts } from "../../lib/pulumi/state/stackTags";
-import { readerFor } from "./backup/readerPod";
-import type { Twin } from "./clone/clone";
-import { provideImages } from "./clone/images";
-import { subjectsOf } from "./context";
-import { findCopies, removeCopies } from "./findClones";
-import { attended, interrupted, type User } from "./interrupt";
-import { type Forecast, forecastText } from "./report/report";
-import { attemptFor, type Means } from "./upgrade";
+import { buildBackupReader } from "./backup/readerPod";
+import type { FrontEndClone } from "./clone/clone";
+import { ensureCloneImages } from "./clone/images";
+import { listUpgradeTargets } from "./context";
+import { findClones, deleteClones } from "./findClones";
+import { runInterruptible, waitForInterrupt, type InterruptibleSession } from "./interrupt";
+import { type UpgradeTestResult, formatUpgradeTest } from "./report/report";
+import { testUpgrade, type UpgradeTestOptions } from "./upgrade";
 
 const declaration = {
   name: "twin",
@@ -32,56 +37,64 @@ are simulated. The clone has no network access, and the front-end itself isn't m
     "Exit codes: 0 the upgrade works, 1 the upgrade fails or can't be tested, 2 invalid options.",
 } as const;
 
-type Results = Readonly<Record<string, Forecast>>;
+type Results = Readonly<Record<string, UpgradeTestResult>>;
 
 /** Runs the `twin` command. */
-export async function twin(args: readonly string[], tools: Tools): Promise<Answer> {
-  const options = await readOptions(declaration, args, tools);
-  if (options === undefined) return { text: usageOf(declaration), code: 0 };
+export async function runTwin(
+  args: readonly string[],
+  tools: CommandContext,
+): Promise<CommandResult> {
+  const options = await parseStackOptions(declaration, args, tools);
+  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
   const { stack, backend, cluster } = await openStack(options, tools);
   const { api } = cluster;
-  if (options.delete) return { text: await removeCopies(api, stack), code: 0 };
-  const targets = await subjectsOf(api, stack);
+  if (options.delete) return { text: await deleteClones(api, stack), code: 0 };
+  const targets = await listUpgradeTargets(api, stack);
   // The user may be allowed to create namespaces but not to list them.
-  const [other] = await findCopies(api, stack).catch(() => []);
+  const [other] = await findClones(api, stack).catch(() => []);
   if (other !== undefined) {
-    tools.say(`${other.name} belongs to another run, which was interrupted or is still running.`);
+    tools.log(`${other.name} belongs to another run, which was interrupted or is still running.`);
   }
-  const place: Parameters<typeof provideImages>[2] = { folder: options.cwd, env: tools.place.env };
-  await attended(tools.say, (session) => provideImages(stack, targets, place, session, cluster));
-  tools.say(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
-  const forecasts: Record<string, Forecast> = {};
-  const clones: Twin[] = [];
+  const place: Parameters<typeof ensureCloneImages>[2] = {
+    cwd: options.cwd,
+    env: tools.execOptions.env,
+  };
+  await runInterruptible(tools.log, (session) =>
+    ensureCloneImages(stack, targets, place, session, cluster),
+  );
+  tools.log(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
+  const forecasts: Record<string, UpgradeTestResult> = {};
+  const clones: FrontEndClone[] = [];
   for (const target of targets) {
-    const testOptions: Means = {
+    const testOptions: UpgradeTestOptions = {
       api,
-      keeps: options.keep,
-      readerFor: (namespace) => readerFor(target, namespace, options, backend),
+      keep: options.keep,
+      buildReader: (namespace) => buildBackupReader(target, namespace, options, backend),
     };
-    const { forecast, kept } = await attended(tools.say, (session) =>
-      attemptFor(target, testOptions, session),
+    const { forecast, kept } = await runInterruptible(tools.log, (session) =>
+      testUpgrade(target, testOptions, session),
     );
     forecasts[target.name] = forecast;
     if (kept !== undefined) clones.push(kept);
   }
   await storeDowntimes(forecasts, backend);
-  return reportResults(forecasts, clones, options, tools.say);
+  return reportResults(forecasts, clones, options, tools.log);
 }
 
 async function reportResults(
   forecasts: Results,
-  clones: readonly Twin[],
-  { json }: Options,
-  log: User["say"],
-): Promise<Answer> {
+  clones: readonly FrontEndClone[],
+  { json }: StackOptions,
+  log: InterruptibleSession["log"],
+): Promise<CommandResult> {
   const all = Object.entries(forecasts);
   const format = ([name, forecast]: (typeof all)[number]): string =>
-    `${all.length > 1 ? `${name}: ` : ""}${forecastText(forecast)}\n`;
+    `${all.length > 1 ? `${name}: ` : ""}${formatUpgradeTest(forecast)}\n`;
   const text = all.map(format).join("");
   const code = all.some(([, forecast]) => "failure" in forecast) ? 1 : 0;
   if (clones.length > 0) {
     log(`\n${text}`);
-    await attended(log, (session) => forwardPorts(clones, session));
+    await runInterruptible(log, (session) => forwardPorts(clones, session));
   }
   if (json) return { text: `${JSON.stringify(forecasts, null, 2)}\n`, code };
   const hint = `\nThe clone keeps running. Run ${commandName} twin --delete to remove it.\n`;
@@ -104,15 +117,18 @@ async function storeDowntimes(forecasts: Results, pending: Promise<Backend | und
 }
 
 /** Forwards a port to each clone's Sunstone until the user interrupts the command. */
-async function forwardPorts(clones: readonly Twin[], session: User): Promise<void> {
+async function forwardPorts(
+  clones: readonly FrontEndClone[],
+  session: InterruptibleSession,
+): Promise<void> {
   const forwards = [];
   for (const { api, namespace, password, pod } of clones) {
-    const sunstone = await openSunstone(api, pod);
+    const sunstone = await forwardSunstone(api, pod);
     forwards.push(sunstone);
     const command = shell`kubectl exec -n ${namespace} ${pod.name} -c oned -- onevm list`;
-    session.say(`${loginText(sunstone.address, password)}Commands   ${command}\n`);
+    session.log(`${formatSunstoneLogin(sunstone.address, password)}Commands   ${command}\n`);
   }
-  session.say("Press Ctrl+C to close the connection.");
-  await interrupted(session);
+  session.log("Press Ctrl+C to close the connection.");
+  await waitForInterrupt(session);
   for (const { close } of forwards) close();
 }

@@ -1,14 +1,18 @@
 import { commandName } from "../../lib/args/parse";
-import type { Api } from "../../lib/kubernetes/client";
-import { instanceOf, isFrontEnd, releaseOf } from "../../lib/kubernetes/frontEndLabels";
+import type { KubeApi } from "../../lib/kubernetes/client";
+import {
+  getInstanceName,
+  isFrontEnd,
+  getDeployedRelease,
+} from "../../lib/kubernetes/frontEndLabels";
 import { getObjectKey } from "../../lib/kubernetes/objectMeta";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
-import { liveStack, type Pair } from "../../lib/pulumi/liveObjects";
+import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, objectsAt, textAt } from "../../lib/util/json";
+import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 
 /** An OpenNebula version and the container image that provides it. */
-export interface Release {
+export interface ImageRelease {
   readonly version: string;
   readonly image: string;
   /** Names of the image pull Secrets. */
@@ -16,31 +20,34 @@ export interface Release {
 }
 
 /** A front-end whose upgrade is tested. */
-export interface Subject {
+export interface UpgradeTarget {
   readonly name: string;
   readonly namespace: string;
   /** Component arguments from the program, without secrets. */
   readonly args: JsonObject;
   /** Undefined before the first `up`. */
-  readonly running: Release | undefined;
-  readonly declared: Release;
+  readonly running: ImageRelease | undefined;
+  readonly declared: ImageRelease;
   /** The backup verification CronJob, whose pod template can access the repository. Undefined before the first `up`. */
   readonly verification: JsonObject | undefined;
 }
 
 /** Lists a stack's front-ends. Each must have backups or, if it isn't deployed yet, a `restore` source. */
-export async function subjectsOf(api: Api, stack: RehearsedStack): Promise<Subject[]> {
-  const { pairs } = await liveStack(api, stack.resources);
+export async function listUpgradeTargets(
+  api: KubeApi,
+  stack: DesiredState,
+): Promise<UpgradeTarget[]> {
+  const { pairs } = await readLiveStack(api, stack.resources);
   const frontEnds = pairs.filter(({ declared }) => isFrontEnd(declared));
   if (frontEnds.length === 0) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
   return frontEnds.map((frontEnd) => toUpgradeTarget(frontEnd, pairs, stack));
 }
 
 function toUpgradeTarget(
-  { declared, live }: Pair,
-  pairs: readonly Pair[],
-  { frontEnds = {} }: RehearsedStack,
-): Subject {
+  { declared, live }: ObjectPair,
+  pairs: readonly ObjectPair[],
+  { frontEnds = {} }: DesiredState,
+): UpgradeTarget {
   const { name, namespace } = getObjectKey(declared);
   const args = frontEnds[name] ?? {};
   if (live === undefined && !("restore" in args)) {
@@ -49,8 +56,8 @@ function toUpgradeTarget(
       `Front-end ${name} isn't deployed and has no restore source, so there is nothing to upgrade.`,
     );
   }
-  const isVerification = ({ resource, declared: job }: Pair): boolean =>
-    resource.name === `${name}-backup-verify` && instanceOf(job) === name;
+  const isVerification = ({ resource, declared: job }: ObjectPair): boolean =>
+    resource.name === `${name}-backup-verify` && getInstanceName(job) === name;
   const verification = live && pairs.find(isVerification)?.live;
   if (live !== undefined && verification === undefined) {
     throw new UsageError(
@@ -62,8 +69,12 @@ function toUpgradeTarget(
   return { name, namespace, args, running, declared: readRelease(declared), verification };
 }
 
-function readRelease(statefulSet: JsonObject): Release {
-  const { version = "", image = "" } = releaseOf(statefulSet);
-  const secrets = objectsAt(statefulSet, "spec", "template", "spec", "imagePullSecrets");
-  return { version, image, pullSecrets: secrets.flatMap((secret) => textAt(secret, "name") ?? []) };
+function readRelease(statefulSet: JsonObject): ImageRelease {
+  const { version = "", image = "" } = getDeployedRelease(statefulSet);
+  const secrets = getObjects(statefulSet, "spec", "template", "spec", "imagePullSecrets");
+  return {
+    version,
+    image,
+    pullSecrets: secrets.flatMap((secret) => getString(secret, "name") ?? []),
+  };
 }

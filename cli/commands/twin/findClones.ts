@@ -1,25 +1,27 @@
-import { type Address, addressOf, type Api } from "../../lib/kubernetes/client";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import { getLabel, getObjectKey, isTerminating } from "../../lib/kubernetes/objectMeta";
-import { frontEndsOf, type RehearsedStack } from "../../lib/pulumi/desiredState";
-import { removeNamespace } from "./cleanup";
-import { readerLabel, twinLabel } from "./clone/manifests";
+import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/desiredState";
+import { deleteCloneNamespace } from "./cleanup";
+import { backupReaderLabel, cloneLabel } from "./clone/manifests";
 
 /** Lists the clone namespaces and backup reader pods of a stack's front-ends. */
-export async function findCopies(api: Api, stack: RehearsedStack): Promise<Address[]> {
-  const origins = new Set(frontEndsOf(stack).map((frontEnd) => getObjectKey(frontEnd).namespace));
+export async function findClones(api: KubeApi, stack: DesiredState): Promise<ObjectRef[]> {
+  const origins = new Set(
+    listFrontEndStatefulSets(stack).map((frontEnd) => getObjectKey(frontEnd).namespace),
+  );
   const namespaces = await api.list("v1", "Namespace");
-  const clones = namespaces.filter((object) => origins.has(getLabel(object, twinLabel) ?? ""));
+  const clones = namespaces.filter((object) => origins.has(getLabel(object, cloneLabel) ?? ""));
   const pods = await Promise.all([...origins].map((origin) => api.list("v1", "Pod", origin)));
-  const readers = pods.flat().filter((pod) => getLabel(pod, readerLabel) !== undefined);
-  return [...clones, ...readers].filter((object) => !isTerminating(object)).map(addressOf);
+  const readers = pods.flat().filter((pod) => getLabel(pod, backupReaderLabel) !== undefined);
+  return [...clones, ...readers].filter((object) => !isTerminating(object)).map(toObjectRef);
 }
 
 /** Deletes all clones of a stack, including those still in use by another command, and returns a summary. */
-export async function removeCopies(api: Api, stack: RehearsedStack): Promise<string> {
-  const found = await findCopies(api, stack);
+export async function deleteClones(api: KubeApi, stack: DesiredState): Promise<string> {
+  const found = await findClones(api, stack);
   const warnings: string[] = [];
   for (const ref of found) {
-    if (ref.kind === "Namespace") warnings.push(...(await removeNamespace(api, ref)));
+    if (ref.kind === "Namespace") warnings.push(...(await deleteCloneNamespace(api, ref)));
     else await api.remove(ref);
   }
   const names = found.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);

@@ -3,8 +3,8 @@ import { CodedError } from "../../../components/util";
 import type { Log } from "../../lib/kubernetes/execStreams";
 
 /** Progress output and cancellation for an interactive operation. */
-export interface User {
-  readonly say: Log;
+export interface InterruptibleSession {
+  readonly log: Log;
   /** Aborted when the user interrupts the command. */
   readonly signal: AbortSignal;
 }
@@ -15,26 +15,29 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  * Runs `task` with a signal that aborts on SIGINT, SIGTERM or SIGHUP. Repeated signals are ignored, because npm
  * forwards the terminal's signals a second time while the clone is being deleted.
  */
-export async function attended<T>(log: Log, task: (session: User) => Promise<T>): Promise<T> {
+export async function runInterruptible<T>(
+  log: Log,
+  task: (session: InterruptibleSession) => Promise<T>,
+): Promise<T> {
   const controller = new AbortController();
   const abort = (): void => {
     controller.abort(new CodedError("Interrupted", "Interrupted. The clone was deleted."));
   };
   for (const signal of signals) process.on(signal, abort);
   try {
-    return await task({ say: log, signal: controller.signal });
+    return await task({ log, signal: controller.signal });
   } finally {
     for (const signal of signals) process.off(signal, abort);
   }
 }
 
-export async function interrupted({ signal }: User): Promise<void> {
+export async function waitForInterrupt({ signal }: InterruptibleSession): Promise<void> {
   if (!signal.aborted) await once(signal, "abort");
 }
 
 /** Awaits a task that can't be canceled, but rejects as soon as the user interrupts the command. */
-export function unlessInterrupted<T>(task: Promise<T>, session: User): Promise<T> {
-  const interruption = interrupted(session).then(() => {
+export function raceInterrupt<T>(task: Promise<T>, session: InterruptibleSession): Promise<T> {
+  const interruption = waitForInterrupt(session).then(() => {
     throw session.signal.reason;
   });
   return Promise.race([task, interruption]);

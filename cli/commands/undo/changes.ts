@@ -1,9 +1,9 @@
-import { inOneLine, shortened } from "../../lib/terminal/output";
+import { toSingleLine, truncate } from "../../lib/terminal/output";
 import { truncateLines } from "../../lib/terminal/truncateLines";
-import { type JsonObject, objectsAt, textAt, textsAt } from "../../lib/util/json";
+import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
 
 /** An OpenNebula object that was deleted, changed or created since a point in time. */
-export interface Change {
+export interface ObjectChange {
   readonly state: string;
   readonly kind: string;
   readonly id: number;
@@ -19,17 +19,17 @@ export interface Change {
 }
 
 /** Parses the list of changes under `key` in a result of the `undo` entrypoint command. */
-export function changesIn(response: JsonObject, key: string): Change[] {
-  return objectsAt(response, key).map((entry) => ({
-    state: textAt(entry, "state") ?? "",
-    kind: textAt(entry, "kind") ?? "",
+export function parseObjectChanges(response: JsonObject, key: string): ObjectChange[] {
+  return getObjects(response, key).map((entry) => ({
+    state: getString(entry, "state") ?? "",
+    kind: getString(entry, "kind") ?? "",
     id: Number(entry["id"]),
-    name: textAt(entry, "name") ?? "",
-    by: textAt(entry, "by"),
-    address: textAt(entry, "address"),
+    name: getString(entry, "name") ?? "",
+    by: getString(entry, "by"),
+    address: getString(entry, "address"),
     time: typeof entry["until"] === "number" ? entry["until"] : undefined,
-    differences: textsAt(entry, "differences"),
-    reason: textAt(entry, "reason"),
+    differences: getStrings(entry, "differences"),
+    reason: getString(entry, "reason"),
   }));
 }
 
@@ -38,7 +38,7 @@ const states = ["gone", "changed", "new"];
 const maxLines = 50;
 
 /** Formats one line per object, with deleted objects first. */
-export function listText(changes: readonly Change[], now = new Date()): string {
+export function formatObjectChanges(changes: readonly ObjectChange[], now = new Date()): string {
   const lines = states.flatMap((state) => {
     const all = changes.filter((change) => change.state === state);
     const rows = all.map((change) => formatLine(change, now));
@@ -48,18 +48,18 @@ export function listText(changes: readonly Change[], now = new Date()): string {
 }
 
 /** Formats an object's kind, ID and name. */
-export function titleOf({ kind, id, name }: Change): string {
-  return kind === "rule" ? `rule "${name}"` : `${kind} ${id} ${shortened(inOneLine(name), 40)}`;
+export function formatObjectTitle({ kind, id, name }: ObjectChange): string {
+  return kind === "rule" ? `rule "${name}"` : `${kind} ${id} ${truncate(toSingleLine(name), 40)}`;
 }
 
-function formatLine(change: Change, now: Date): string {
-  const text = `${change.state.padEnd(9)} ${titleOf(change).padEnd(32)} ${inOneLine(formatDetail(change, now))}`;
+function formatLine(change: ObjectChange, now: Date): string {
+  const text = `${change.state.padEnd(9)} ${formatObjectTitle(change).padEnd(32)} ${toSingleLine(formatDetail(change, now))}`;
   return `${text.trimEnd()}\n`;
 }
 
-function formatDetail({ state, by, address, time, differences }: Change, now: Date): string {
+function formatDetail({ state, by, address, time, differences }: ObjectChange, now: Date): string {
   if (state === "new") return "will be kept";
-  const when = time === undefined ? undefined : timeText(new Date(time * 1000), now);
+  const when = time === undefined ? undefined : formatLocalTime(new Date(time * 1000), now);
   const origin = [by && `by ${by}`, when, address && `from ${address}`]
     .filter((part) => part !== undefined)
     .join(", ");
@@ -70,7 +70,7 @@ function formatDetail({ state, by, address, time, differences }: Change, now: Da
 }
 
 /** Formats the local time of day, preceded by the date unless it is today. */
-export function timeText(time: Date, now = new Date()): string {
+export function formatLocalTime(time: Date, now = new Date()): string {
   const pad = (number: number): string => String(number).padStart(2, "0");
   const date = `${time.getFullYear()}-${pad(time.getMonth() + 1)}-${pad(time.getDate())}`;
   const clock = `${pad(time.getHours())}:${pad(time.getMinutes())}`;

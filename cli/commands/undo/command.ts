@@ -1,30 +1,37 @@
 import { CodedError, shell } from "../../../components/util";
 import { flag, option } from "../../lib/args/commandSpec";
-import { usageOf } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/help";
 import { commandName } from "../../lib/args/parse";
-import { type Ask, askIn } from "../../lib/frontend/execRole";
-import { type FrontEndPod, frontEndPods } from "../../lib/frontend/pods";
+import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/execRole";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/pods";
 import { checkReplicas } from "../../lib/frontend/replicas";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import {
   frontEndOption,
-  type Given,
+  type StackCommandOptions,
   jsonOption,
-  readLine,
+  parseStackArguments,
   stackOption,
-  withStack,
+  resolveStackOptions,
 } from "../../lib/pulumi/stackOptions";
-import { inOneLine } from "../../lib/terminal/output";
+import { toSingleLine } from "../../lib/terminal/output";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompter";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, textAt, textsAt } from "../../lib/util/json";
-import { type Change, changesIn, listText, timeText, titleOf } from "./changes";
-import { everything, type Request, requestIn } from "./options";
+import { type JsonObject, getString, getStrings } from "../../lib/util/json";
+import {
+  type ObjectChange,
+  parseObjectChanges,
+  formatObjectChanges,
+  formatLocalTime,
+  formatObjectTitle,
+} from "./changes";
+import { allDeleted, type UndoRequest, parseUndoRequest } from "./options";
 
 const declaration = {
   name: "undo",
-  description: "List objects that were deleted or changed in OpenNebula, and restore them without downtime.",
+  description:
+    "List objects that were deleted or changed in OpenNebula, and restore them without downtime.",
   example: "user alice",
   argumentsHelp: `  undo              list deleted, changed and new objects
   undo user alice   restore this user, or revert its changes
@@ -44,26 +51,26 @@ images and ACL rules, as of any minute in the last four weeks. A restored object
   },
   notes: "Exit codes: 0 success, 1 failure or an object can't be restored, 2 invalid options.",
 } as const;
-type Options = Given<typeof declaration>;
+type Options = StackCommandOptions<typeof declaration>;
 
 /** Runs the `undo` command. */
-export async function undo(
+export async function runUndo(
   args: readonly string[],
-  tools: Tools,
+  tools: CommandContext,
   prompter: Prompter = createTerminalPrompter(),
-  createRunner: typeof askIn = askIn,
-): Promise<Answer> {
-  const line = readLine(declaration, args, tools.place.env);
-  if (line.help) return { text: usageOf(declaration), code: 0 };
-  const request = requestIn(line);
-  const options = await withStack(line, tools);
+  createRunner: typeof createEntrypointRunner = createEntrypointRunner,
+): Promise<CommandResult> {
+  const line = parseStackArguments(declaration, args, tools.execOptions.env);
+  if (line.help) return { text: formatHelp(declaration), code: 0 };
+  const request = parseUndoRequest(line);
+  const options = await resolveStackOptions(line, tools);
   const { object } = request;
   if (object !== undefined && !options.yes && (options.json || !prompter.isTerminal)) {
     throw new UsageError("ConfirmationRequired", "Can't ask for confirmation here. Add --yes.");
   }
   const { stack, cluster } = await openStack(options, tools);
-  const frontEnd = selectFrontEnd(await frontEndPods(cluster.api, stack), options);
-  await checkReplicas(cluster.api, frontEnd, tools.say);
+  const frontEnd = selectFrontEnd(await listFrontEndPods(cluster.api, stack), options);
+  await checkReplicas(cluster.api, frontEnd, tools.log);
   const run = wrapRunner(createRunner(cluster.api, frontEnd), frontEnd.name);
   return object === undefined
     ? await listChanges(run, request, options)
@@ -82,59 +89,68 @@ function selectFrontEnd(frontEnds: readonly FrontEndPod[], options: Options): Fr
 }
 
 /** Wraps a runner so that it runs `undo` subcommands, and throws if the front-end reports a problem. */
-function wrapRunner(run: Ask, name: string): Ask {
+function wrapRunner(run: EntrypointRunner, name: string): EntrypointRunner {
   return async (args, onOutput) => {
     const response = await run(["undo", ...args], onOutput);
-    const problem = textAt(response, "problem");
-    if (problem !== undefined) throw new CodedError("UndoFailed", `${name}: ${inOneLine(problem)}`);
+    const problem = getString(response, "problem");
+    if (problem !== undefined)
+      throw new CodedError("UndoFailed", `${name}: ${toSingleLine(problem)}`);
     return response;
   };
 }
 
-const toSinceArgs = ({ since }: Request): string[] => (since === undefined ? [] : [String(since)]);
+const toSinceArgs = ({ since }: UndoRequest): string[] =>
+  since === undefined ? [] : [String(since)];
 
-async function listChanges(run: Ask, request: Request, { json, stack }: Options): Promise<Answer> {
+async function listChanges(
+  run: EntrypointRunner,
+  request: UndoRequest,
+  { json, stack }: Options,
+): Promise<CommandResult> {
   const response = await run(["list", ...toSinceArgs(request)]);
   if (json) return { text: `${JSON.stringify(response, null, 2)}\n`, code: 0 };
-  const changes = changesIn(response, "changes");
+  const changes = parseObjectChanges(response, "changes");
   const since = formatSince(Number(response["since"]), request);
   if (changes.length === 0) {
     return { text: `Nothing was deleted or changed since ${since}.\n`, code: 0 };
   }
-  return { text: `Since ${since}:\n\n${listText(changes)}${formatHint(changes, stack)}`, code: 0 };
+  return {
+    text: `Since ${since}:\n\n${formatObjectChanges(changes)}${formatHint(changes, stack)}`,
+    code: 0,
+  };
 }
 
 const secondsPerDay = 86_400;
 
 /** Formats the start of the reported period, which is later than requested if the history is shorter. */
-function formatSince(seconds: number, request: Request): string {
+function formatSince(seconds: number, request: UndoRequest): string {
   const requested = request.since ?? Date.now() / 1000 - secondsPerDay;
-  const text = timeText(new Date(seconds * 1000));
+  const text = formatLocalTime(new Date(seconds * 1000));
   return seconds > requested + 600 ? `${text} (no earlier history is available)` : text;
 }
 
 /** Suggests follow-up commands. They are safe to paste, because they ask for confirmation. */
-function formatHint(changes: readonly Change[], stack: string): string {
+function formatHint(changes: readonly ObjectChange[], stack: string): string {
   const command = `${commandName + shell` undo --stack ${stack}`} `;
   const first = changes.find(({ state }) => state !== "new");
   if (first === undefined) return "";
   const hint = `\nTo restore an object: ${command}${shell`${first.kind} ${first.name}`}\n`;
   if (changes.filter(({ state }) => state === "gone").length < 2) return hint;
-  return `${hint}To restore all deleted objects: ${command}${everything}\n`;
+  return `${hint}To restore all deleted objects: ${command}${allDeleted}\n`;
 }
 
 async function restore(
-  run: Ask,
-  { kind, name }: NonNullable<Request["object"]>,
-  request: Request,
+  run: EntrypointRunner,
+  { kind, name }: NonNullable<UndoRequest["object"]>,
+  request: UndoRequest,
   { yes, json }: Options,
   { confirm, log }: Prompter,
-): Promise<Answer> {
+): Promise<CommandResult> {
   const plan = await run(["plan", kind, name || kind, ...toSinceArgs(request)]);
-  const planned = changesIn(plan, "steps");
+  const planned = parseObjectChanges(plan, "steps");
   const blocked = planned.filter(({ reason }) => reason !== undefined);
   const steps = planned.filter(({ reason }) => reason === undefined);
-  if (blocked.length > 0 && (kind !== everything || steps.length === 0)) {
+  if (blocked.length > 0 && (kind !== allDeleted || steps.length === 0)) {
     throw new CodedError("NotRestorable", blocked.map(formatBlocked).join("").trimEnd());
   }
   if (!json) log(steps.map(formatStep).join("") + blocked.map(formatBlocked).join(""));
@@ -144,24 +160,28 @@ async function restore(
   const result = await run(["back", String(Number(plan["since"])), ...args]);
   return {
     text: json ? `${JSON.stringify(result, null, 2)}\n` : formatResult(steps, result),
-    code: blocked.length > 0 || textsAt(result, "problems").length > 0 ? 1 : 0,
+    code: blocked.length > 0 || getStrings(result, "problems").length > 0 ? 1 : 0,
   };
 }
 
-function formatBlocked(step: Change): string {
-  return `${titleOf(step)} can't be restored: ${inOneLine(step.reason ?? "")}.\n`;
+function formatBlocked(step: ObjectChange): string {
+  return `${formatObjectTitle(step)} can't be restored: ${toSingleLine(step.reason ?? "")}.\n`;
 }
 
-function formatStep(step: Change): string {
-  if (step.state === "gone") return `${titleOf(step)} will be restored.\n`;
-  const lines = step.differences.map((difference) => `  ${inOneLine(difference)}\n`).join("");
-  return `${titleOf(step)} will be reverted:\n${lines}`;
+function formatStep(step: ObjectChange): string {
+  if (step.state === "gone") return `${formatObjectTitle(step)} will be restored.\n`;
+  const lines = step.differences.map((difference) => `  ${toSingleLine(difference)}\n`).join("");
+  return `${formatObjectTitle(step)} will be reverted:\n${lines}`;
 }
 
-function formatResult(steps: readonly Change[], response: JsonObject): string {
-  const done = textsAt(response, "done");
-  const restored = steps.filter((step) => done.includes(`${step.kind}/${step.id}`)).map(titleOf);
-  const problems = textsAt(response, "problems").map((item) => `Failed: ${inOneLine(item)}.\n`);
-  const hints = textsAt(response, "advice").map((item) => `Then ${inOneLine(item)}.\n`);
+function formatResult(steps: readonly ObjectChange[], response: JsonObject): string {
+  const done = getStrings(response, "done");
+  const restored = steps
+    .filter((step) => done.includes(`${step.kind}/${step.id}`))
+    .map(formatObjectTitle);
+  const problems = getStrings(response, "problems").map(
+    (item) => `Failed: ${toSingleLine(item)}.\n`,
+  );
+  const hints = getStrings(response, "advice").map((item) => `Then ${toSingleLine(item)}.\n`);
   return `Restored: ${restored.join(", ")}.\n${problems.join("")}${hints.join("")}`;
 }

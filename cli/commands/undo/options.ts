@@ -1,7 +1,7 @@
 import { UsageError } from "../../lib/util/errors";
 
 /** Parsed arguments of the `undo` command. */
-export interface Request {
+export interface UndoRequest {
   /** The object to restore. If undefined, the changes are only listed. */
   readonly object: { readonly kind: string; readonly name: string } | undefined;
   /** Point in time in epoch seconds. Default: 24 hours ago. */
@@ -9,14 +9,17 @@ export interface Request {
 }
 
 /** The `kind` argument that selects all deleted objects. */
-export const everything = "all";
+export const allDeleted = "all";
 
-export function requestIn(
-  { words, since }: { readonly words: readonly string[]; readonly since?: string | undefined },
+export function parseUndoRequest(
+  {
+    positionals,
+    since,
+  }: { readonly positionals: readonly string[]; readonly since?: string | undefined },
   now = new Date(),
-): Request {
-  const [kind, ...rest] = words;
-  if (kind !== undefined && kind !== everything && rest.length === 0) {
+): UndoRequest {
+  const [kind, ...rest] = positionals;
+  if (kind !== undefined && kind !== allDeleted && rest.length === 0) {
     throw new UsageError("MissingName", `Specify a name after ${kind}. Example: undo user alice`);
   }
   // A name may contain spaces.

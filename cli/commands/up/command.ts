@@ -1,26 +1,26 @@
-import { usageOf } from "../../lib/args/help";
-import { asksForHelp } from "../../lib/args/parse";
-import { askingAhead } from "../../lib/pulumi/cli/prefetch";
-import type { Command } from "../../lib/pulumi/commandContext";
-import { getOperationSpec, readRequest, type Request } from "./options";
+import { formatHelp } from "../../lib/args/help";
+import { hasHelpFlag } from "../../lib/args/parse";
+import { withPrefetch } from "../../lib/pulumi/cli/prefetch";
+import type { CommandHandler } from "../../lib/pulumi/commandContext";
+import { getOperationSpec, parseUpOptions, type UpOptions } from "./options";
 
 export const up = createHandler("up");
 export const preview = createHandler("preview");
 export const refresh = createHandler("refresh");
 export const destroy = createHandler("destroy");
 
-function createHandler(command: Request["command"]): Command {
+function createHandler(command: UpOptions["command"]): CommandHandler {
   return async (args, tools) => {
-    if (asksForHelp(args)) return { text: usageOf(getOperationSpec(command)), code: 0 };
-    const request = readRequest(command, args, tools.place.env);
-    const pulumi = askingAhead(tools.pulumi, tools.place, listFirstQueries(request));
-    const { operate } = await import("./runOperation.js");
-    return operate(request, { ...tools, pulumi });
+    if (hasHelpFlag(args)) return { text: formatHelp(getOperationSpec(command)), code: 0 };
+    const request = parseUpOptions(command, args, tools.execOptions.env);
+    const pulumi = withPrefetch(tools.pulumi, tools.execOptions, listFirstQueries(request));
+    const { runOperation } = await import("./runOperation.js");
+    return runOperation(request, { ...tools, pulumi });
   };
 }
 
 /** Returns the Pulumi commands to prefetch. The arguments must match those of the later calls exactly. */
-function listFirstQueries({ stack, newPassphrase }: Request): readonly (readonly string[])[] {
+function listFirstQueries({ stack, newPassphrase }: UpOptions): readonly (readonly string[])[] {
   if (newPassphrase) return [];
   if (stack === undefined) return [["stack", "--show-name"]];
   return [

@@ -1,35 +1,35 @@
-import type { Tools } from "../../lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../lib/pulumi/desiredState";
-import { inTime } from "../../lib/util/async";
-import { errorText } from "../../lib/util/errors";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
+import type { DesiredState } from "../../lib/pulumi/desiredState";
+import { withTimeoutFallback } from "../../lib/util/async";
+import { getErrorMessage } from "../../lib/util/errors";
 
 /** The desired state of a stack. The program is evaluated at most once, on first use. */
-export class Declared {
-  private rehearsed: Promise<RehearsedStack> | undefined;
+export class LazyDesiredState {
+  private evaluation: Promise<DesiredState> | undefined;
 
   constructor(
     private readonly stack: string,
-    private readonly tools: Pick<Tools, "place" | "rehearse">,
+    private readonly context: Pick<CommandContext, "execOptions" | "evaluate">,
   ) {}
 
   /** Returns the desired state, or undefined on a timeout or a failure, which Pulumi reports later. */
-  readonly find = (timeoutSeconds?: number): Promise<RehearsedStack | undefined> => {
-    const desired = this.rehearse();
+  readonly get = (timeoutSeconds?: number): Promise<DesiredState | undefined> => {
+    const desired = this.evaluate();
     return timeoutSeconds === undefined
       ? desired.catch(() => undefined)
-      : inTime(desired, timeoutSeconds, undefined);
+      : withTimeoutFallback(desired, timeoutSeconds, undefined);
   };
 
   /** Returns the program's error message, or undefined if the evaluation succeeds. */
-  readonly fault = (): Promise<string | undefined> =>
-    this.rehearse().then(() => undefined, errorText);
+  readonly getError = (): Promise<string | undefined> =>
+    this.evaluate().then(() => undefined, getErrorMessage);
 
-  private rehearse(): Promise<RehearsedStack> {
-    const { place: execOptions, rehearse: evaluate } = this.tools;
+  private evaluate(): Promise<DesiredState> {
+    const { execOptions, evaluate } = this.context;
     const defaults = { program: undefined, json: false, requiredEngine: undefined, quiet: true };
-    return (this.rehearsed ??= evaluate({
+    return (this.evaluation ??= evaluate({
       stack: this.stack,
-      cwd: execOptions.folder,
+      cwd: execOptions.cwd,
       ...defaults,
     }));
   }

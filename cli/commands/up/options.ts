@@ -1,8 +1,8 @@
-import type { Wishes } from "../../lib/adopt/adopt";
-import { type Declaration, flag, stackOption } from "../../lib/args/commandSpec";
-import { withNpmOptions } from "../../lib/args/npmConfig";
+import type { AdoptionOptions } from "../../lib/adopt/adopt";
+import { type CommandSpec, flag, stackOption } from "../../lib/args/commandSpec";
+import { restoreNpmOptions } from "../../lib/args/npmConfig";
 import { checkHyphens, commandName } from "../../lib/args/parse";
-import { findArgumentHint, foreignOptions, stackMeantBy } from "../../lib/args/suggestions";
+import { findArgumentHint, foreignOptions, toStackName } from "../../lib/args/suggestions";
 import {
   type CommandLine,
   findValue,
@@ -12,7 +12,7 @@ import {
   readFlagVariables,
 } from "../../lib/pulumi/cli/flags";
 import { UsageError } from "../../lib/util/errors";
-import { type Display, displayFor } from "./pulumiFlags";
+import { type DisplayMode, getDisplayMode } from "./pulumiFlags";
 
 const descriptions = {
   up: "Preview the stack's changes, ask for confirmation, and deploy them.",
@@ -33,7 +33,7 @@ const localFlags = {
 const localFlagNames = Object.keys(localFlags).map((name) => `--${name}`);
 
 /** Returns the declaration of `up`, `preview`, `refresh` or `destroy`. */
-export function getOperationSpec(command: StackOperation): Declaration {
+export function getOperationSpec(command: StackOperation): CommandSpec {
   const { "new-passphrase": _, ...previewFlags } = localFlags;
   const flags = { up: localFlags, preview: previewFlags, refresh: undefined, destroy: undefined };
   return {
@@ -84,7 +84,7 @@ const unsupportedOptions: typeof foreignOptions = [
 ];
 
 /** The parsed command line of `up`, `preview`, `refresh` or `destroy`. */
-export interface Request extends Wishes {
+export interface UpOptions extends AdoptionOptions {
   readonly command: StackOperation;
   /** Undefined for the selected stack. */
   readonly stack: string | undefined;
@@ -92,13 +92,13 @@ export interface Request extends Wishes {
   readonly newPassphrase: boolean;
   /** Flags to forward to Pulumi, in the canonical form of `formatFlags`. */
   readonly options: readonly string[];
-  readonly display: Display;
+  readonly display: DisplayMode;
   /** Update without showing a plan or prompting. */
   readonly skipsPreview: boolean;
 }
 
 /** Returns true for `up` and `preview`, which compare the program with the cluster. */
-export function creates({ command }: Pick<Request, "command">): boolean {
+export function isUpOrPreview({ command }: Pick<UpOptions, "command">): boolean {
   return command === "up" || command === "preview";
 }
 
@@ -106,13 +106,13 @@ export function creates({ command }: Pick<Request, "command">): boolean {
  * Parses the arguments, including the options that `npm run` moved to `env`. Most flags are forwarded, and must mean the same
  * here as to Pulumi, so this uses Pulumi's flag syntax: commander has no `--yes=false` or `-y=false`.
  */
-export function readRequest(
+export function parseUpOptions(
   command: StackOperation,
   argv: readonly string[],
   env: NodeJS.ProcessEnv = {},
-): Request {
+): UpOptions {
   // Unlike `npm run`, npx forwards "--", after which Pulumi would interpret `--yes` as a template URL.
-  const args = withNpmOptions(argv, env, npmOptions).filter((arg) => arg !== "--");
+  const args = restoreNpmOptions(argv, env, npmOptions).filter((arg) => arg !== "--");
   checkHyphens(args, ["yes", ...npmOptions.flags, ...npmOptions.strings]);
   const commandLine = parseCommandLine(args, localFlagNames);
   const flags = [
@@ -133,7 +133,7 @@ export function readRequest(
   const options = formatFlags(
     flags.filter(({ name }) => name !== "--stack" && !localFlagNames.includes(name)),
   );
-  const stack = stackMeantBy(findValue(flags, "--stack"));
+  const stack = toStackName(findValue(flags, "--stack"));
   const skipsConfirmations = /^(1|t|true)$/i.test(env["PULUMI_SKIP_CONFIRMATIONS"] ?? "");
   return {
     command,
@@ -143,9 +143,9 @@ export function readRequest(
     localState: isEnabled(flags, "--local-state"),
     isNewCloud: isEnabled(flags, "--new-cloud"),
     isPreview: command === "preview" || isEnabled(flags, "--preview-only"),
-    isAgreed: skipsConfirmations || isEnabled(flags, "--yes"),
+    isApproved: skipsConfirmations || isEnabled(flags, "--yes"),
     skipsPreview: isEnabled(flags, "--skip-preview"),
-    display: displayFor(options, isEnabled(flags, "--details")),
+    display: getDisplayMode(options, isEnabled(flags, "--details")),
   };
 }
 

@@ -9,10 +9,10 @@ import {
 /**
  * How previews and updates are shown: as our summary, as the summary plus Pulumi's output, or as Pulumi's output only.
  */
-export type Display = "summary" | "details" | "native";
+export type DisplayMode = "summary" | "details" | "native";
 
 /** Selects the display mode from the flags that are forwarded to Pulumi. */
-export function displayFor(pulumiArgs: readonly string[], wantsDetails: boolean): Display {
+export function getDisplayMode(pulumiArgs: readonly string[], wantsDetails: boolean): DisplayMode {
   const { flags } = parseCommandLine(pulumiArgs);
   const has = (...names: string[]): boolean => flags.some(({ name }) => names.includes(name));
   const enables = (...names: string[]): boolean => names.some((name) => isEnabled(flags, name));
@@ -44,12 +44,12 @@ function omitFlags(pulumiArgs: readonly string[], names: readonly string[]): Fla
 }
 
 /** Converts the flags of `up` to flags for the preview that precedes it. */
-export function optionsForPreview(pulumiArgs: readonly string[]): string[] {
+export function getPreviewArgs(pulumiArgs: readonly string[]): string[] {
   return formatFlags(omitFlags(pulumiArgs, updateOnlyFlags));
 }
 
 /** Converts the flags of `up` to flags for the update, once the user has confirmed it. */
-export function optionsForUpdate(pulumiArgs: readonly string[]): string[] {
+export function getUpdateArgs(pulumiArgs: readonly string[]): string[] {
   return [...formatFlags(omitFlags(pulumiArgs, confirmationFlags)), ...confirmationFlags];
 }
 

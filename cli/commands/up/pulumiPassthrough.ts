@@ -1,14 +1,14 @@
 import { buildCommand, commandName } from "../../lib/args/commander";
-import { usageOf } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/help";
 import { checkNewStack } from "../../lib/evaluate/config/stackConfig";
 import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import { selectedStack } from "../../lib/pulumi/selectedStack";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import { getSelectedStack } from "../../lib/pulumi/selectedStack";
 import { findBackend } from "../../lib/pulumi/state/backend";
 import {
-  loginAdvice,
-  makeLocalState,
-  missingPassphrase,
+  loginHint,
+  createLocalBackend,
+  describeMissingPassphrase,
 } from "../../lib/pulumi/state/localBackend";
 
 const spec = {
@@ -21,33 +21,33 @@ const spec = {
 };
 
 /** Runs the `pulumi` command. */
-export async function pulumiItself(
+export async function runPulumiPassthrough(
   args: readonly string[],
-  { place: execOptions, pulumi, say: log }: Tools,
-): Promise<Answer> {
+  { execOptions, pulumi, log }: CommandContext,
+): Promise<CommandResult> {
   if (args.length === 0) {
-    return { text: usageOf(spec, buildCommand("pulumi").helpOption(false)), code: 0 };
+    return { text: formatHelp(spec, buildCommand("pulumi").helpOption(false)), code: 0 };
   }
   const stack =
     findValue(parseCommandLine(args).flags, "--stack") ??
-    (await selectedStack(pulumi, execOptions));
+    (await getSelectedStack(pulumi, execOptions));
   const backend = await findBackend(pulumi, stack, execOptions);
   // `config set` must also work before the first `up` has created the stack.
   const needsStack = isConfigSet(args) && backend?.configuration === undefined;
   const newStackOptions = needsStack
-    ? (backend?.place ?? (await makeLocalState(execOptions, false)))
+    ? (backend?.execOptions ?? (await createLocalBackend(execOptions, false)))
     : undefined;
   if (newStackOptions !== undefined) {
-    checkNewStack(execOptions.folder, stack);
+    checkNewStack(execOptions.cwd, stack);
     const code = await pulumi.run(["stack", "select", "--create", stack], newStackOptions);
     if (code !== 0) return { text: "", code };
   }
   // Some commands work without a backend, such as `pulumi login`.
-  const backendOptions = newStackOptions ?? backend?.place ?? execOptions;
-  const passphrase = missingPassphrase(backendOptions);
+  const backendOptions = newStackOptions ?? backend?.execOptions ?? execOptions;
+  const passphrase = describeMissingPassphrase(backendOptions);
   if (passphrase !== undefined) log(passphrase);
   const code = await pulumi.run(args, backendOptions);
-  if (code !== 0 && backend === undefined) log(loginAdvice);
+  if (code !== 0 && backend === undefined) log(loginHint);
   return { text: "", code };
 }
 

@@ -1,56 +1,63 @@
-import { volumeRecordName } from "../../../components/updateGuards";
+import { getVolumeRecordName } from "../../../components/updateGuards";
 import { shell } from "../../../components/util";
-import { meetCluster } from "../../lib/adopt/adopt";
+import { reconcileStateWithCluster } from "../../lib/adopt/adopt";
 import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/stackConfig";
-import { absoluteKubeconfig } from "../../lib/kubernetes/auth/kubeconfig";
-import type { Place } from "../../lib/pulumi/cli/runner";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
-import type { Cluster } from "../../lib/pulumi/openStack";
-import { selectedStack } from "../../lib/pulumi/selectedStack";
+import { withAbsoluteKubeconfig } from "../../lib/kubernetes/auth/kubeconfig";
+import type { ExecOptions } from "../../lib/pulumi/cli/runner";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import type { ClusterConnection } from "../../lib/pulumi/openStack";
+import { getSelectedStack } from "../../lib/pulumi/selectedStack";
 import { type Backend, findBackend } from "../../lib/pulumi/state/backend";
 import { readState } from "../../lib/pulumi/state/checkpoint";
 import {
-  loginAdvice,
-  makeLocalState,
-  missingPassphrase,
+  loginHint,
+  createLocalBackend,
+  describeMissingPassphrase,
 } from "../../lib/pulumi/state/localBackend";
-import { locksAt, lockText } from "../../lib/pulumi/state/lock";
-import { inTime } from "../../lib/util/async";
+import { readLocks, describeLocks } from "../../lib/pulumi/state/lock";
+import { withTimeoutFallback } from "../../lib/util/async";
 import { UsageError } from "../../lib/util/errors";
 import type { JsonObject } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/projectFile";
-import { deploy, foresee } from "./deploy";
-import { Declared } from "./desiredState";
-import { unwantedLoss } from "./destroy/retentionGuard";
-import { leaveHypervisors, stayOnHypervisors } from "./destroy/stopMonitoring";
-import { affectedBy } from "./destroy/targets";
-import { creates, type Request } from "./options";
-import { standstills } from "./plan/unreadyFrontEnds";
-import { renewPassphrase } from "./stack/resetPassphrase";
-import { targetOf } from "./stack/resolveTarget";
-import { passingStack } from "./stack/temporaryStack";
-import { renewLogin } from "./stack/updateKubeconfig";
+import { runUp, runPreview } from "./deploy";
+import { LazyDesiredState } from "./desiredState";
+import { findUnintendedLoss } from "./destroy/retentionGuard";
+import { scheduleMonitoringStop, cancelMonitoringStop } from "./destroy/stopMonitoring";
+import { listDestroyTargets } from "./destroy/targets";
+import { isUpOrPreview, type UpOptions } from "./options";
+import { describeUnreadyFrontEnds } from "./plan/unreadyFrontEnds";
+import { resetPassphrase } from "./stack/resetPassphrase";
+import { resolveTarget } from "./stack/resolveTarget";
+import { withTemporaryStack } from "./stack/temporaryStack";
+import { updateStateKubeconfig } from "./stack/updateKubeconfig";
 
 /** Runs `up`, `preview`, `refresh` or `destroy`, after printing the target stack and cluster. */
-export async function operate(upOptions: Request, context: Tools): Promise<Answer> {
-  const { place: execOptions, pulumi, say: log } = context;
+export async function runOperation(
+  upOptions: UpOptions,
+  context: CommandContext,
+): Promise<CommandResult> {
+  const { execOptions, pulumi, log } = context;
   // Preload the Kubernetes client, which takes about as long as Pulumi's first response.
   void import("../../lib/kubernetes/clientNode.mjs");
-  const stack = upOptions.stack ?? (await selectedStack(pulumi, execOptions));
+  const stack = upOptions.stack ?? (await getSelectedStack(pulumi, execOptions));
   // The provider runs in the program's directory, where a relative KUBECONFIG would resolve differently.
-  const absolute = { ...execOptions, env: absoluteKubeconfig(execOptions.env, execOptions.folder) };
-  if (creates(upOptions)) checkStackFile(execOptions.folder, stack);
-  const reset = { stack, own: absolute, request: upOptions };
-  const unlocked = upOptions.newPassphrase ? await renewPassphrase(reset, context) : absolute;
+  const absolute = {
+    ...execOptions,
+    env: withAbsoluteKubeconfig(execOptions.env, execOptions.cwd),
+  };
+  if (isUpOrPreview(upOptions)) checkStackFile(execOptions.cwd, stack);
+  const reset = { stack, base: absolute, upOptions: upOptions };
+  const unlocked = upOptions.newPassphrase ? await resetPassphrase(reset, context) : absolute;
   const existing = await findBackend(pulumi, stack, unlocked);
-  if (existing === undefined && !creates(upOptions)) throw new Error(loginAdvice);
-  const backendOptions = existing?.place ?? (await makeLocalState(unlocked, upOptions.localState));
-  const passphrase = missingPassphrase(backendOptions);
+  if (existing === undefined && !isUpOrPreview(upOptions)) throw new Error(loginHint);
+  const backendOptions =
+    existing?.execOptions ?? (await createLocalBackend(unlocked, upOptions.localState));
+  const passphrase = describeMissingPassphrase(backendOptions);
   if (passphrase !== undefined) log(passphrase);
   if (existing?.configuration !== undefined) return runOnStack(existing, upOptions, context);
-  if (creates(upOptions)) checkNewStack(execOptions.folder, stack);
-  if (upOptions.isPreview && creates(upOptions)) {
-    return passingStack(stack, backendOptions, context, (onCreated) =>
+  if (isUpOrPreview(upOptions)) checkNewStack(execOptions.cwd, stack);
+  if (upOptions.isPreview && isUpOrPreview(upOptions)) {
+    return withTemporaryStack(stack, backendOptions, context, (onCreated) =>
       createStackAndRun(upOptions, stack, backendOptions, context, onCreated),
     );
   }
@@ -59,15 +66,15 @@ export async function operate(upOptions: Request, context: Tools): Promise<Answe
 
 /** Selects the stack, creating it for `up` and `preview`, and runs the operation. */
 async function createStackAndRun(
-  upOptions: Request,
+  upOptions: UpOptions,
   stack: string,
-  backendOptions: Place,
-  context: Tools,
+  backendOptions: ExecOptions,
+  context: CommandContext,
   onCreated: () => void = () => undefined,
-): Promise<Answer> {
+): Promise<CommandResult> {
   const { pulumi } = context;
   // Run in the foreground, because Pulumi may prompt for a passphrase.
-  const option = creates(upOptions) ? ["--create"] : [];
+  const option = isUpOrPreview(upOptions) ? ["--create"] : [];
   const code = await pulumi.run(["stack", "select", ...option, stack], backendOptions);
   if (code !== 0) return { text: "", code };
   onCreated();
@@ -81,68 +88,79 @@ async function createStackAndRun(
  * Runs the operation on an existing stack. On failure, selects the stack, so that the commands in the error message
  * apply to it.
  */
-async function runOnStack(backend: Backend, upOptions: Request, context: Tools): Promise<Answer> {
+async function runOnStack(
+  backend: Backend,
+  upOptions: UpOptions,
+  context: CommandContext,
+): Promise<CommandResult> {
   try {
     return await runOnTarget(backend, upOptions, context);
   } catch (error) {
-    await backend.ask(["stack", "select"]).catch(() => undefined);
+    await backend.query(["stack", "select"]).catch(() => undefined);
     throw error;
   }
 }
 
-async function runOnTarget(backend: Backend, upOptions: Request, context: Tools): Promise<Answer> {
-  const { say: log } = context;
+async function runOnTarget(
+  backend: Backend,
+  upOptions: UpOptions,
+  context: CommandContext,
+): Promise<CommandResult> {
+  const { log } = context;
   if (!upOptions.isPreview) checkNotLocked(backend);
-  const target = await targetOf(backend, upOptions, context);
+  const target = await resolveTarget(backend, upOptions, context);
   const { state, configured, cluster } = target;
-  if (!creates(upOptions)) {
+  if (!isUpOrPreview(upOptions)) {
     return withStackSelected(backend, () =>
       runRefreshOrDestroy(backend, upOptions, state.resources, cluster, context),
     );
   }
-  if (target.isKnown && (await renewLogin(backend, target, upOptions))) {
+  if (target.isKnown && (await updateStateKubeconfig(backend, target, upOptions))) {
     log("Updated the cluster's address and certificate in the state.");
   }
-  const { find: getDesiredState, fault: getError } = new Declared(backend.stack, context);
+  const { get: getDesiredState, getError } = new LazyDesiredState(backend.stack, context);
   const adoption = {
     ...upOptions,
     backend,
-    declared: getDesiredState,
-    fault: getError,
+    getDesiredState,
+    getProgramError: getError,
     configured,
-    recorded: state.resources,
+    stateResources: state.resources,
     isUncertain: state.isUncertain,
   };
-  const hasStateChanged = cluster && (await meetCluster({ ...adoption, api: cluster.api }, log));
+  const hasStateChanged =
+    cluster && (await reconcileStateWithCluster({ ...adoption, api: cluster.api }, log));
   const current = hasStateChanged ? await readState(backend) : state;
   const { resources: stateResources, isInterrupted, isUncertain } = current;
-  const notReady = cluster ? await inTime(standstills(cluster.api, stateResources), 5, []) : [];
+  const notReady = cluster
+    ? await withTimeoutFallback(describeUnreadyFrontEnds(cluster.api, stateResources), 5, [])
+    : [];
   for (const text of notReady) log(text);
   const upContext = {
     backend,
-    recorded: stateResources,
+    stateResources,
     isInterrupted,
     cluster,
-    declared: getDesiredState,
-    request: acceptNewCloud(isUncertain ? addRefresh(upOptions, log) : upOptions),
-    said: new Set<string>(),
+    getDesiredState,
+    upOptions: acceptNewCloud(isUncertain ? addRefresh(upOptions, log) : upOptions),
+    printed: new Set<string>(),
   };
   return withStackSelected(backend, () =>
-    (upOptions.isPreview ? foresee : deploy)(upContext, context),
+    (upOptions.isPreview ? runPreview : runUp)(upContext, context),
   );
 }
 
 /** Translates `--new-cloud` into the option by which the component accepts the loss of its data volume. */
-function acceptNewCloud(upOptions: Request): Request {
+function acceptNewCloud(upOptions: UpOptions): UpOptions {
   if (!upOptions.isNewCloud) return upOptions;
   return {
     ...upOptions,
-    options: [...upOptions.options, `--replace=**::${volumeRecordName("*")}`],
+    options: [...upOptions.options, `--replace=**::${getVolumeRecordName("*")}`],
   };
 }
 
 /** Adds --refresh. Otherwise the preview would again list the changes that an interrupted command already made. */
-function addRefresh(upOptions: Request, log: Tools["say"]): Request {
+function addRefresh(upOptions: UpOptions, log: CommandContext["log"]): UpOptions {
   const { options: pulumiArgs } = upOptions;
   if (pulumiArgs.some((arg) => /^(--refresh(=|$)|-[a-z]*r)/.test(arg))) return upOptions;
   log("The previous command was interrupted. Refreshing the state first.");
@@ -150,8 +168,11 @@ function addRefresh(upOptions: Request, log: Tools["say"]): Request {
 }
 
 /** Selects the stack concurrently with `run`, so that later Pulumi commands use it without --stack. */
-async function withStackSelected(backend: Backend, run: () => Promise<Answer>): Promise<Answer> {
-  const selected = backend.ask(["stack", "select"]).catch(() => undefined);
+async function withStackSelected(
+  backend: Backend,
+  run: () => Promise<CommandResult>,
+): Promise<CommandResult> {
+  const selected = backend.query(["stack", "select"]).catch(() => undefined);
   const result = await run();
   await selected;
   return result;
@@ -159,34 +180,34 @@ async function withStackSelected(backend: Backend, run: () => Promise<Answer>): 
 
 /** Runs `refresh` or `destroy` with Pulumi's native output. */
 async function runRefreshOrDestroy(
-  { stack, place: execOptions }: Backend,
-  upOptions: Request,
+  { stack, execOptions }: Backend,
+  upOptions: UpOptions,
   stateResources: readonly JsonObject[],
-  cluster: Cluster | undefined,
-  context: Tools,
-): Promise<Answer> {
+  cluster: ClusterConnection | undefined,
+  context: CommandContext,
+): Promise<CommandResult> {
   const { pulumi } = context;
   const { command, options: pulumiArgs } = upOptions;
   const isDestroy = command === "destroy" && !upOptions.isPreview;
-  const deleted = isDestroy ? affectedBy(upOptions, stateResources) : [];
-  const { find: getDesiredState } = new Declared(stack, context);
-  const rejection = await unwantedLoss(
+  const deleted = isDestroy ? listDestroyTargets(upOptions, stateResources) : [];
+  const { get: getDesiredState } = new LazyDesiredState(stack, context);
+  const rejection = await findUnintendedLoss(
     cluster?.api,
-    { recorded: stateResources, declared: getDesiredState },
+    { stateResources, getDesiredState },
     deleted,
   );
   if (rejection !== undefined) throw new UsageError("UnintendedDataLoss", rejection);
-  const instructions = await leaveHypervisors(cluster?.api, deleted);
+  const instructions = await scheduleMonitoringStop(cluster?.api, deleted);
   const code = await pulumi.run([command, "--stack", stack, ...pulumiArgs], execOptions);
-  if (code !== 0) await stayOnHypervisors(cluster?.api, deleted);
+  if (code !== 0) await cancelMonitoringStop(cluster?.api, deleted);
   return { text: code === 0 ? instructions : "", code };
 }
 
 /**
  * Fails before the preview if the stack is locked in a file backend. For other backends, Pulumi reports the lock later.
  */
-function checkNotLocked({ stack, place: execOptions }: Backend): void {
-  const { name: project } = readProject(execOptions.folder);
-  const locked = lockText(locksAt(execOptions.env["PULUMI_BACKEND_URL"], stack, project));
+function checkNotLocked({ stack, execOptions }: Backend): void {
+  const { name: project } = readProject(execOptions.cwd);
+  const locked = describeLocks(readLocks(execOptions.env["PULUMI_BACKEND_URL"], stack, project));
   if (locked !== undefined) throw new UsageError("StackLocked", locked);
 }

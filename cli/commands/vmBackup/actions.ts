@@ -1,5 +1,5 @@
 import { flag, option } from "../../lib/args/commandSpec";
-import { type ActiveVerb, actionList } from "../../lib/args/subcommands";
+import { type CommandGroupSpec, formatSubcommandNames } from "../../lib/args/subcommands";
 import { stackOption } from "../../lib/pulumi/stackOptions";
 
 const subcommands = {
@@ -26,7 +26,8 @@ const subcommands = {
   },
   export: {
     usage: "VM [TIME] [--out DIR] [--bridge NAME]",
-    description: "Write the disks and a libvirt domain definition to a local directory, named after the VM by default.",
+    description:
+      "Write the disks and a libvirt domain definition to a local directory, named after the VM by default.",
     example: "export web --out web",
     exclusiveOptions: ["out", "bridge"],
     synonyms: ["save", "move"],
@@ -50,11 +51,11 @@ const hints: Readonly<Record<string, string>> = {
 };
 
 /** Specification of the `vm-backup` command. */
-export const declaration = {
+export const vmBackupSpec = {
   name: "vm-backup",
   description: "Restore VMs from their backups, or export them to plain libvirt.",
   example: "restore web",
-  argumentsHelp: actionList(subcommands),
+  argumentsHelp: formatSubcommandNames(subcommands),
   subcommands,
   hints,
   options: {
@@ -68,4 +69,4 @@ export const declaration = {
   },
   notes: `VM is a name or an ID. TIME is in UTC, such as 2026-01-31T12:00, and defaults to the newest backup.
 Exit codes: 0 success, 1 failure, 2 invalid options.`,
-} as const satisfies ActiveVerb<keyof typeof subcommands>;
+} as const satisfies CommandGroupSpec<keyof typeof subcommands>;

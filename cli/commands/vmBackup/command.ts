@@ -1,37 +1,37 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
-import { actionUsage } from "../../lib/args/subcommands";
-import { frontEndPods } from "../../lib/frontend/pods";
+import { formatGroupHelp } from "../../lib/args/subcommands";
+import { listFrontEndPods } from "../../lib/frontend/pods";
 import { checkReplicas } from "../../lib/frontend/replicas";
-import type { Answer, Tools } from "../../lib/pulumi/commandContext";
+import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
-import { readLine, withStack } from "../../lib/pulumi/stackOptions";
-import { outputOf, visible } from "../../lib/terminal/output";
+import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/stackOptions";
+import { createSafeOutput, escapeControlCharacters } from "../../lib/terminal/output";
 import { UsageError } from "../../lib/util/errors";
-import { declaration } from "./actions";
-import { type Outputs, Role } from "./execRole";
-import { exportMachine } from "./export";
-import { fetchFile } from "./file";
-import { requestIn } from "./options";
+import { vmBackupSpec } from "./actions";
+import { type OutputStreams, VmBackupClient } from "./execRole";
+import { exportVm } from "./export";
+import { restoreFile } from "./file";
+import { parseVmBackupRequest } from "./options";
 
 /** Runs the `vm-backup` command. */
-export async function vmBackup(
+export async function runVmBackup(
   args: readonly string[],
-  tools: Tools,
-  { output, errors }: Outputs = {
-    output: outputOf(process.stdout),
-    errors: outputOf(process.stderr),
+  tools: CommandContext,
+  { output, errors }: OutputStreams = {
+    output: createSafeOutput(process.stdout),
+    errors: createSafeOutput(process.stderr),
   },
   pause: () => Promise<void> = () => setTimeout(5000),
-): Promise<Answer> {
-  const line = readLine(declaration, args, tools.place.env);
-  if (line.help || line.words.length === 0) {
-    return { text: actionUsage(declaration, args), code: 0 };
+): Promise<CommandResult> {
+  const line = parseStackArguments(vmBackupSpec, args, tools.execOptions.env);
+  if (line.help || line.positionals.length === 0) {
+    return { text: formatGroupHelp(vmBackupSpec, args), code: 0 };
   }
-  const { action, args: remoteArgs } = requestIn(line);
-  const options = await withStack(line, tools);
+  const { action, args: remoteArgs } = parseVmBackupRequest(line);
+  const options = await resolveStackOptions(line, tools);
   const { stack, cluster } = await openStack(options, tools);
-  const [frontEnd, second] = await frontEndPods(cluster.api, stack);
+  const [frontEnd, second] = await listFrontEndPods(cluster.api, stack);
   if (frontEnd === undefined) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
   if (second !== undefined) {
     const { name, namespace } = frontEnd;
@@ -41,15 +41,16 @@ export async function vmBackup(
       `Stack ${options.stack} has several front-ends. Run the command in one of them: ${command}`,
     );
   }
-  await checkReplicas(cluster.api, frontEnd, tools.say);
-  const client = new Role(cluster.api, frontEnd);
-  if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg))) await client.readCopy();
+  await checkReplicas(cluster.api, frontEnd, tools.log);
+  const client = new VmBackupClient(cluster.api, frontEnd);
+  if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg)))
+    await client.useSecondaryRepository();
   let code = 0;
   if (action === "export") {
-    const log = (text: string): void => void output.write(visible(text));
-    await exportMachine(client, remoteArgs, options.out, log, pause);
+    const log = (text: string): void => void output.write(escapeControlCharacters(text));
+    await exportVm(client, remoteArgs, options.out, log, pause);
   } else if (action === "file") {
-    code = await fetchFile(client, remoteArgs, { output, errors }, pause);
+    code = await restoreFile(client, remoteArgs, { output, errors }, pause);
   } else {
     code = await client.run([action, ...remoteArgs], output, errors);
   }

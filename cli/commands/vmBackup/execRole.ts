@@ -1,16 +1,16 @@
 import { PassThrough, type Writable } from "node:stream";
-import { keptPasswordsName } from "../../../components/backup";
+import { getRetainedPasswordsName } from "../../../components/backup";
 import { CodedError } from "../../../components/util";
 import { entrypoint } from "../../lib/frontend/execRole";
 import type { FrontEndPod } from "../../lib/frontend/pods";
-import type { Api } from "../../lib/kubernetes/client";
-import { Text } from "../../lib/kubernetes/execStreams";
-import { isLabelled, newestFirst } from "../../lib/kubernetes/objectMeta";
+import type { KubeApi } from "../../lib/kubernetes/client";
+import { TextSink } from "../../lib/kubernetes/execStreams";
+import { hasLabels, sortNewestFirst } from "../../lib/kubernetes/objectMeta";
 import { UsageError } from "../../lib/util/errors";
-import { asObject, jsonIn, objectAt, textAt } from "../../lib/util/json";
+import { asObject, tryParseJson, getObject, getString } from "../../lib/util/json";
 
 /** Destinations for the stdout and stderr of a command in the pod. */
-export interface Outputs {
+export interface OutputStreams {
   readonly output: Writable;
   readonly errors: Writable;
 }
@@ -18,41 +18,46 @@ export interface Outputs {
 const decodeBase64 = (text: string): string => Buffer.from(text, "base64").toString();
 
 /** Runs the `vm-backup` entrypoint command in a front-end's pod. */
-export class Role {
+export class VmBackupClient {
   /** The secondary repository's settings, sent on stdin. Undefined for the primary repository. */
   private input: string | undefined;
 
   constructor(
-    private readonly api: Api,
+    private readonly api: KubeApi,
     private readonly frontEnd: FrontEndPod,
   ) {}
 
   /** Switches to the secondary repository. Its credentials are in a Secret that the pod doesn't mount. */
-  async readCopy(): Promise<void> {
+  async useSecondaryRepository(): Promise<void> {
     const { name, namespace } = this.frontEnd;
     const selector = {
       "app.kubernetes.io/instance": name,
       "app.kubernetes.io/component": "vm-backup-copy",
     };
     const secrets = await this.api.list("v1", "Secret", namespace);
-    const [newest] = newestFirst(secrets.filter((secret) => isLabelled(secret, selector)));
-    const settings = textAt(newest, "data", "settings.json");
+    const [newest] = sortNewestFirst(secrets.filter((secret) => hasLabels(secret, selector)));
+    const settings = getString(newest, "data", "settings.json");
     // A version of the repository from before a password rotation only opens with a previous password.
-    const ref = { apiVersion: "v1", kind: "Secret", name: keptPasswordsName({ name }), namespace };
-    const passwords = objectAt(await this.api.find(ref), "data");
+    const ref = {
+      apiVersion: "v1",
+      kind: "Secret",
+      name: getRetainedPasswordsName({ name }),
+      namespace,
+    };
+    const passwords = getObject(await this.api.find(ref), "data");
     if (settings === undefined) {
       throw new UsageError(
         "BackupCopyNotConfigured",
         `Front-end ${name} has no secondary repository for VM backups. Set vmBackup.copy, or omit --from-copy.`,
       );
     }
-    const kept = Object.keys(passwords).map((key) => decodeBase64(textAt(passwords, key) ?? ""));
-    this.input = JSON.stringify({ ...asObject(jsonIn(decodeBase64(settings))), kept });
+    const kept = Object.keys(passwords).map((key) => decodeBase64(getString(passwords, key) ?? ""));
+    this.input = JSON.stringify({ ...asObject(tryParseJson(decodeBase64(settings))), kept });
   }
 
   /** Like `run`, but returns stderr, and throws `EntrypointFailed` if the exit code isn't 0. */
-  async ask(args: readonly string[], stdout: Writable): Promise<string> {
-    const stderr = new Text();
+  async runOrThrow(args: readonly string[], stdout: Writable): Promise<string> {
+    const stderr = new TextSink();
     if ((await this.run(args, stdout, stderr)) === 0) return stderr.text;
     throw new CodedError("EntrypointFailed", stderr.text.trim());
   }

@@ -2,14 +2,14 @@ import { existsSync, mkdirSync, renameSync, statSync, writeFileSync } from "node
 import { statfs } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { CodedError, hasErrorCode, shell } from "../../../components/util";
-import { Text } from "../../lib/kubernetes/execStreams";
+import { TextSink } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
-import { sizeText } from "../../lib/util/text";
-import type { Role } from "./execRole";
-import { Progress } from "./progress";
-import { fill, hasArrived } from "./verifyDownload";
+import { formatMebibytes } from "../../lib/util/text";
+import type { VmBackupClient } from "./execRole";
+import { DownloadProgress } from "./progress";
+import { writeDownload, verifyDownload } from "./verifyDownload";
 
-type ExportClient = Pick<Role, "ask">;
+type ExportClient = Pick<VmBackupClient, "runOrThrow">;
 
 interface Disk {
   readonly number: number;
@@ -38,7 +38,7 @@ const maxAttempts = 5;
 const outHint = "Choose another directory with --out.";
 
 /** Exports a VM's disks and a libvirt domain definition to a local directory. */
-export async function exportMachine(
+export async function exportVm(
   client: ExportClient,
   args: readonly string[],
   out: string | undefined,
@@ -57,13 +57,13 @@ export async function exportMachine(
   onOutput("If the export is interrupted, run the same command to resume it.\n");
   // Include the VM name in temporary files, because several VMs may have a backup from the same second.
   const getTemporaryPath = (file: string): string => join(directory, `${file}.${name}.${time}`);
-  const downloads = disks.map((disk) => new Download(disk, getTemporaryPath(disk.file)));
+  const downloads = disks.map((disk) => new DiskDownload(disk, getTemporaryPath(disk.file)));
   await checkFreeSpace(directory, downloads);
-  const progress = new Progress(downloads, onOutput);
+  const progress = new DownloadProgress(downloads, onOutput);
   for (const download of downloads) await download.run(client, args, progress, pause);
   // Check again, because another export may have written to the directory during the download.
   rejectExistingFiles(directory, files);
-  for (const { disk, done } of downloads) renameSync(done, join(directory, disk.file));
+  for (const { disk, path } of downloads) renameSync(path, join(directory, disk.file));
   writeFileSync(join(directory, definition), vm.definition);
   for (const disk of vm.missing) {
     onOutput(`Warning: The backup doesn't contain ${disk}, so the export omits it.\n`);
@@ -86,8 +86,8 @@ async function describeBackup(
   pause: () => Promise<void>,
 ): Promise<ExportedVm> {
   for (let failures = 1; ; failures += 1) {
-    const stdout = new Text();
-    await client.ask(["export", ...args], stdout);
+    const stdout = new TextSink();
+    await client.runOrThrow(["export", ...args], stdout);
     try {
       return JSON.parse(stdout.text) as ExportedVm;
     } catch (error) {
@@ -98,38 +98,38 @@ async function describeBackup(
 }
 
 /** The download of one disk to a local file. */
-export class Download {
+export class DiskDownload {
   constructor(
     readonly disk: Disk,
     /** Path of the file once the download is complete. */
-    readonly done: string,
+    readonly path: string,
   ) {}
 
-  private get part(): string {
-    return `${this.done}.part`;
+  private get partialPath(): string {
+    return `${this.path}.part`;
   }
 
   /** Number of bytes received so far. */
   get size(): number {
-    if (existsSync(this.done)) return this.disk.bytes;
-    return existsSync(this.part) ? statSync(this.part).size : 0;
+    if (existsSync(this.path)) return this.disk.bytes;
+    return existsSync(this.partialPath) ? statSync(this.partialPath).size : 0;
   }
 
   async run(
     client: ExportClient,
     args: readonly string[],
-    progress: Progress,
+    progress: DownloadProgress,
     pause: () => Promise<void>,
   ): Promise<void> {
-    for (let failures = 0; !existsSync(this.done);) {
+    for (let failures = 0; !existsSync(this.path);) {
       const offset = this.disk.whole && this.size <= this.disk.bytes ? this.size : 0;
       const range = [`--disk=${this.disk.number}`, `--skip=${offset}`];
-      const transfer = fill(this.part, offset > 0 ? "a" : "w", outHint, (file) =>
-        client.ask(["export", ...args, ...range], file),
+      const transfer = writeDownload(this.partialPath, offset > 0 ? "a" : "w", outHint, (file) =>
+        client.runOrThrow(["export", ...args, ...range], file),
       );
       try {
-        if (await this.isComplete(await progress.during(transfer))) {
-          renameSync(this.part, this.done);
+        if (await this.isComplete(await progress.track(transfer))) {
+          renameSync(this.partialPath, this.path);
           return;
         }
         throw new CodedError("DownloadIncomplete", `${this.disk.file} wasn't received completely.`);
@@ -143,16 +143,21 @@ export class Download {
   }
 
   private async isComplete(stderr: string): Promise<boolean> {
-    return this.disk.whole ? this.size === this.disk.bytes : hasArrived(this.part, stderr);
+    return this.disk.whole
+      ? this.size === this.disk.bytes
+      : verifyDownload(this.partialPath, stderr);
   }
 }
 
-async function checkFreeSpace(directory: string, downloads: readonly Download[]): Promise<void> {
+async function checkFreeSpace(
+  directory: string,
+  downloads: readonly DiskDownload[],
+): Promise<void> {
   const { bavail, bsize } = await statfs(directory);
   const needed = downloads.reduce((sum, { disk, size }) => sum + disk.bytes - size, 0);
   if (needed <= bavail * bsize) return;
   throw new UsageError(
     "InsufficientSpace",
-    `${directory} has ${sizeText(bavail * bsize)} free, but the disks need ${sizeText(needed)}. ${outHint}`,
+    `${directory} has ${formatMebibytes(bavail * bsize)} free, but the disks need ${formatMebibytes(needed)}. ${outHint}`,
   );
 }

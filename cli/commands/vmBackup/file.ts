@@ -2,30 +2,30 @@ import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { Text } from "../../lib/kubernetes/execStreams";
+import { TextSink } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
-import type { Outputs, Role } from "./execRole";
-import { fill, hasArrived } from "./verifyDownload";
+import type { OutputStreams, VmBackupClient } from "./execRole";
+import { writeDownload, verifyDownload } from "./verifyDownload";
 
 const maxAttempts = 5;
 
 /** Restores a file from a VM backup, and writes it to stdout only once it is verified. Returns the exit code. */
-export async function fetchFile(
-  client: Pick<Role, "run">,
+export async function restoreFile(
+  client: Pick<VmBackupClient, "run">,
   args: readonly string[],
-  { output, errors }: Outputs,
+  { output, errors }: OutputStreams,
   pause: () => Promise<void>,
 ): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "vm-backup-"));
   const file = join(directory, "file");
   try {
     for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-      const stderr = new Text((text) => void errors.write(text));
-      const code = await fill(file, "w", "Set TMPDIR to another directory.", (stream) =>
+      const stderr = new TextSink((text) => void errors.write(text));
+      const code = await writeDownload(file, "w", "Set TMPDIR to another directory.", (stream) =>
         client.run(["file", ...args], stream, stderr),
       );
       if (code !== 0) return code;
-      if (await hasArrived(file, stderr.text)) {
+      if (await verifyDownload(file, stderr.text)) {
         await pipeline(createReadStream(file), output, { end: false });
         return 0;
       }

@@ -1,12 +1,12 @@
-import { checkOwn, chosenAction } from "../../lib/args/subcommands";
-import type { readLine } from "../../lib/pulumi/stackOptions";
+import { checkSubcommandOptions, selectSubcommand } from "../../lib/args/subcommands";
+import type { parseStackArguments } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
-import { declaration } from "./actions";
+import { vmBackupSpec } from "./actions";
 
-type Action = keyof typeof declaration.subcommands;
+type Action = keyof typeof vmBackupSpec.subcommands;
 type Line = Pick<
-  ReturnType<typeof readLine<typeof declaration.options>>,
-  "words" | (typeof forwardedOptions)[number]
+  ReturnType<typeof parseStackArguments<typeof vmBackupSpec.options>>,
+  "positionals" | (typeof forwardedOptions)[number]
 >;
 
 /** Parsed arguments of the `vm-backup` command. */
@@ -27,12 +27,12 @@ const required: Readonly<Record<Action, readonly string[]>> = {
   export: ["the VM"],
 };
 
-export function requestIn(line: Line): VmBackupRequest {
-  const [, ...positionals] = line.words;
-  const action = chosenAction(declaration, line.words);
+export function parseVmBackupRequest(line: Line): VmBackupRequest {
+  const [, ...positionals] = line.positionals;
+  const action = selectSubcommand(vmBackupSpec, line.positionals);
   const missing = required[action][positionals.length];
   if (missing) throw new UsageError("MissingArgument", `Specify ${missing} after ${action}.`);
-  checkOwn(declaration, action, line);
+  checkSubcommandOptions(vmBackupSpec, action, line);
   const options = forwardedOptions.flatMap((name) => {
     const value = line[name];
     if (value === true) return [`--${name}`];

@@ -1,4 +1,4 @@
-import { sizeText } from "../../lib/util/text";
+import { formatMebibytes } from "../../lib/util/text";
 
 /** Total and received bytes of one disk. */
 interface Transfer {
@@ -9,21 +9,21 @@ interface Transfer {
 const intervalSeconds = 10;
 
 /** Periodically prints the combined progress of several downloads. */
-export class Progress {
-  private readonly started = performance.now();
-  private readonly begun: number;
+export class DownloadProgress {
+  private readonly startTime = performance.now();
+  private readonly initialBytes: number;
 
   constructor(
-    private readonly parts: readonly Transfer[],
+    private readonly transfers: readonly Transfer[],
     private readonly onOutput: (text: string) => void,
   ) {
-    this.begun = this.here();
+    this.initialBytes = this.getReceivedBytes();
   }
 
   /** Prints progress until `task` settles. */
-  async during<Result>(task: Promise<Result>): Promise<Result> {
+  async track<Result>(task: Promise<Result>): Promise<Result> {
     const timer = setInterval(() => {
-      this.onOutput(this.line(performance.now()));
+      this.onOutput(this.format(performance.now()));
     }, intervalSeconds * 1000);
     try {
       return await task;
@@ -33,17 +33,17 @@ export class Progress {
   }
 
   /** Formats the progress at `now`, in milliseconds. */
-  line(now: number): string {
-    const total = this.parts.reduce((sum, { disk }) => sum + disk.bytes, 0);
-    const received = Math.min(this.here(), total);
-    const share = `${Math.floor((100 * received) / Math.max(total, 1))}% of ${sizeText(total)}`;
-    const speed = (received - this.begun) / (now - this.started);
+  format(now: number): string {
+    const total = this.transfers.reduce((sum, { disk }) => sum + disk.bytes, 0);
+    const received = Math.min(this.getReceivedBytes(), total);
+    const share = `${Math.floor((100 * received) / Math.max(total, 1))}% of ${formatMebibytes(total)}`;
+    const speed = (received - this.initialBytes) / (now - this.startTime);
     if (speed <= 0) return `${share}\n`;
     const minutes = Math.ceil((total - received) / speed / 60_000);
     return `${share}, about ${minutes} min left\n`;
   }
 
-  private here(): number {
-    return this.parts.reduce((sum, { size }) => sum + size, 0);
+  private getReceivedBytes(): number {
+    return this.transfers.reduce((sum, { size }) => sum + size, 0);
   }
 }

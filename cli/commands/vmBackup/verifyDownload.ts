@@ -6,7 +6,7 @@ import { parseChecksum } from "../../lib/frontend/imageOutput";
 import { UsageError } from "../../lib/util/errors";
 
 /** Verifies a file against the size and checksum on the sender's stderr. Passes if an older image printed neither. */
-export async function hasArrived(file: string, stderr: string): Promise<boolean> {
+export async function verifyDownload(file: string, stderr: string): Promise<boolean> {
   const expected = parseChecksum(stderr);
   if (expected === undefined) return true;
   if (statSync(file).size !== expected.bytes) return false;
@@ -19,7 +19,7 @@ export async function hasArrived(file: string, stderr: string): Promise<boolean>
 const bufferBytes = 16 << 20;
 
 /** Opens a file and passes its stream to `write`. If writing fails, as on a full disk, the error includes `hint`. */
-export async function fill<T>(
+export async function writeDownload<T>(
   path: string,
   flags: "a" | "w",
   hint: string,

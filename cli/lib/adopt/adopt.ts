@@ -1,47 +1,47 @@
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
-import { addressOf, type Api } from "../kubernetes/client";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import { nameOf } from "../kubernetes/objectMeta";
-import type { Tools } from "../pulumi/commandContext";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
+import { getName } from "../kubernetes/objectMeta";
+import type { CommandContext } from "../pulumi/commandContext";
+import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
 import type { Backend } from "../pulumi/state/backend";
-import { isConfirmed } from "../terminal/prompt";
+import { confirm } from "../terminal/prompt";
 import { UsageError } from "../util/errors";
-import { asObject, type JsonObject, objectAt, objectsAt } from "../util/json";
-import { enumerated } from "../util/text";
-import { foundState, type FoundState } from "./buildState";
-import { refuseEmptyCloud } from "./missingDatabaseGuard";
-import { forgottenObjects } from "./missingFromState";
-import { refuseForeignNamespace } from "./namespaceGuard";
-import { refusalFor } from "./ownership";
+import { asObject, type JsonObject, getObject, getObjects } from "../util/json";
+import { formatList } from "../util/text";
+import { reconstructState, type ReconstructedState } from "./buildState";
+import { checkDatabaseExists } from "./missingDatabaseGuard";
+import { findObjectsMissingFromState } from "./missingFromState";
+import { checkNamespaceOwnership } from "./namespaceGuard";
+import { findOwnershipConflict } from "./ownership";
 import { importPendingCreates } from "./pendingCreates";
-import { idOf, importResources, mergeResources } from "./providerState";
-import { isOutdated } from "./staleState";
-import { consequencesOf, descriptionOf } from "./summary";
+import { getProviderObjectId, importResources, mergeResources } from "./providerState";
+import { isStateStale } from "./staleState";
+import { describeAdoptionEffects, describeLiveFrontEnd } from "./summary";
 
 /** Command-line options that affect adoption. */
-export interface Wishes {
+export interface AdoptionOptions {
   /** True if nothing may be changed. */
   readonly isPreview: boolean;
   /** True if prompts are skipped (`--yes`). */
-  readonly isAgreed: boolean;
+  readonly isApproved: boolean;
   /** True if the user accepts an empty cloud in place of one whose database is lost (`--new-cloud`). */
   readonly isNewCloud: boolean;
 }
 
 /** Context of a command on a stack whose state may not match the cluster. */
-export interface Situation extends Wishes {
+export interface AdoptionContext extends AdoptionOptions {
   readonly backend: Backend;
-  readonly api: Api;
+  readonly api: KubeApi;
   /** Returns the desired state, or undefined if the program fails. Pulumi reports that failure later. */
-  readonly declared: () => Promise<RehearsedStack | undefined>;
+  readonly getDesiredState: () => Promise<DesiredState | undefined>;
   /** Returns the program's error message, or undefined if the program succeeds. */
-  readonly fault: () => Promise<string | undefined>;
+  readonly getProgramError: () => Promise<string | undefined>;
   readonly configured: ProviderSettings;
   /** Resources in the stack's state. */
-  readonly recorded: readonly JsonObject[];
+  readonly stateResources: readonly JsonObject[];
   /** The state has pending operations whose result is unknown. */
   readonly isUncertain?: boolean;
 }
@@ -50,49 +50,62 @@ export interface Situation extends Wishes {
  * Reconciles the state with the cluster before an update, and returns true if the state changed. Adopts front-ends that
  * are missing from the state, and rejects an update that would silently replace a lost database with an empty one.
  */
-export async function meetCluster(context: Situation, log: Tools["say"]): Promise<boolean> {
+export async function reconcileStateWithCluster(
+  context: AdoptionContext,
+  log: CommandContext["log"],
+): Promise<boolean> {
   if (await adoptFrontEnds(context, log)) return true;
   const { backend, api, isPreview, isUncertain = false } = context;
   return isUncertain && !isPreview && importPendingCreates(backend, api, log);
 }
 
-async function adoptFrontEnds(context: Situation, log: Tools["say"]): Promise<boolean> {
-  const { api, recorded, isNewCloud } = context;
-  const isStale = await isOutdated(api, recorded);
+async function adoptFrontEnds(
+  context: AdoptionContext,
+  log: CommandContext["log"],
+): Promise<boolean> {
+  const { api, stateResources, isNewCloud } = context;
+  const isStale = await isStateStale(api, stateResources);
   const program = {
     restores: async (name: string): Promise<boolean> =>
-      "restore" in ((await context.declared())?.frontEnds?.[name] ?? {}),
-    fault: context.fault,
+      "restore" in ((await context.getDesiredState())?.frontEnds?.[name] ?? {}),
+    fault: context.getProgramError,
   };
-  if (tracksAllFrontEnds(recorded) && !isStale) {
-    if (!isNewCloud) await refuseEmptyCloud(api, recorded, program);
+  if (tracksAllFrontEnds(stateResources) && !isStale) {
+    if (!isNewCloud) await checkDatabaseExists(api, stateResources, program);
     return false;
   }
-  const declared = await context.declared();
-  if (declared === undefined) return false;
-  const untracked = await findUntrackedFrontEnds(api, declared, isStale ? [] : recorded);
+  const getDesiredState = await context.getDesiredState();
+  if (getDesiredState === undefined) return false;
+  const untracked = await findUntrackedFrontEnds(
+    api,
+    getDesiredState,
+    isStale ? [] : stateResources,
+  );
   if (untracked.length === 0) {
-    const known = [...recorded, ...forgottenObjects(declared, recorded)];
-    if (!isNewCloud) await refuseEmptyCloud(api, known, program);
-    await refuseForeignNamespace(api, declared, recorded);
+    const known = [
+      ...stateResources,
+      ...findObjectsMissingFromState(getDesiredState, stateResources),
+    ];
+    if (!isNewCloud) await checkDatabaseExists(api, known, program);
+    await checkNamespaceOwnership(api, getDesiredState, stateResources);
     return false;
   }
-  const found = await foundState(api, declared);
+  const found = await reconstructState(api, getDesiredState);
   if (
     !isStale &&
-    untracked.every((statefulSet) => isFromInterruptedUpdate(statefulSet, recorded))
+    untracked.every((statefulSet) => isFromInterruptedUpdate(statefulSet, stateResources))
   ) {
     log(
       "The last `up` was interrupted. The objects that it created have been imported into the state.",
     );
   } else {
-    const known = new Set(recorded.map(({ urn }) => urn));
-    const missing = found.lacking.filter(({ urn }) => !known.has(urn));
+    const known = new Set(stateResources.map(({ urn }) => urn));
+    const missing = found.missing.filter(({ urn }) => !known.has(urn));
     const fault = isStale ? "older than its front-end" : "new or lost";
-    await confirmAdoption(context, untracked, { ...found, lacking: missing, fault }, log);
+    await confirmAdoption(context, untracked, { ...found, missing, fault }, log);
   }
-  const state = await context.backend.state();
-  const current = objectsAt(state, "deployment", "resources");
+  const state = await context.backend.exportState();
+  const current = getObjects(state, "deployment", "resources");
   const resources = mergeResources(current, found.resources, context.configured);
   await importResources(context.backend, state, resources, log);
   return true;
@@ -100,22 +113,22 @@ async function adoptFrontEnds(context: Situation, log: Tools["say"]): Promise<bo
 
 /** Describes the running front-ends and the consequences of adopting them. Throws unless the user confirms. */
 async function confirmAdoption(
-  { api, backend, isPreview, isAgreed }: Situation,
+  { api, backend, isPreview, isApproved }: AdoptionContext,
   untracked: readonly JsonObject[],
-  found: FoundState & { readonly fault: string },
-  log: Tools["say"],
+  found: ReconstructedState & { readonly fault: string },
+  log: CommandContext["log"],
 ): Promise<void> {
   for (const statefulSet of untracked) {
-    const conflict = await refusalFor(backend, statefulSet);
+    const conflict = await findOwnershipConflict(backend, statefulSet);
     if (conflict !== undefined) throw new UsageError("OwnershipConflict", conflict);
   }
-  const names = enumerated(
-    await Promise.all(untracked.map((statefulSet) => descriptionOf(api, statefulSet))),
+  const names = formatList(
+    await Promise.all(untracked.map((statefulSet) => describeLiveFrontEnd(api, statefulSet))),
   );
   const lines = [
     `The state of stack "${backend.stack}" is ${found.fault}, but this front-end is running: ${names}.`,
     "`up` can adopt it. Users, passwords, keys, hypervisors and backups are preserved.",
-    ...consequencesOf(found),
+    ...describeAdoptionEffects(found),
     "If another workstation or backend still has its state, use that state instead. Two states undo each other's changes.",
   ];
   log(lines.join("\n"));
@@ -126,14 +139,14 @@ async function confirmAdoption(
       `A preview can't adopt a running front-end. Run ${up}, which asks first.`,
     );
   }
-  if (isAgreed) return;
+  if (isApproved) return;
   if (!process.stdin.isTTY) {
     throw new UsageError(
       "ConfirmationRequired",
       `Run ${up} --yes to adopt the front-end without a prompt.`,
     );
   }
-  if (!(await isConfirmed("Adopt it?"))) throw new UsageError("Canceled", "Nothing was changed.");
+  if (!(await confirm("Adopt it?"))) throw new UsageError("Canceled", "Nothing was changed.");
 }
 
 /**
@@ -142,33 +155,39 @@ async function confirmAdoption(
  */
 function isFromInterruptedUpdate(
   statefulSet: JsonObject,
-  recorded: readonly JsonObject[],
+  stateResources: readonly JsonObject[],
 ): boolean {
-  const used = JSON.stringify(objectAt(statefulSet, "spec", "template"));
-  return recorded.some(
+  const used = JSON.stringify(getObject(statefulSet, "spec", "template"));
+  return stateResources.some(
     ({ type, inputs = null }) =>
       type === "kubernetes:core/v1:Secret" &&
-      used.includes(JSON.stringify(nameOf(asObject(inputs)))),
+      used.includes(JSON.stringify(getName(asObject(inputs)))),
   );
 }
 
 /** Returns true if the state has at least one front-end, and a StatefulSet for each. */
-function tracksAllFrontEnds(recorded: readonly JsonObject[]): boolean {
-  const statefulSets = recorded.filter((resource) => isFrontEnd(objectAt(resource, "inputs")));
-  const components = recorded.filter(({ type }) => type === componentType);
+function tracksAllFrontEnds(stateResources: readonly JsonObject[]): boolean {
+  const statefulSets = stateResources.filter((resource) =>
+    isFrontEnd(getObject(resource, "inputs")),
+  );
+  const components = stateResources.filter(({ type }) => type === componentType);
   return statefulSets.length > 0 && statefulSets.length >= components.length;
 }
 
 /** Returns the live StatefulSets of declared front-ends that are missing from the state. */
 async function findUntrackedFrontEnds(
-  api: Api,
-  stack: RehearsedStack,
-  recorded: readonly JsonObject[],
+  api: KubeApi,
+  stack: DesiredState,
+  stateResources: readonly JsonObject[],
 ): Promise<JsonObject[]> {
   const known = new Set(
-    recorded.filter((resource) => isFrontEnd(objectAt(resource, "inputs"))).map(({ id }) => id),
+    stateResources
+      .filter((resource) => isFrontEnd(getObject(resource, "inputs")))
+      .map(({ id }) => id),
   );
-  const declared = frontEndsOf(stack).filter((object) => !known.has(idOf(object)));
-  const live = await Promise.all(declared.map((object) => api.find(addressOf(object))));
+  const getDesiredState = listFrontEndStatefulSets(stack).filter(
+    (object) => !known.has(getProviderObjectId(object)),
+  );
+  const live = await Promise.all(getDesiredState.map((object) => api.find(toObjectRef(object))));
   return live.filter((object) => object !== undefined);
 }

@@ -1,38 +1,41 @@
 import { componentType } from "../../../components/util";
-import { isMade } from "../evaluate/resources/placeholders";
+import { hasPlaceholder } from "../evaluate/resources/placeholders";
 import type { Registration } from "../evaluate/resources/resource";
-import { revealed } from "../evaluate/resources/secrets";
-import { addressOf, type Api } from "../kubernetes/client";
-import { isFrontEnd, releaseOf } from "../kubernetes/frontEndLabels";
-import { nameOf } from "../kubernetes/objectMeta";
-import type { RehearsedStack } from "../pulumi/desiredState";
-import { liveStack } from "../pulumi/liveObjects";
+import { revealSecrets } from "../evaluate/resources/secrets";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
+import { isFrontEnd, getDeployedRelease } from "../kubernetes/frontEndLabels";
+import { getName } from "../kubernetes/objectMeta";
+import type { DesiredState } from "../pulumi/desiredState";
+import { readLiveStack } from "../pulumi/liveObjects";
 import { asObject, type JsonObject } from "../util/json";
-import { leftOverStates } from "./orphans";
+import { buildOrphanStates } from "./orphans";
 import {
-  generatedState,
-  generatedValues,
-  objectState,
-  referenceOf,
-  withSealed,
+  buildGeneratedState,
+  recoverGeneratedValues,
+  buildObjectState,
+  toProviderReference,
+  toStateSecrets,
 } from "./providerState";
 
 /** A stack's state, reconstructed from the program and the cluster. */
-export interface FoundState {
+export interface ReconstructedState {
   /** Resources in `pulumi stack import` format. `provider` is "" for resources of a default provider. */
   readonly resources: readonly JsonObject[];
   /** Declared resources that aren't in the cluster, which `up` creates. */
-  readonly lacking: readonly Registration[];
+  readonly missing: readonly Registration[];
   /** Number of resources that the program no longer declares, which `up` deletes. */
-  readonly leftOver: number;
+  readonly orphanCount: number;
 }
 
 type Objects = ReadonlyMap<string, JsonObject>;
 
 /** Reconstructs the state from the desired state and the live objects. Changes nothing. */
-export async function foundState(api: Api, stack: RehearsedStack): Promise<FoundState> {
+export async function reconstructState(
+  api: KubeApi,
+  stack: DesiredState,
+): Promise<ReconstructedState> {
   const registrations = (stack.registrations ?? []).filter(({ existing }) => !existing);
-  const { pairs, leftOver } = await liveStack(api, stack.resources);
+  const { pairs, leftOver } = await readLiveStack(api, stack.resources);
   const objects = new Map<string, JsonObject>();
   for (const { resource, live } of pairs) {
     if (live !== undefined && resource.urn !== undefined) objects.set(resource.urn, live);
@@ -40,15 +43,15 @@ export async function foundState(api: Api, stack: RehearsedStack): Promise<Found
   // Evaluation merges several patches of an object into one manifest, which belongs to the last patch.
   for (const { type, urn, inputs } of registrations) {
     if (!type.endsWith("Patch") || objects.has(urn)) continue;
-    const live = await api.find(addressOf(asObject(revealed(inputs))));
+    const live = await api.find(toObjectRef(asObject(revealSecrets(inputs))));
     if (live !== undefined) objects.set(urn, live);
   }
   const states = await buildStates(registrations, objects);
-  const orphans = leftOverStates(leftOver, registrations);
+  const orphans = buildOrphanStates(leftOver, registrations);
   return {
     resources: [...states.values(), ...orphans],
-    lacking: registrations.filter(({ urn }) => !states.has(urn)),
-    leftOver: orphans.length,
+    missing: registrations.filter(({ urn }) => !states.has(urn)),
+    orphanCount: orphans.length,
   };
 }
 
@@ -60,13 +63,14 @@ async function buildStates(
     const live = objects.get(urn);
     return live === undefined ? [] : [{ inputs, live }];
   });
-  const values = generatedValues(matches);
+  const values = recoverGeneratedValues(matches);
   const states = new Map<string, JsonObject>();
   for (const resource of registrations) {
     // Several patches add passwords to one Secret. With a shared field manager they would remove each other's fields,
     // so `up` recreates them.
     if (resource.type.endsWith(":SecretPatch")) continue;
-    const state = buildResourceState(resource, objects) ?? (await generatedState(resource, values));
+    const state =
+      buildResourceState(resource, objects) ?? (await buildGeneratedState(resource, values));
     if (state !== undefined) states.set(resource.urn, { ...buildCommonFields(resource), ...state });
   }
   return states;
@@ -76,7 +80,7 @@ function buildResourceState(resource: Registration, objects: Objects): object | 
   if (!resource.custom) return buildComponentState(resource, objects);
   if (resource.type.startsWith("pulumi:providers:")) return buildProviderState(resource);
   const live = objects.get(resource.urn);
-  return live && objectState(resource.inputs, live);
+  return live && buildObjectState(resource.inputs, live);
 }
 
 /**
@@ -84,12 +88,12 @@ function buildResourceState(resource: Registration, objects: Objects): object | 
  * checked, because a database can't be downgraded.
  */
 function buildComponentState({ type, name, inputs }: Registration, objects: Objects): JsonObject {
-  const given = asObject(withSealed(inputs));
+  const given = asObject(toStateSecrets(inputs));
   const statefulSet = [...objects.values()].find(
-    (object) => isFrontEnd(object) && nameOf(object) === name,
+    (object) => isFrontEnd(object) && getName(object) === name,
   );
   if (type !== componentType) return { inputs: given, outputs: {} };
-  const { version, image } = releaseOf(statefulSet);
+  const { version, image } = getDeployedRelease(statefulSet);
   return {
     inputs: { ...given, ...(version && { version }) },
     outputs: { ...(image && { imageReference: image }) },
@@ -100,8 +104,8 @@ function buildComponentState({ type, name, inputs }: Registration, objects: Obje
  * Builds the state of an explicit provider. Unknown settings are omitted, which doesn't count as a change of cluster.
  */
 function buildProviderState({ urn, inputs }: Registration): object {
-  const known = Object.entries(inputs).filter(([, value]) => !isMade(value));
-  const settings = withSealed(Object.fromEntries(known));
+  const known = Object.entries(inputs).filter(([, value]) => !hasPlaceholder(value));
+  const settings = toStateSecrets(Object.fromEntries(known));
   return { id: urn.split("::").at(-1), inputs: settings, outputs: settings };
 }
 
@@ -120,7 +124,7 @@ function buildCommonFields({
     custom,
     ...(parent !== "" && { parent }),
     // A provider's ID during evaluation differs from its ID in the state.
-    ...(custom && !isProvider && { provider: referenceOf(provider) }),
+    ...(custom && !isProvider && { provider: toProviderReference(provider) }),
     ...(lifecycle?.isProtected === true && { protect: true }),
     ...(lifecycle?.isRetained === true && { retainOnDelete: true }),
   };

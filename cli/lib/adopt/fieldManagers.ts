@@ -1,15 +1,15 @@
-import { type JsonObject, objectsAt, textAt } from "../util/json";
+import { type JsonObject, getObjects, getString } from "../util/json";
 
 /** The `managedFields` entries of an object itself, without those of subresources such as `status`. The newest is first. */
 function listEntries(live: JsonObject): JsonObject[] {
-  const time = (entry: JsonObject): string => textAt(entry, "time") ?? "";
-  return objectsAt(live, "metadata", "managedFields")
+  const time = (entry: JsonObject): string => getString(entry, "time") ?? "";
+  return getObjects(live, "metadata", "managedFields")
     .filter((entry) => entry["subresource"] === undefined)
     .sort((a, b) => time(b).localeCompare(time(a)));
 }
 
 function isPulumiApply(entry: JsonObject): boolean {
-  const manager = textAt(entry, "manager") ?? "";
+  const manager = getString(entry, "manager") ?? "";
   return entry["operation"] === "Apply" && manager.startsWith("pulumi-kubernetes-");
 }
 
@@ -30,12 +30,12 @@ export function findPulumiEntry(live: JsonObject): JsonObject | undefined {
 
 /** The field manager with which Pulumi's provider last applied an object; undefined if it has only created the object. */
 export function findPulumiManager(live: JsonObject): string | undefined {
-  return textAt(listEntries(live).find(isPulumiApply), "manager");
+  return getString(listEntries(live).find(isPulumiApply), "manager");
 }
 
 /** All field managers that have used server-side apply on an object. The newest is first. */
 export function listApplyManagers(live: JsonObject): string[] {
   return listEntries(live)
     .filter((entry) => entry["operation"] === "Apply")
-    .flatMap((entry) => textAt(entry, "manager") ?? []);
+    .flatMap((entry) => getString(entry, "manager") ?? []);
 }

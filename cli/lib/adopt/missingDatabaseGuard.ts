@@ -1,14 +1,14 @@
-import { claimName } from "../../../components/kubernetes";
+import { getDataClaimName } from "../../../components/kubernetes";
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { addressOf, type Api } from "../kubernetes/client";
-import { instanceOf, isFrontEnd } from "../kubernetes/frontEndLabels";
-import { kindOf, nameOf, namespaceOf, newestFirst } from "../kubernetes/objectMeta";
-import { leavingText } from "../kubernetes/terminatingPvc";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
+import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndLabels";
+import { getKind, getName, getNamespace, sortNewestFirst } from "../kubernetes/objectMeta";
+import { describeTerminatingPvc } from "../kubernetes/terminatingPvc";
 import { UsageError } from "../util/errors";
-import { type JsonObject, objectAt, textAt, valueAt } from "../util/json";
+import { type JsonObject, getObject, getString, getValue } from "../util/json";
 
-type Cluster = Pick<Api, "find" | "list">;
+type Cluster = Pick<KubeApi, "find" | "list">;
 
 /** What the guard needs to know about the program. */
 interface Program {
@@ -22,29 +22,29 @@ interface Program {
  * Rejects an update that would create an empty cloud in place of one whose database is lost, for example after the
  * namespace was deleted. Also rejects an update while a PVC is terminating.
  */
-export async function refuseEmptyCloud(
+export async function checkDatabaseExists(
   api: Cluster,
   recorded: readonly JsonObject[],
   program: Program,
 ): Promise<void> {
-  const inputs = recorded.map((object) => objectAt(object, "inputs"));
+  const inputs = recorded.map((object) => getObject(object, "inputs"));
   for (const statefulSet of inputs.filter(isFrontEnd)) {
-    const [name, namespace] = [nameOf(statefulSet) ?? "", namespaceOf(statefulSet) ?? "default"];
+    const [name, namespace] = [getName(statefulSet) ?? "", getNamespace(statefulSet) ?? "default"];
     const ordinals = Array.from({
-      length: Number(valueAt(statefulSet, "spec", "replicas") ?? 1) || 1,
+      length: Number(getValue(statefulSet, "spec", "replicas") ?? 1) || 1,
     });
-    const names = ordinals.map((_, ordinal) => claimName(name, ordinal));
+    const names = ordinals.map((_, ordinal) => getDataClaimName(name, ordinal));
     const pvcs = inputs.filter((object) => isFrontEndPvc(object, name, namespace));
-    const isData = (object: JsonObject): boolean => names.includes(nameOf(object) ?? "");
-    const found = (await Promise.all(pvcs.map((claim) => api.find(addressOf(claim))))).filter(
+    const isData = (object: JsonObject): boolean => names.includes(getName(object) ?? "");
+    const found = (await Promise.all(pvcs.map((claim) => api.find(toObjectRef(claim))))).filter(
       (claim) => claim !== undefined,
     );
     // With several replicas, one intact PVC is enough to keep the database.
     const data = found.filter(isData);
-    const hasIntactReplica = data.some((claim) => leavingText(claim) === undefined);
+    const hasIntactReplica = data.some((claim) => describeTerminatingPvc(claim) === undefined);
     const terminating = found
       .filter((claim) => !hasIntactReplica || !isData(claim))
-      .map(leavingText);
+      .map(describeTerminatingPvc);
     const hint = terminating.find((text) => text !== undefined);
     if (hint !== undefined) throw new UsageError("PvcTerminating", hint);
     if (!pvcs.some(isData) || usesExternalDatabase(recorded, name)) continue;
@@ -61,17 +61,17 @@ export async function refuseEmptyCloud(
 }
 
 function isFrontEndPvc(object: JsonObject, frontEnd: string, namespace: string): boolean {
-  const isPvc = kindOf(object) === "PersistentVolumeClaim";
-  return isPvc && instanceOf(object) === frontEnd && namespaceOf(object) === namespace;
+  const isPvc = getKind(object) === "PersistentVolumeClaim";
+  return isPvc && getInstanceName(object) === frontEnd && getNamespace(object) === namespace;
 }
 
 /** Returns true if the front-end uses a database server outside the cluster. */
 function usesExternalDatabase(recorded: readonly JsonObject[], name: string): boolean {
   const component = recorded.find(
-    (object) => object["type"] === componentType && textAt(object, "urn")?.endsWith(`::${name}`),
+    (object) => object["type"] === componentType && getString(object, "urn")?.endsWith(`::${name}`),
   );
-  const database = valueAt(component, "inputs", "database");
-  return database !== undefined && valueAt(database, "bundled") === undefined;
+  const database = getValue(component, "inputs", "database");
+  return database !== undefined && getValue(database, "bundled") === undefined;
 }
 
 async function formatMessage(
@@ -83,7 +83,7 @@ async function formatMessage(
   const reference = { apiVersion: "v1", kind: "Namespace", name: namespace };
   const namespaceExists = (await api.find(reference)) !== undefined;
   const subject = namespaceExists
-    ? `PersistentVolumeClaim ${claimName(name)}`
+    ? `PersistentVolumeClaim ${getDataClaimName(name)}`
     : `Namespace ${namespace}`;
   if (fault !== undefined) {
     return `${subject} is gone, and with it the database of ${name}. The program fails, so it is unknown whether it restores a backup. Fix this first: ${fault}`;
@@ -93,7 +93,7 @@ async function formatMessage(
   const hint =
     volume === undefined
       ? "If the front-end runs in another cluster, select that cluster. To recover the cloud, restore a backup"
-      : `Its volume still exists. To bind it to the new front-end, run ${shell`kubectl patch pv ${nameOf(volume) ?? ""} --type merge -p ${patch}`}, then ${retry}`;
+      : `Its volume still exists. To bind it to the new front-end, run ${shell`kubectl patch pv ${getName(volume) ?? ""} --type merge -p ${patch}`}, then ${retry}`;
   return (
     `${subject} is gone, and with it the database of ${name}. \`up\` would create an empty cloud while the VMs are still running. ` +
     `${hint} (docs/backup/disaster-recovery.md, "Recover from a deleted namespace"). To start over, run ${retry} --new-cloud.`
@@ -109,13 +109,13 @@ async function findRetainedVolume(
   const volumes = await api.list("v1", "PersistentVolume").catch(() => []);
   // Volumes of earlier front-ends with the same name may also exist.
   const matching = volumes.filter((volume) => {
-    const claim = objectAt(volume, "spec", "claimRef");
-    return claim["name"] === claimName(name) && claim["namespace"] === namespace;
+    const claim = getObject(volume, "spec", "claimRef");
+    return claim["name"] === getDataClaimName(name) && claim["namespace"] === namespace;
   });
-  return newestFirst(matching)[0];
+  return sortNewestFirst(matching)[0];
 }
 
 /** Returns true if a volume is still reserved for a deleted PVC. */
 function isReserved(volume: JsonObject): boolean {
-  return textAt(volume, "spec", "claimRef", "uid") !== undefined;
+  return getString(volume, "spec", "claimRef", "uid") !== undefined;
 }

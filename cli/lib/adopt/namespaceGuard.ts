@@ -1,27 +1,28 @@
 import { packageName } from "../../../components/util";
-import { addressOf, type Api } from "../kubernetes/client";
-import { instanceOf } from "../kubernetes/frontEndLabels";
-import type { RehearsedStack } from "../pulumi/desiredState";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
+import { getInstanceName } from "../kubernetes/frontEndLabels";
+import type { DesiredState } from "../pulumi/desiredState";
 import { UsageError } from "../util/errors";
-import { type JsonObject, textAt } from "../util/json";
+import { type JsonObject, getString } from "../util/json";
 
 /**
  * Rejects managing an existing namespace that this stack didn't create, since `destroy` would delete it with all its
  * contents. The Kubernetes provider only rejects this itself since version 4.34.
  */
-export async function refuseForeignNamespace(
-  api: Api,
-  { resources }: RehearsedStack,
+export async function checkNamespaceOwnership(
+  api: KubeApi,
+  { resources }: DesiredState,
   recorded: readonly JsonObject[],
 ): Promise<void> {
   const known = new Set(recorded.map(({ id }) => id));
   for (const { type, object } of resources) {
     if (type !== "kubernetes:core/v1:Namespace" || object === undefined) continue;
-    const reference = addressOf(object);
+    const reference = toObjectRef(object);
     const live = known.has(reference.name) ? undefined : await api.find(reference);
-    const manager = textAt(live, "metadata", "labels", "app.kubernetes.io/managed-by");
+    const manager = getString(live, "metadata", "labels", "app.kubernetes.io/managed-by");
     const isManaged =
-      manager === packageName && [undefined, instanceOf(object)].includes(instanceOf(live ?? {}));
+      manager === packageName &&
+      [undefined, getInstanceName(object)].includes(getInstanceName(live ?? {}));
     if (live === undefined || isManaged) continue;
     throw new UsageError(
       "NamespaceExists",

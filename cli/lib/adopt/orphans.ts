@@ -1,12 +1,12 @@
-import { keptPasswordsName } from "../../../components/backup";
+import { getRetainedPasswordsName } from "../../../components/backup";
 import { componentType } from "../../../components/util";
-import { type Registration, urnOf } from "../evaluate/resources/resource";
-import { addressOf } from "../kubernetes/client";
-import { instanceOf } from "../kubernetes/frontEndLabels";
-import { kindOf, nameOf, namespaceOf } from "../kubernetes/objectMeta";
+import { type Registration, buildResourceUrn } from "../evaluate/resources/resource";
+import { toObjectRef } from "../kubernetes/client";
+import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getKind, getName, getNamespace } from "../kubernetes/objectMeta";
 import type { JsonObject } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
-import { objectState, referenceOf } from "./providerState";
+import { buildObjectState, toProviderReference } from "./providerState";
 
 /** Kinds that hold data, which adoption never schedules for deletion. */
 const retainedKinds = ["Namespace", "PersistentVolumeClaim"];
@@ -15,7 +15,7 @@ const retainedKinds = ["Namespace", "PersistentVolumeClaim"];
  * Builds state entries for a front-end's objects that the program doesn't declare, so that the next `up` deletes them.
  * Each resource is named after its object.
  */
-export function leftOverStates(
+export function buildOrphanStates(
   objects: readonly JsonObject[],
   registrations: readonly Registration[],
 ): JsonObject[] {
@@ -30,10 +30,10 @@ export function leftOverStates(
  * Secret.
  */
 function isRetained(object: JsonObject): boolean {
-  const name = keptPasswordsName({ name: instanceOf(object) ?? "" });
+  const name = getRetainedPasswordsName({ name: getInstanceName(object) ?? "" });
   return (
-    retainedKinds.includes(kindOf(object)) ||
-    (kindOf(object) === "Secret" && nameOf(object) === name)
+    retainedKinds.includes(getKind(object)) ||
+    (getKind(object) === "Secret" && getName(object) === name)
   );
 }
 
@@ -41,18 +41,25 @@ function buildOrphanState(
   object: JsonObject,
   registrations: readonly Registration[],
 ): JsonObject | undefined {
-  const { apiVersion, kind, name } = addressOf(object);
+  const { apiVersion, kind, name } = toObjectRef(object);
   const isSameKind = ({ type, inputs }: Registration): boolean =>
-    inputs["apiVersion"] === apiVersion && kindOf(inputs) === kind && !type.endsWith("Patch");
+    inputs["apiVersion"] === apiVersion && getKind(inputs) === kind && !type.endsWith("Patch");
   const sameKind = registrations.find(isSameKind);
   const owner = registrations.find(
-    (resource) => resource.type === componentType && resource.name === instanceOf(object),
+    (resource) => resource.type === componentType && resource.name === getInstanceName(object),
   );
   if (sameKind === undefined || owner === undefined) return undefined;
   const { type, provider } = sameKind;
   const [stack = "", project = ""] = owner.urn.replace("urn:pulumi:", "").split("::");
-  const urn = urnOf({ type, name, parent: owner.urn }, stack, project);
-  const metadata = { name: nameOf(object) ?? "", namespace: namespaceOf(object) ?? "default" };
-  const state = objectState({ apiVersion, kind, metadata }, object);
-  return { urn, type, custom: true, parent: owner.urn, provider: referenceOf(provider), ...state };
+  const urn = buildResourceUrn({ type, name, parent: owner.urn }, stack, project);
+  const metadata = { name: getName(object) ?? "", namespace: getNamespace(object) ?? "default" };
+  const state = buildObjectState({ apiVersion, kind, metadata }, object);
+  return {
+    urn,
+    type,
+    custom: true,
+    parent: owner.urn,
+    provider: toProviderReference(provider),
+    ...state,
+  };
 }

@@ -1,27 +1,30 @@
 import { packageName, shell } from "../../../components/util";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { jsonOf } from "../pulumi/cli/runner";
-import { isFormer } from "../pulumi/state/archivedStack";
+import { getName, getNamespace } from "../kubernetes/objectMeta";
+import { parseJsonOutput } from "../pulumi/cli/runner";
+import { isArchiveOf } from "../pulumi/state/archivedStack";
 import { Backend } from "../pulumi/state/backend";
-import { statePlaces } from "../pulumi/state/localBackend";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
+import { listBackendCandidates } from "../pulumi/state/localBackend";
+import { type JsonObject, getObjects, getString, getValue } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
 
 /** Returns the reason why this stack can't adopt a live front-end, or undefined if it can. */
-export async function refusalFor(backend: Backend, live: JsonObject): Promise<string | undefined> {
-  const title = `StatefulSet ${nameOf(live) ?? ""} in namespace ${namespaceOf(live) ?? ""}`;
+export async function findOwnershipConflict(
+  backend: Backend,
+  live: JsonObject,
+): Promise<string | undefined> {
+  const title = `StatefulSet ${getName(live) ?? ""} in namespace ${getNamespace(live) ?? ""}`;
   const hint = "this stack's front-end another name or namespace";
-  const manager = textAt(live, "metadata", "labels", "app.kubernetes.io/managed-by");
+  const manager = getString(live, "metadata", "labels", "app.kubernetes.io/managed-by");
   if (manager !== packageName) {
     return `${title} is managed by ${manager ?? "another tool"}. Give ${hint}.`;
   }
   if (findPulumiEntry(live) === undefined) {
-    const [tool = "another tool"] = objectsAt(live, "metadata", "managedFields").flatMap(
-      (entry) => textAt(entry, "manager") ?? [],
+    const [tool = "another tool"] = getObjects(live, "metadata", "managedFields").flatMap(
+      (entry) => getString(entry, "manager") ?? [],
     );
     return `${title} was deployed by ${tool}, not by Pulumi. Keep using that tool, or give ${hint}.`;
   }
-  const owner = await ownerOf(backend, textAt(live, "metadata", "uid") ?? "");
+  const owner = await findOwningStack(backend, getString(live, "metadata", "uid") ?? "");
   return (
     owner &&
     `${title} belongs to stack "${owner}". Use ${shell`--stack ${owner}`}, or give ${hint}.`
@@ -29,17 +32,17 @@ export async function refusalFor(backend: Backend, live: JsonObject): Promise<st
 }
 
 /** Returns the other stack whose state contains an object, searching this backend and the project's local state. */
-export async function ownerOf(
-  { pulumi, stack, place }: Backend,
+export async function findOwningStack(
+  { pulumi, stack, execOptions }: Backend,
   uid: string,
 ): Promise<string | undefined> {
-  for (const location of statePlaces(place)) {
-    const list = await pulumi.ask(["stack", "ls", "--json"], location);
-    const stacks = list.code === 0 ? objectsAt(jsonOf(list)) : [];
-    const names = stacks.flatMap((summary) => textAt(summary, "name") ?? []);
+  for (const location of listBackendCandidates(execOptions)) {
+    const list = await pulumi.query(["stack", "ls", "--json"], location);
+    const stacks = list.code === 0 ? getObjects(parseJsonOutput(list)) : [];
+    const names = stacks.flatMap((summary) => getString(summary, "name") ?? []);
     // Skip the stack's predecessor, which was replaced after its passphrase was lost.
-    for (const name of names.filter((other) => other !== stack && !isFormer(other, stack))) {
-      const state = await new Backend(pulumi, name, location).state().catch(() => undefined);
+    for (const name of names.filter((other) => other !== stack && !isArchiveOf(other, stack))) {
+      const state = await new Backend(pulumi, name, location).exportState().catch(() => undefined);
       if (hasObject(state, uid)) return name;
     }
   }
@@ -48,8 +51,8 @@ export async function ownerOf(
 
 /** Returns true if a state manages the object, as opposed to only reading it. */
 function hasObject(state: JsonObject | undefined, uid: string): boolean {
-  return objectsAt(state, "deployment", "resources").some(
+  return getObjects(state, "deployment", "resources").some(
     (resource) =>
-      resource["external"] !== true && valueAt(resource, "outputs", "metadata", "uid") === uid,
+      resource["external"] !== true && getValue(resource, "outputs", "metadata", "uid") === uid,
   );
 }

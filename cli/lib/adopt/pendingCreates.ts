@@ -1,13 +1,13 @@
 import { packageName } from "../../../components/util";
-import { addressOf, type Api } from "../kubernetes/client";
-import { instanceOf } from "../kubernetes/frontEndLabels";
-import { kindOf, nameOf } from "../kubernetes/objectMeta";
-import type { Tools } from "../pulumi/commandContext";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
+import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getKind, getName } from "../kubernetes/objectMeta";
+import type { CommandContext } from "../pulumi/commandContext";
 import type { Backend } from "../pulumi/state/backend";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
-import { enumerated } from "../util/text";
+import { type JsonObject, getObject, getObjects, getString } from "../util/json";
+import { formatList } from "../util/text";
 import { findPulumiEntry } from "./fieldManagers";
-import { ownerOf } from "./ownership";
+import { findOwningStack } from "./ownership";
 import { buildInterruptedState, importResources } from "./providerState";
 
 /**
@@ -16,18 +16,18 @@ import { buildInterruptedState, importResources } from "./providerState";
  */
 export async function importPendingCreates(
   backend: Backend,
-  api: Api,
-  log: Tools["say"],
+  api: KubeApi,
+  log: CommandContext["log"],
 ): Promise<boolean> {
-  const state = await backend.state();
-  const recorded = objectsAt(state, "deployment", "resources");
-  const pending = objectsAt(state, "deployment", "pending_operations")
+  const state = await backend.exportState();
+  const recorded = getObjects(state, "deployment", "resources");
+  const pending = getObjects(state, "deployment", "pending_operations")
     .filter((operation) => operation["type"] === "creating")
-    .map((operation) => objectAt(operation, "resource"));
+    .map((operation) => getObject(operation, "resource"));
   const imported: JsonObject[] = [];
   for (const resource of pending.filter(hasFixedName)) {
     if (recorded.some(({ urn }) => urn === resource["urn"])) continue;
-    const live = await api.find(addressOf(objectAt(resource, "inputs")));
+    const live = await api.find(toObjectRef(getObject(resource, "inputs")));
     if (live !== undefined && (await isCreatedBy(backend, resource, live))) {
       imported.push(buildInterruptedState(resource, live));
     }
@@ -35,9 +35,9 @@ export async function importPendingCreates(
   if (imported.length === 0) return false;
   await importResources(backend, state, [...recorded, ...imported], log);
   const titles = imported
-    .map((resource) => objectAt(resource, "inputs"))
-    .map((object) => `${kindOf(object)} ${nameOf(object) ?? ""}`);
-  log(`The last \`up\` was killed after creating ${enumerated(titles)}. The state is repaired.`);
+    .map((resource) => getObject(resource, "inputs"))
+    .map((object) => `${getKind(object)} ${getName(object) ?? ""}`);
+  log(`The last \`up\` was killed after creating ${formatList(titles)}. The state is repaired.`);
   // An import drops all pending operations, and with them Pulumi's own warning about these.
   for (const { urn, type } of pending) {
     if (typeof urn !== "string" || typeof type !== "string") continue;
@@ -51,13 +51,13 @@ export async function importPendingCreates(
 
 /** Returns true for an object of the component that a second attempt would collide with. Patches and generated names don't collide. */
 function hasFixedName(resource: JsonObject): boolean {
-  const type = textAt(resource, "type") ?? "";
-  const metadata = objectAt(resource, "inputs", "metadata");
+  const type = getString(resource, "type") ?? "";
+  const metadata = getObject(resource, "inputs", "metadata");
   return (
     type.startsWith("kubernetes:") &&
     !type.endsWith("Patch") &&
-    textAt(metadata, "labels", "app.kubernetes.io/managed-by") === packageName &&
-    textAt(metadata, "annotations", "pulumi.com/autonamed") === undefined
+    getString(metadata, "labels", "app.kubernetes.io/managed-by") === packageName &&
+    getString(metadata, "annotations", "pulumi.com/autonamed") === undefined
   );
 }
 
@@ -68,6 +68,6 @@ async function isCreatedBy(
   live: JsonObject,
 ): Promise<boolean> {
   if (findPulumiEntry(live) === undefined) return false;
-  if (instanceOf(live) !== instanceOf(objectAt(resource, "inputs"))) return false;
-  return (await ownerOf(backend, textAt(live, "metadata", "uid") ?? "")) === undefined;
+  if (getInstanceName(live) !== getInstanceName(getObject(resource, "inputs"))) return false;
+  return (await findOwningStack(backend, getString(live, "metadata", "uid") ?? "")) === undefined;
 }

@@ -1,13 +1,13 @@
-import { isSecret, revealed } from "../evaluate/resources/secrets";
+import { isSecret, revealSecrets } from "../evaluate/resources/secrets";
 import { signatureKey, signatures } from "../evaluate/resources/signatures";
-import { type Json, type JsonObject, replaceIn } from "../util/json";
+import { type Json, type JsonObject, replaceDeep } from "../util/json";
 
 /** Wraps a value as a plaintext secret for `pulumi stack import`, which encrypts it. */
-export function sealed(value: Json): JsonObject {
-  return { [signatureKey]: signatures.secret, plaintext: JSON.stringify(revealed(value)) };
+export function toStateSecret(value: Json): JsonObject {
+  return { [signatureKey]: signatures.secret, plaintext: JSON.stringify(revealSecrets(value)) };
 }
 
 /** Converts every secret in an evaluated value to the `pulumi stack import` format. */
-export function withSealed(value: Json): Json {
-  return replaceIn(value, (part) => (isSecret(part) ? sealed(part) : undefined));
+export function toStateSecrets(value: Json): Json {
+  return replaceDeep(value, (part) => (isSecret(part) ? toStateSecret(part) : undefined));
 }

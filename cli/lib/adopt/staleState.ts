@@ -1,26 +1,28 @@
-import { addressOf, type Api } from "../kubernetes/client";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import { nameOf } from "../kubernetes/objectMeta";
-import { type JsonObject, objectAt, textAt } from "../util/json";
+import { getName } from "../kubernetes/objectMeta";
+import { type JsonObject, getObject, getString } from "../util/json";
 
 /**
  * Returns true if the state is older than its front-end, as after restoring the state from a backup: the pods use
  * credentials that the state lacks. `up` would roll back the passwords and keys, and hypervisors would reject the
  * front-end.
  */
-export async function isOutdated(
-  api: Pick<Api, "find">,
+export async function isStateStale(
+  api: Pick<KubeApi, "find">,
   recorded: readonly JsonObject[],
 ): Promise<boolean> {
-  const statefulSets = recorded.map((resource) => objectAt(resource, "inputs")).filter(isFrontEnd);
+  const statefulSets = recorded.map((resource) => getObject(resource, "inputs")).filter(isFrontEnd);
   const found = statefulSets.map(async (statefulSet) => {
-    const live = await api.find(addressOf(statefulSet));
-    const podTemplate = JSON.stringify(objectAt(live, "spec", "template"));
+    const live = await api.find(toObjectRef(statefulSet));
+    const podTemplate = JSON.stringify(getObject(live, "spec", "template"));
     const [used] =
-      new RegExp(`"${nameOf(statefulSet) ?? ""}-credentials-[0-9a-f]{8}"`).exec(podTemplate) ?? [];
+      new RegExp(`"${getName(statefulSet) ?? ""}-credentials-[0-9a-f]{8}"`).exec(podTemplate) ?? [];
     return (
       used !== undefined &&
-      !recorded.some((resource) => used === `"${textAt(resource, "id")?.split("/").at(-1) ?? ""}"`)
+      !recorded.some(
+        (resource) => used === `"${getString(resource, "id")?.split("/").at(-1) ?? ""}"`,
+      )
     );
   });
   return (await Promise.all(found)).includes(true);

@@ -1,31 +1,35 @@
-import { className, type Registration } from "../evaluate/resources/resource";
-import type { Api } from "../kubernetes/client";
-import { commandingPod, releaseOf } from "../kubernetes/frontEndLabels";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { inTime } from "../util/async";
-import { type JsonObject, textAt } from "../util/json";
-import { enumerated, enumeratedBriefly } from "../util/text";
-import { agoText } from "../util/time";
-import type { FoundState } from "./buildState";
+import { getResourceClass, type Registration } from "../evaluate/resources/resource";
+import type { KubeApi } from "../kubernetes/client";
+import { findCommandPod, getDeployedRelease } from "../kubernetes/frontEndLabels";
+import { getName, getNamespace } from "../kubernetes/objectMeta";
+import { withTimeoutFallback } from "../util/async";
+import { type JsonObject, getString } from "../util/json";
+import { formatList, formatShortList } from "../util/text";
+import { formatTimeAgo } from "../util/time";
+import type { ReconstructedState } from "./buildState";
 import { findPulumiEntry } from "./fieldManagers";
 
 /** Describes a live front-end: its name, version, age, and numbers of hypervisors and VMs. */
-export async function descriptionOf(api: Api, live: JsonObject, now = Date.now()): Promise<string> {
-  const { version = "unknown" } = releaseOf(live);
-  const since = textAt(live, "metadata", "creationTimestamp") ?? "";
+export async function describeLiveFrontEnd(
+  api: KubeApi,
+  live: JsonObject,
+  now = Date.now(),
+): Promise<string> {
+  const { version = "unknown" } = getDeployedRelease(live);
+  const since = getString(live, "metadata", "creationTimestamp") ?? "";
   const changed = findPulumiEntry(live);
   const facts = [
     `OpenNebula ${version}`,
     `created on ${since.slice(0, 10)}`,
-    `last deployed ${agoText(textAt(changed, "time") ?? since, now)}`,
+    `last deployed ${formatTimeAgo(getString(changed, "time") ?? since, now)}`,
     // The counts are optional, so don't wait long for OpenNebula.
-    ...(await inTime(countHostsAndVms(api, live), 8, [])),
+    ...(await withTimeoutFallback(countHostsAndVms(api, live), 8, [])),
   ];
-  return `${nameOf(live) ?? ""} in namespace ${namespaceOf(live) ?? ""} (${facts.join(", ")})`;
+  return `${getName(live) ?? ""} in namespace ${getNamespace(live) ?? ""} (${facts.join(", ")})`;
 }
 
-async function countHostsAndVms(api: Api, live: JsonObject): Promise<string[]> {
-  const pod = await commandingPod(api, live);
+async function countHostsAndVms(api: KubeApi, live: JsonObject): Promise<string[]> {
+  const pod = await findCommandPod(api, live);
   const lines = await api.exec(pod, "oned", ["bash", "-c", script]);
   const [hosts, vms] = lines.trim().split(/\s+/);
   if (hosts === undefined || vms === undefined) return [];
@@ -40,28 +44,28 @@ function formatCount(number: string, noun: string): string {
 const script = "onehost list --xml | grep -c '<HOST>'; onevm list all --xml | grep -c '<VM>'; true";
 
 /** Describes what `up` will delete, regenerate or duplicate after adoption. */
-export function consequencesOf({ lacking, leftOver }: FoundState): string[] {
+export function describeAdoptionEffects({ missing, orphanCount }: ReconstructedState): string[] {
   const isRegenerated = ({ type }: Registration): boolean => /^(random|tls):/.test(type);
   const isForeign = ({ type }: Registration): boolean =>
     !/^(random|tls|kubernetes|docker|docker-build):/.test(type);
   const titles = (resources: readonly Registration[]): string[] =>
-    resources.map(({ type, name }) => `${className(type)} ${name}`);
-  const regenerated = titles(lacking.filter(isRegenerated));
-  const hasCa = lacking.some(({ type }) => className(type) === "SelfSignedCert");
-  const foreign = titles(lacking.filter(isForeign));
+    resources.map(({ type, name }) => `${getResourceClass(type)} ${name}`);
+  const regenerated = titles(missing.filter(isRegenerated));
+  const hasCa = missing.some(({ type }) => getResourceClass(type) === "SelfSignedCert");
+  const foreign = titles(missing.filter(isForeign));
   return [
-    ...(leftOver === 0
+    ...(orphanCount === 0
       ? []
-      : [`\`up\` deletes ${leftOver} objects that the program no longer declares.`]),
+      : [`\`up\` deletes ${orphanCount} objects that the program no longer declares.`]),
     ...(regenerated.length === 0
       ? []
       : [
-          `Only the lost state had ${enumerated(regenerated)}, so \`up\` regenerates them.${hasCa ? " Clients must trust the new CA (output caCertificate)." : ""}`,
+          `Only the lost state had ${formatList(regenerated)}, so \`up\` regenerates them.${hasCa ? " Clients must trust the new CA (output caCertificate)." : ""}`,
         ]),
     ...(foreign.length === 0
       ? []
       : [
-          `These resources aren't in this cluster and will be created again unless you import them first: ${enumeratedBriefly(foreign)}.`,
+          `These resources aren't in this cluster and will be created again unless you import them first: ${formatShortList(foreign)}.`,
         ]),
   ];
 }

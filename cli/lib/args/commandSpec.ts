@@ -1,5 +1,5 @@
 /** Declares a command-line option. */
-export interface Option {
+export interface OptionSpec {
   readonly type: "boolean" | "string";
   /** Single-letter alias, without the hyphen. */
   readonly short?: string;
@@ -13,7 +13,7 @@ export interface Option {
 }
 
 /** Options by long name, in the order in which the help lists them. */
-export type OptionTable = Readonly<Record<string, Option>>;
+export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
 type OptionValue<Spec> = Spec extends { type: "boolean" }
   ? boolean
@@ -22,7 +22,7 @@ type OptionValue<Spec> = Spec extends { type: "boolean" }
     : string;
 
 /** Parsed option values by long name. Options with a default are always present. */
-export type Values<Specs extends OptionTable> = {
+export type OptionValues<Specs extends OptionSpecs> = {
   [Name in keyof Specs]?: OptionValue<Specs[Name]>;
 } & {
   [Name in keyof Specs as Specs[Name] extends { default: unknown } ? Name : never]: OptionValue<
@@ -31,7 +31,7 @@ export type Values<Specs extends OptionTable> = {
 };
 
 /** Declares a command. `buildCommand` turns the declaration into a commander `Command`. */
-export interface Declaration<Specs extends OptionTable = OptionTable> {
+export interface CommandSpec<Specs extends OptionSpecs = OptionSpecs> {
   readonly name: string;
   /** Sentences for the help, starting with an imperative verb. */
   readonly description: string;
@@ -61,7 +61,7 @@ export const stackOption = {
   short: "s",
 } as const;
 export const programOption = option("FILE", "program to evaluate (default: from Pulumi.yaml)");
-export const folderOption = option("DIR", "project directory (default: the current directory)");
+export const cwdOption = option("DIR", "project directory (default: the current directory)");
 export const imageOption = option(
   "REFERENCE",
   "front-end image (default: the published image if available, otherwise built with Docker)",

@@ -1,12 +1,12 @@
 import { Command, CommanderError, Option as CommanderOption } from "commander";
 import { UsageError } from "../util/errors";
-import type { Option, OptionTable } from "./commandSpec";
+import type { OptionSpec, OptionSpecs } from "./commandSpec";
 
 /** The CLI invocation shown in help and messages. It works both in a clone and in a user's project. */
 export const commandName = "npx opennebula-kubernetes";
 
 /** Builds a commander `Command` that throws instead of printing errors and exiting. */
-export function buildCommand(name: string, options: OptionTable = {}): Command {
+export function buildCommand(name: string, options: OptionSpecs = {}): Command {
   const command = new Command(`${commandName} ${name}`.trimEnd())
     .exitOverride()
     .configureOutput({ writeErr: () => undefined })
@@ -20,7 +20,7 @@ export function buildCommand(name: string, options: OptionTable = {}): Command {
   return command;
 }
 
-function buildOption(name: string, spec: Option): CommanderOption {
+function buildOption(name: string, spec: OptionSpec): CommanderOption {
   const short = spec.short === undefined ? "" : `-${spec.short}, `;
   const value = spec.type === "string" ? ` <${spec.value ?? "VALUE"}>` : "";
   return new CommanderOption(`${short}--${name}${value}`, unwrap(spec.description ?? "")).hideHelp(

@@ -10,7 +10,7 @@ export interface OptionNames {
  * Restores the options that npm consumed. `npm run up --stack=live` passes no arguments to the script, and sets the environment
  * variable npm_config_stack instead.
  */
-export function withNpmOptions(
+export function restoreNpmOptions(
   args: readonly string[],
   env: NodeJS.ProcessEnv,
   { flags, strings }: OptionNames,

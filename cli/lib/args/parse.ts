@@ -1,41 +1,41 @@
 import { InvalidArgumentError } from "commander";
 import { UsageError } from "../util/errors";
 import { buildCommand, parseArguments } from "./commander";
-import type { Declaration, OptionTable, Values } from "./commandSpec";
-import { withNpmOptions } from "./npmConfig";
+import type { CommandSpec, OptionSpecs, OptionValues } from "./commandSpec";
+import { restoreNpmOptions } from "./npmConfig";
 import { findArgumentHint, findOptionHint } from "./suggestions";
 
 export { commandName } from "./commander";
 
 /** The parts of a `CommandSpec` that parsing needs. */
-export type Readable<Specs extends OptionTable> = Pick<
-  Declaration<Specs>,
+export type ParsingSpec<Specs extends OptionSpecs> = Pick<
+  CommandSpec<Specs>,
   "name" | "options" | "argumentsHelp"
 >;
 
 /** A parsed command line: the option values, `--help`, and the positional arguments. */
-export type ParsedArguments<Specs extends OptionTable> = Values<Specs> & {
+export type ParsedArguments<Specs extends OptionSpecs> = OptionValues<Specs> & {
   readonly help: boolean;
-  readonly words: readonly string[];
+  readonly positionals: readonly string[];
 };
 
 /** Returns true if the arguments include `--help` or `-h`. */
-export function asksForHelp(args: readonly string[]): boolean {
+export function hasHelpFlag(args: readonly string[]): boolean {
   return args.includes("--help") || args.includes("-h");
 }
 
 /** Parses a command's arguments, including the options that `npm run` moved to `env`. Throws a `UsageError` if they are invalid. */
-export function readArguments<const Specs extends OptionTable>(
-  { name, options: ownOptions, argumentsHelp }: Readable<Specs>,
+export function parseCommandArguments<const Specs extends OptionSpecs>(
+  { name, options: ownOptions, argumentsHelp }: ParsingSpec<Specs>,
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
 ): ParsedArguments<Specs> {
-  const options: OptionTable = {
+  const options: OptionSpecs = {
     ...ownOptions,
     help: { type: "boolean", short: "h", default: false },
   };
   // With --help, the other arguments may be invalid.
-  const args = asksForHelp(argv)
+  const args = hasHelpFlag(argv)
     ? ["--help"]
     : addNpmOptions(argv, env, options, argumentsHelp !== undefined);
   checkHyphens(args, Object.keys(options));
@@ -62,21 +62,26 @@ export function readArguments<const Specs extends OptionTable>(
     const value = parsed ?? options[option.name()]?.default;
     return value === undefined ? [] : [[option.name(), value] as const];
   });
-  const parsed = Object.fromEntries(values) as Values<Specs> & { help: boolean };
-  return { ...parsed, words: command.args };
+  const parsed = Object.fromEntries(values) as OptionValues<Specs> & { help: boolean };
+  return { ...parsed, positionals: command.args };
 }
 
 function addNpmOptions(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
-  options: OptionTable,
+  options: OptionSpecs,
   hasPositionals: boolean,
 ): string[] {
   const listNames = (type: string): string[] =>
     Object.keys(options).filter((name) => options[name]?.type === type);
   // `npx --yes` confirms the installation of a package, not our prompts.
   const flags = listNames("boolean").filter((name) => name !== "yes");
-  const args = withNpmOptions(argv, env, { flags, strings: listNames("string") }, hasPositionals);
+  const args = restoreNpmOptions(
+    argv,
+    env,
+    { flags, strings: listNames("string") },
+    hasPositionals,
+  );
   // A line such as "json = false" in .npmrc only repeats the default.
   const disabled = flags.map((name) => `--${name}=false`);
   return args.filter((arg) => argv.includes(arg) || !disabled.includes(arg));

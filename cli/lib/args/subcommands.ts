@@ -2,11 +2,11 @@ import type { Command } from "commander";
 import { shell } from "../../../components/util";
 import { UsageError } from "../util/errors";
 import { buildCommand, resolveSubcommand, unwrap } from "./commander";
-import type { Declaration, OptionTable } from "./commandSpec";
-import { usageOf } from "./help";
+import type { CommandSpec, OptionSpecs } from "./commandSpec";
+import { formatHelp } from "./help";
 
 /** Declares a second-level command, such as `drain` in `hypervisors drain`. */
-export interface Action {
+export interface SubcommandSpec {
   /** Syntax of the arguments in the usage line. */
   readonly usage: string;
   /** Sentences for the help, starting with an imperative verb. */
@@ -19,18 +19,18 @@ export interface Action {
 }
 
 /** Declares a command that has subcommands. */
-export interface ActiveVerb<Name extends string = string> extends Declaration {
-  readonly subcommands: Readonly<Record<Name, Action>>;
+export interface CommandGroupSpec<Name extends string = string> extends CommandSpec {
+  readonly subcommands: Readonly<Record<Name, SubcommandSpec>>;
   /** Hints for subcommands that users expect but that don't exist, by name. */
   readonly hints?: Readonly<Record<string, string>>;
 }
 
 /** Formats the subcommand names for the usage line. */
-export function actionList(subcommands: ActiveVerb["subcommands"]): string {
+export function formatSubcommandNames(subcommands: CommandGroupSpec["subcommands"]): string {
   return `<${Object.keys(subcommands).join("|")}>`;
 }
 
-function buildGroup({ name, subcommands }: ActiveVerb, options?: OptionTable): Command {
+function buildGroup({ name, subcommands }: CommandGroupSpec, options?: OptionSpecs): Command {
   const group = buildCommand(name, options);
   for (const [name, spec] of Object.entries(subcommands)) {
     group.command(name).summary(unwrap(spec.description));
@@ -39,7 +39,7 @@ function buildGroup({ name, subcommands }: ActiveVerb, options?: OptionTable): C
 }
 
 /** Returns the `--help` text of the subcommand that `args` name, or otherwise of the parent command. */
-export function actionUsage(spec: ActiveVerb, args: readonly string[]): string {
+export function formatGroupHelp(spec: CommandGroupSpec, args: readonly string[]): string {
   const name = args.find((arg) => Object.hasOwn(spec.subcommands, arg)) ?? "";
   const selected = spec.subcommands[name];
   const hidden = Object.values(spec.subcommands).flatMap((subcommand) =>
@@ -50,13 +50,13 @@ export function actionUsage(spec: ActiveVerb, args: readonly string[]): string {
   );
   const parent = { ...spec, usage: spec.argumentsHelp ?? "", argumentsHelp: undefined };
   return selected === undefined
-    ? usageOf(parent, buildGroup(spec, options))
-    : usageOf({ ...parent, ...selected }, buildCommand(`${spec.name} ${name}`, options));
+    ? formatHelp(parent, buildGroup(spec, options))
+    : formatHelp({ ...parent, ...selected }, buildCommand(`${spec.name} ${name}`, options));
 }
 
 /** Returns the subcommand that the first positional argument names. Throws a `UsageError` if there is no such subcommand. */
-export function chosenAction<Name extends string>(
-  spec: ActiveVerb<Name>,
+export function selectSubcommand<Name extends string>(
+  spec: CommandGroupSpec<Name>,
   [first = "", ...rest]: readonly string[],
 ): Name {
   const names = Object.keys(spec.subcommands) as Name[];
@@ -72,12 +72,12 @@ export function chosenAction<Name extends string>(
 }
 
 /** Rejects options that belong to another subcommand. */
-export function checkOwn<Name extends string>(
-  { subcommands }: ActiveVerb<Name>,
+export function checkSubcommandOptions<Name extends string>(
+  { subcommands }: CommandGroupSpec<Name>,
   selected: Name,
   values: Readonly<Record<string, unknown>>,
 ): void {
-  for (const [name, { exclusiveOptions = [] }] of Object.entries<Action>(subcommands)) {
+  for (const [name, { exclusiveOptions = [] }] of Object.entries<SubcommandSpec>(subcommands)) {
     const option = exclusiveOptions.find((key) => (values[key] ?? false) !== false);
     if (name !== selected && option !== undefined) {
       throw new UsageError("UnknownOption", `--${option} applies only to \`${name}\`.`);

@@ -1,5 +1,5 @@
 import { shell } from "../../../components/util";
-import type { OptionTable } from "./commandSpec";
+import type { OptionSpecs } from "./commandSpec";
 
 /** Options of kubectl and Helm that this CLI lacks, each with the alternative. */
 export const foreignOptions: readonly (readonly [pattern: RegExp, hint: string])[] = [
@@ -16,7 +16,7 @@ export const foreignOptions: readonly (readonly [pattern: RegExp, hint: string])
 /** Returns a hint for the first option in `unparsed`, if commander's spelling suggestion wouldn't help. */
 export function findOptionHint(
   unparsed: readonly string[],
-  options: OptionTable,
+  options: OptionSpecs,
 ): string | undefined {
   const [name = ""] = unparsed.find((arg) => arg.startsWith("-"))?.split("=") ?? [];
   if (Object.hasOwn(options, name.slice(2))) return `${name} takes no value.`;
@@ -28,7 +28,7 @@ export function findOptionHint(
 export function findArgumentHint(
   arg: string,
   command: string,
-  options: OptionTable,
+  options: OptionSpecs,
 ): string | undefined {
   if (command === "backup" && arg === "restore") {
     return "To restore a front-end, set `restore` in the stack configuration file. To restore a VM, run `vm-backup restore`.";
@@ -37,11 +37,11 @@ export function findArgumentHint(
   const name = arg.replace(/^\p{Pd}+/u, "");
   if (Object.hasOwn(options, name.split("=")[0] ?? "")) return `Did you mean --${name}?`;
   if ("base" in options) return shell`To compare with a Git revision, use --base ${arg}.`;
-  if ("stack" in options) return shell`To select a stack, use --stack ${stackMeantBy(arg)}.`;
+  if ("stack" in options) return shell`To select a stack, use --stack ${toStackName(arg)}.`;
   return undefined;
 }
 
 /** Converts the path of a stack configuration file to the stack name. Returns other values unchanged. */
-export function stackMeantBy<Value extends string | undefined>(value: Value): Value | string {
+export function toStackName<Value extends string | undefined>(value: Value): Value | string {
   return value?.replace(/^(.*[/])?Pulumi\.(.+)\.(ya?ml|json)$/, "$2") ?? value;
 }

@@ -2,23 +2,23 @@ import { existsSync, openSync } from "node:fs";
 import { devNull } from "node:os";
 import * as path from "node:path";
 import { warn } from "../terminal/output";
-import { errorText, UsageError } from "../util/errors";
-import { allTexts, type Json, mapObject, type JsonObject } from "../util/json";
+import { getErrorMessage, UsageError } from "../util/errors";
+import { collectStrings, type Json, mapObject, type JsonObject } from "../util/json";
 import { readProject, type Project } from "../yaml/projectFile";
 import type { ConfigType } from "./config/projectConfig";
-import { neededSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
-import { manifestFiles, type ManifestFile } from "./manifests/files";
+import { parseRequiredSetting, readStackConfig, type StackConfig } from "./config/stackConfig";
+import { toManifestFiles, type ManifestFile } from "./manifests/files";
 import { runWithMonitorServer } from "./monitor";
-import { Findings } from "./monitor/mockMonitor";
+import { ProgramRecord } from "./monitor/mockMonitor";
 import { checkSdkVersion } from "./monitor/sdk";
-import { imageBuilds, type ImageBuild } from "./resources/imageBuilds";
-import { type Placeholder, placeholdersIn } from "./resources/placeholders";
+import { listImageBuilds, type ImageBuild } from "./resources/imageBuilds";
+import { type Placeholder, findPlaceholders } from "./resources/placeholders";
 import type { Registration } from "./resources/resource";
-import { covered, marked, redacted, secretSettings } from "./resources/secrets";
-import { commandFor, type Launch, placeOf } from "./runtime/languages";
-import { type Ending, reasonIn, run } from "./runtime/runProgram";
+import { maskSecrets, markSecret, redactSecrets, collectConfigSecrets } from "./resources/secrets";
+import { buildProgramCommand, type ProgramLaunch, resolveEntryPoint } from "./runtime/languages";
+import { type ProgramResult, extractErrorMessage, runProgram } from "./runtime/runProgram";
 
-export interface RehearsalOptions {
+export interface EvaluationOptions {
   /** Stack whose configuration is used. Default: "dev". */
   readonly stack?: string;
   /** The project directory or one of its subdirectories. Default: the working directory. */
@@ -40,7 +40,7 @@ export interface RehearsalOptions {
 }
 
 /** Result of an offline evaluation: everything that a deployment would create. */
-export interface Rehearsal {
+export interface Evaluation {
   readonly project: string;
   readonly projectFolder: string;
   readonly stack: string;
@@ -59,13 +59,13 @@ export interface Rehearsal {
 }
 
 /** Runs a program until it exits. */
-export type Evaluate = (launch: Launch, output: number) => Promise<Ending>;
+export type ProgramRunner = (launch: ProgramLaunch, output: number) => Promise<ProgramResult>;
 
 /** Evaluates a Pulumi program offline, against a mock resource monitor. */
-export async function rehearse(
-  options: RehearsalOptions = {},
-  runner: Evaluate = runInChildProcess,
-): Promise<Rehearsal> {
+export async function evaluateProgram(
+  options: EvaluationOptions = {},
+  runner: ProgramRunner = runInChildProcess,
+): Promise<Evaluation> {
   const stack = parseStackName(options.stack ?? "dev");
   const project = readProject(options.cwd ?? process.cwd());
   const requiredSettings = new Map<string, ConfigType>();
@@ -77,7 +77,7 @@ export async function rehearse(
     } catch (error) {
       // Only the program knows which settings it expects from an ESC environment. Add a placeholder and retry.
       const setting = config.hasEnvironment
-        ? neededSetting(errorText(error), requiredSettings)
+        ? parseRequiredSetting(getErrorMessage(error), requiredSettings)
         : undefined;
       if (setting === undefined) throw error;
       requiredSettings.set(...setting);
@@ -89,23 +89,24 @@ async function evaluateWithConfig(
   config: StackConfig,
   project: Project,
   stack: string,
-  options: RehearsalOptions,
-  runner: Evaluate,
-): Promise<Rehearsal> {
+  options: EvaluationOptions,
+  runner: ProgramRunner,
+): Promise<Evaluation> {
   const { withSecrets = false, key, traces = false, quiet = false, program } = options;
-  const { folder, entry } = placeOf(project);
+  const { folder, entry } = resolveEntryPoint(project);
   const launch = {
     ...{ project, stack, config: config.values, secretKeys: config.secretKeys },
     ...{ withSecrets, key, traces },
     // With --program, the directory of the project's `main` may not exist.
-    folder: existsSync(folder) ? folder : project.folder,
+    cwd: existsSync(folder) ? folder : project.directory,
     program: program === undefined ? entry : path.resolve(program),
   };
   const output = quiet ? openSync(devNull, "w") : (options.output ?? 2);
   const result = await runner(launch, output);
-  const { findings = new Findings() } = result;
-  findings.warnings.push(...checkSdkVersion(project, path.resolve(launch.folder, launch.program)));
-  for (const text of secretSettings(config.values, config.secretKeys)) findings.secrets.add(text);
+  const { findings = new ProgramRecord() } = result;
+  findings.warnings.push(...checkSdkVersion(project, path.resolve(launch.cwd, launch.program)));
+  for (const text of collectConfigSecrets(config.values, config.secretKeys))
+    findings.secrets.add(text);
   checkResult(quiet ? { ...result, errorOutput: "" } : result, findings, traces);
   return buildEvaluation(launch, config, findings);
 }
@@ -121,31 +122,35 @@ function parseStackName(qualified: string): string {
 }
 
 /** Runs a program in a child process. The monitor runs in that process or is served from this one. */
-async function runInChildProcess(launch: Launch, output: number): Promise<Ending> {
-  const direct = commandFor(launch, "");
-  if ("hasMonitor" in direct && direct.hasMonitor) return run(direct, launch, output);
+async function runInChildProcess(launch: ProgramLaunch, output: number): Promise<ProgramResult> {
+  const direct = buildProgramCommand(launch, "");
+  if ("hasMonitor" in direct && direct.hasMonitor) return runProgram(direct, launch, output);
   return runWithMonitorServer(launch, output);
 }
 
 /** Throws the program's first error, or forwards its stderr if it succeeded. Secrets are redacted in both cases. */
-function checkResult({ code, errorOutput }: Ending, findings: Findings, traces: boolean): void {
+function checkResult(
+  { code, errorOutput }: ProgramResult,
+  findings: ProgramRecord,
+  traces: boolean,
+): void {
   const [first] = findings.errors;
   if (code === 0 && first === undefined) {
-    warn(redacted(errorOutput, findings.secrets));
+    warn(redactSecrets(errorOutput, findings.secrets));
     return;
   }
-  const reason = reasonIn(first ?? errorOutput, traces);
+  const reason = extractErrorMessage(first ?? errorOutput, traces);
   const message = reason || `The program exited with code ${code}.`;
-  throw new UsageError("ProgramFailed", redacted(message, findings.secrets));
+  throw new UsageError("ProgramFailed", redactSecrets(message, findings.secrets));
 }
 
 function buildEvaluation(
-  { project, stack, folder }: Launch,
+  { project, stack, cwd }: ProgramLaunch,
   config: StackConfig,
-  findings: Findings,
-): Rehearsal {
-  const files = manifestFiles(findings.manifests);
-  const outputs = mapObject(findings.stackOutputs, (value) => covered(value, "[secret]"));
+  findings: ProgramRecord,
+): Evaluation {
+  const files = toManifestFiles(findings.manifests);
+  const outputs = mapObject(findings.stackOutputs, (value) => maskSecrets(value, "[secret]"));
   const texts = new Map([
     ...Object.entries(outputs).map(
       ([key, value]) => [`output ${key}`, joinStrings(value)] as const,
@@ -155,15 +160,15 @@ function buildEvaluation(
   const warnings = [...config.warnings, ...findings.warnings, ...findUndefinedValues(texts)];
   return {
     project: project.name,
-    projectFolder: path.resolve(project.folder),
+    projectFolder: path.resolve(project.directory),
     stack,
     defaultProvider: getProviderSettings(config),
     resources: [...findings.registrations.values()],
-    images: imageBuilds(findings.registrations.values(), folder, project.folder),
+    images: listImageBuilds(findings.registrations.values(), cwd, project.directory),
     files,
     outputs: Object.fromEntries(Object.entries(outputs).sort(([a], [b]) => (a < b ? -1 : 1))),
     hasEnvironment: config.hasEnvironment,
-    warnings: warnings.map((text) => redacted(text, findings.secrets)),
+    warnings: warnings.map((text) => redactSecrets(text, findings.secrets)),
     placeholders: filterUsedPlaceholders(findings.placeholders, [...texts.values()]),
   };
 }
@@ -171,14 +176,14 @@ function buildEvaluation(
 function getProviderSettings({ values, secretKeys }: StackConfig): JsonObject {
   const settings = Object.entries(values).flatMap(([key, value]) => {
     const [namespace, name = ""] = key.split(":");
-    const setting = secretKeys.includes(key) ? marked(value) : value;
+    const setting = secretKeys.includes(key) ? markSecret(value) : value;
     return namespace === "kubernetes" ? [[name, setting] as const] : [];
   });
   return Object.fromEntries(settings);
 }
 
 function joinStrings(value: Json): string {
-  return allTexts(value).join("\n");
+  return collectStrings(value).join("\n");
 }
 
 /** Returns a warning for each manifest or output in which an unknown value was interpolated as `undefined`. */
@@ -192,7 +197,7 @@ function filterUsedPlaceholders(
   all: readonly Placeholder[],
   texts: readonly string[],
 ): Placeholder[] {
-  const used = new Set(texts.flatMap((text) => placeholdersIn(text)));
+  const used = new Set(texts.flatMap((text) => findPlaceholders(text)));
   // Two resources may share a placeholder.
   const found = new Map(
     all.filter(({ text }) => used.has(text)).map((placeholder) => [placeholder.text, placeholder]),

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
+import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
 
 /** Severities of consistency check findings, most severe first. */
 export const severities = ["danger", "wrong", "lost", "waste"] as const;
@@ -15,7 +15,7 @@ export interface Finding {
 }
 
 /** Result of the `check` entrypoint command, with the most severe finding first. */
-export interface Findings {
+export interface CheckResult {
   readonly machines: number;
   readonly hypervisors: number;
   readonly seconds: number;
@@ -24,34 +24,34 @@ export interface Findings {
   readonly notCompared: readonly { readonly host: string; readonly reason: string }[];
 }
 
-export function findingsIn(response: JsonObject): Findings {
+export function parseCheckResult(response: JsonObject): CheckResult {
   const getRank = ({ severity }: Finding): number => severities.indexOf(severity);
-  const findings = objectsAt(response, "findings").map(parseFinding);
+  const findings = getObjects(response, "findings").map(parseFinding);
   return {
     machines: Number(response["machines"] ?? 0),
     hypervisors: Number(response["hypervisors"] ?? 0),
     seconds: Number(response["seconds"] ?? 0),
     findings: findings.sort((a, b) => getRank(a) - getRank(b)),
-    notCompared: objectsAt(response, "notCompared").map((host) => ({
-      host: textAt(host, "host") ?? "",
-      reason: textAt(host, "reason") ?? "",
+    notCompared: getObjects(response, "notCompared").map((host) => ({
+      host: getString(host, "host") ?? "",
+      reason: getString(host, "reason") ?? "",
     })),
   };
 }
 
 function parseFinding(finding: JsonObject): Finding {
   return {
-    id: textAt(finding, "id") ?? "",
+    id: getString(finding, "id") ?? "",
     // A newer image may report a severity that this CLI doesn't know.
     severity: severities.find((severity) => severity === finding["severity"]) ?? "wrong",
-    sentence: textAt(finding, "sentence") ?? "",
-    advice: textAt(finding, "advice"),
-    repair: textsAt(finding, "repair"),
+    sentence: getString(finding, "sentence") ?? "",
+    advice: getString(finding, "advice"),
+    repair: getStrings(finding, "repair"),
   };
 }
 
 /** Formats the number of findings per severity, such as "2 dangers, 1 wrong". Empty if there are no findings. */
-export function countsOf(findings: readonly Finding[]): string {
+export function formatFindingCounts(findings: readonly Finding[]): string {
   const counts = severities.flatMap((severity) => {
     const count = findings.filter((finding) => finding.severity === severity).length;
     const plural = severity === "danger" && count > 1 ? "s" : "";

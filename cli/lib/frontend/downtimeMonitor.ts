@@ -1,12 +1,12 @@
 import { setTimeout } from "node:timers/promises";
-import type { Api } from "../kubernetes/client";
-import { instanceOf, isFrontEnd, leads } from "../kubernetes/frontEndLabels";
-import { getObjectKey, isTerminating, nameOf } from "../kubernetes/objectMeta";
+import type { KubeApi } from "../kubernetes/client";
+import { getInstanceName, isFrontEnd, isLeaderPod } from "../kubernetes/frontEndLabels";
+import { getObjectKey, isTerminating, getName } from "../kubernetes/objectMeta";
 import { isReady } from "../kubernetes/podStatus";
-import { type JsonObject, objectAt, textAt } from "../util/json";
+import { type JsonObject, getObject, getString } from "../util/json";
 
 /** The effect of an update on a front-end's availability. */
-export interface Absence {
+export interface Downtime {
   /** Name of the front-end. */
   readonly name: string;
   /** True if the first pod was replaced. */
@@ -19,19 +19,21 @@ export interface Absence {
  * Starts polling the front-ends among the given state resources. Returns a function that stops polling and reports the
  * downtime. Front-ends that are unavailable from the start are skipped.
  */
-export async function watchFrontEnds(
-  api: Api,
+export async function monitorDowntime(
+  api: KubeApi,
   resources: readonly JsonObject[],
-): Promise<() => Promise<Absence[]>> {
+): Promise<() => Promise<Downtime[]>> {
   const controller = new AbortController();
-  const statefulSets = resources.map((resource) => objectAt(resource, "inputs")).filter(isFrontEnd);
+  const statefulSets = resources
+    .map((resource) => getObject(resource, "inputs"))
+    .filter(isFrontEnd);
   const started = statefulSets.map(async (statefulSet) => {
     const { name, namespace } = getObjectKey(statefulSet);
     const readPods = () => listReplicaPods(api, name, namespace);
     const pods = await readPods();
     if (!isServing(pods)) return [];
     const downtime = measureDowntime(readPods, controller.signal);
-    return async (): Promise<Absence> => {
+    return async (): Promise<Downtime> => {
       const seconds = await downtime;
       const restarted = getFirstPodUid(await readPods()) !== getFirstPodUid(pods);
       return { name, restarted, seconds };
@@ -64,16 +66,22 @@ async function measureDowntime(readPods: () => Promise<JsonObject[]>, signal: Ab
 function isServing(pods: readonly JsonObject[]): boolean {
   // A terminating pod stays ready until its next probe, but only serves while it hands over to another replica.
   const serving = pods.length === 1 ? pods.filter((pod) => !isTerminating(pod)) : pods;
-  return serving.some((pod) => isReady(pod) && leads(pod));
+  return serving.some((pod) => isReady(pod) && isLeaderPod(pod));
 }
 
-async function listReplicaPods(api: Api, name: string, namespace: string): Promise<JsonObject[]> {
+async function listReplicaPods(
+  api: KubeApi,
+  name: string,
+  namespace: string,
+): Promise<JsonObject[]> {
   const pods = await api.list("v1", "Pod", namespace);
   const replicaName = new RegExp(`^${name}-\\d+$`);
-  return pods.filter((pod) => instanceOf(pod) === name && replicaName.test(nameOf(pod) ?? ""));
+  return pods.filter(
+    (pod) => getInstanceName(pod) === name && replicaName.test(getName(pod) ?? ""),
+  );
 }
 
 function getFirstPodUid(pods: readonly JsonObject[]): string | undefined {
-  const first = pods.find((pod) => nameOf(pod)?.endsWith("-0"));
-  return textAt(first, "metadata", "uid");
+  const first = pods.find((pod) => getName(pod)?.endsWith("-0"));
+  return getString(first, "metadata", "uid");
 }

@@ -1,7 +1,7 @@
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
-import type { Api } from "../kubernetes/client";
-import { type Log, Text } from "../kubernetes/execStreams";
+import type { KubeApi } from "../kubernetes/client";
+import { type Log, TextSink } from "../kubernetes/execStreams";
 import { UsageError } from "../util/errors";
 import type { JsonObject } from "../util/json";
 import { parseFailureReason, parseJsonResult, unknownCommandExitCode } from "./imageOutput";
@@ -11,12 +11,15 @@ import type { FrontEndPod } from "./pods";
 export const entrypoint = "/usr/local/bin/entrypoint";
 
 /** Runs an entrypoint command and returns its JSON result. `onOutput` receives stderr while the command runs. */
-export type Ask = (args: readonly string[], onOutput?: Log) => Promise<JsonObject>;
+export type EntrypointRunner = (args: readonly string[], onOutput?: Log) => Promise<JsonObject>;
 
-export function askIn(api: Pick<Api, "run">, frontEnd: Pick<FrontEndPod, "name" | "pod">): Ask {
+export function createEntrypointRunner(
+  api: Pick<KubeApi, "run">,
+  frontEnd: Pick<FrontEndPod, "name" | "pod">,
+): EntrypointRunner {
   const { name, pod } = frontEnd;
   return async (args, onOutput) => {
-    const [stdout, stderr] = [new Text(), new Text(onOutput)];
+    const [stdout, stderr] = [new TextSink(), new TextSink(onOutput)];
     // Use the sshd container, as backups do, so that the command doesn't count against oned's memory limit.
     const code = await api.run(pod, "sshd", [entrypoint, ...args], { stdout, stderr });
     const result = parseJsonResult(stdout.text);

@@ -1,8 +1,8 @@
-import { claimName } from "../../../components/kubernetes";
-import type { Api } from "../kubernetes/client";
-import { instanceOf } from "../kubernetes/frontEndLabels";
-import { nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { type JsonObject, textAt } from "../util/json";
+import { getDataClaimName } from "../../../components/kubernetes";
+import type { KubeApi } from "../kubernetes/client";
+import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getName, getNamespace } from "../kubernetes/objectMeta";
+import { type JsonObject, getString } from "../util/json";
 
 // System namespaces that exist in a new cluster.
 const systemNamespace = /^(kube-.*|kubernetes-dashboard|local-path-storage)$/;
@@ -17,38 +17,45 @@ const workloadKinds = [
 ] as const;
 
 /** Lists the namespaces other than `namespace` that have workloads or PVCs, and any further retained volumes. */
-export async function otherTenants(api: Pick<Api, "list">, namespace: string): Promise<string[]> {
+export async function listWorkloadNamespaces(
+  api: Pick<KubeApi, "list">,
+  namespace: string,
+): Promise<string[]> {
   const [volumes, ...objects] = await Promise.all([
     api.list("v1", "PersistentVolume"),
     ...workloadKinds.map(([version, kind]) => api.list(version, kind)),
   ]);
-  const names = objects.flat().map((object) => namespaceOf(object) ?? "");
+  const names = objects.flat().map((object) => getNamespace(object) ?? "");
   const others = names.filter((name) => name !== namespace && !systemNamespace.test(name));
   const retained = volumes
-    .filter((volume) => textAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain")
-    .flatMap((volume) => textAt(volume, "spec", "claimRef", "namespace") ?? [])
+    .filter((volume) => getString(volume, "spec", "persistentVolumeReclaimPolicy") === "Retain")
+    .flatMap((volume) => getString(volume, "spec", "claimRef", "namespace") ?? [])
     .filter((name) => !others.includes(name))
     .map((name) => `a retained volume of ${name}`);
   return [...new Set([...others, ...retained])].sort();
 }
 
 /** Lists the workloads and PVCs in a namespace that belong to none of the given front-ends, such as "Pod shop-0". */
-export async function foreignIn(
-  api: Pick<Api, "list">,
+export async function listUnrelatedWorkloads(
+  api: Pick<KubeApi, "list">,
   namespace: string,
   frontEnds: readonly string[],
 ): Promise<string[]> {
   const found = workloadKinds.map(async ([version, kind]) => {
     const objects = await api.list(version, kind, namespace);
     const others = objects.filter((object) => !frontEnds.some((name) => belongsTo(object, name)));
-    return others.map((object) => `${kind} ${nameOf(object) ?? ""}`);
+    return others.map((object) => `${kind} ${getName(object) ?? ""}`);
   });
   return (await Promise.all(found)).flat();
 }
 
 /** Matches by label or by name, because PVCs created by a StatefulSet may have no labels. */
 function belongsTo(object: JsonObject, frontEnd: string): boolean {
-  const prefixes = [frontEnd, `${frontEnd}-database`].map((name) => claimName(name).slice(0, -1));
-  const [, prefix] = /^(.*-)\d+$/.exec(nameOf(object) ?? "") ?? [];
-  return instanceOf(object) === frontEnd || (prefix !== undefined && prefixes.includes(prefix));
+  const prefixes = [frontEnd, `${frontEnd}-database`].map((name) =>
+    getDataClaimName(name).slice(0, -1),
+  );
+  const [, prefix] = /^(.*-)\d+$/.exec(getName(object) ?? "") ?? [];
+  return (
+    getInstanceName(object) === frontEnd || (prefix !== undefined && prefixes.includes(prefix))
+  );
 }

@@ -1,8 +1,8 @@
-import { type HypervisorState, statesOf } from "../../../components/hypervisors";
-import type { Address, Api } from "../kubernetes/client";
-import { errorText } from "../util/errors";
-import { type JsonObject, textAt } from "../util/json";
-import { program } from "./inlineScript";
+import { type HypervisorState, parseHypervisorStates } from "../../../components/hypervisors";
+import type { ObjectRef, KubeApi } from "../kubernetes/client";
+import { getErrorMessage } from "../util/errors";
+import { type JsonObject, getString } from "../util/json";
+import { buildInlineRubyCommand } from "./inlineScript";
 
 /** A host's state in OpenNebula, including pending package updates. */
 export interface HostStatus extends HypervisorState {
@@ -25,27 +25,37 @@ export interface HypervisorStatus {
 }
 
 /** Builds the command that prints OpenNebula's hosts as JSON. Run it in the oned container. */
-export const showHosts = (): string[] =>
-  program("library/runtime/states.rb", "caretaker/enrolment/host.rb", "library/status/hosts.rb");
+export const buildListHostsCommand = (): string[] =>
+  buildInlineRubyCommand(
+    "library/runtime/states.rb",
+    "caretaker/enrolment/host.rb",
+    "library/status/hosts.rb",
+  );
 
 /** Queries OpenNebula for its hosts. Falls back to the result of the last enrollment if the pod is unavailable. */
-export async function hypervisorStatus(
-  api: Api,
-  pod: Address | undefined,
+export async function readHypervisorStatus(
+  api: KubeApi,
+  pod: ObjectRef | undefined,
   enrollment: JsonObject | undefined,
 ): Promise<HypervisorStatus> {
   let outdated = "the pod isn't ready";
   try {
     if (pod) {
-      return { hosts: hostsOf(await api.exec(pod, "oned", showHosts())), outdated: undefined };
+      return {
+        hosts: parseHosts(await api.exec(pod, "oned", buildListHostsCommand())),
+        outdated: undefined,
+      };
     }
   } catch (error) {
-    outdated = errorText(error);
+    outdated = getErrorMessage(error);
   }
-  const hypervisors = textAt(enrollment, "data", "hypervisors");
-  return { hosts: hypervisors === undefined ? [] : statesOf({ hypervisors }), outdated };
+  const hypervisors = getString(enrollment, "data", "hypervisors");
+  return {
+    hosts: hypervisors === undefined ? [] : parseHypervisorStates({ hypervisors }),
+    outdated,
+  };
 }
 
-export function hostsOf(output: string): HostStatus[] {
+export function parseHosts(output: string): HostStatus[] {
   return JSON.parse(output) as HostStatus[];
 }

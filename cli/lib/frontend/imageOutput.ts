@@ -1,6 +1,6 @@
 // Parsers for the output of the front-end image. No other module may depend on the wording of its messages.
 // The CLI also works with images of earlier releases, so extend a pattern instead of replacing it.
-import { asObject, isObject, jsonIn, type JsonObject } from "../util/json";
+import { asObject, isObject, tryParseJson, type JsonObject } from "../util/json";
 
 const patterns = {
   causeReference: /, for the reason above/,
@@ -29,13 +29,13 @@ export function parseFailureReason(stderr: string, command: string): string {
 /** Returns the JSON object on the last line of stdout that starts with a brace. */
 export function parseJsonResult(stdout: string): JsonObject | undefined {
   const lines = stdout.trim().split("\n");
-  const result = jsonIn(lines.filter((line) => line.startsWith("{")).at(-1) ?? "");
+  const result = tryParseJson(lines.filter((line) => line.startsWith("{")).at(-1) ?? "");
   return isObject(result) ? result : undefined;
 }
 
 /** Returns the JSON object on the `RESULT` line, which commands that stream data to stdout print to stderr. */
 export function parseResultLine(stderr: string): JsonObject {
-  return asObject(jsonIn(/^RESULT (.*)/m.exec(stderr)?.[1] ?? ""));
+  return asObject(tryParseJson(/^RESULT (.*)/m.exec(stderr)?.[1] ?? ""));
 }
 
 /** Returns the size and checksum that `vm-backup` prints before it sends a file. Older images print neither. */

@@ -1,5 +1,5 @@
-import { type LastBackup, lastBackupOf } from "../../../components/backup";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
+import { type LastBackup, parseLastBackup } from "../../../components/backup";
+import { type JsonObject, getObject, getObjects, getString } from "../util/json";
 
 export interface JobStatus {
   readonly state: "done" | "failed" | "running";
@@ -9,21 +9,25 @@ export interface JobStatus {
   readonly reason: string | undefined;
 }
 
-export function jobStatus(job: JsonObject): JobStatus {
-  const status = objectAt(job, "status");
-  const conditions = objectsAt(status, "conditions").filter((entry) => entry["status"] === "True");
+export function getJobStatus(job: JsonObject): JobStatus {
+  const status = getObject(job, "status");
+  const conditions = getObjects(status, "conditions").filter((entry) => entry["status"] === "True");
   const complete = conditions.find(({ type }) => type === "Complete");
   const failed = conditions.find(({ type }) => type === "Failed");
-  const changed = textAt(complete ?? failed, "lastTransitionTime");
+  const changed = getString(complete ?? failed, "lastTransitionTime");
   if (complete) {
-    return { state: "done", time: textAt(status, "completionTime") ?? changed, reason: undefined };
+    return {
+      state: "done",
+      time: getString(status, "completionTime") ?? changed,
+      reason: undefined,
+    };
   }
-  if (!failed) return { state: "running", time: textAt(status, "startTime"), reason: undefined };
-  const reason = textAt(failed, "message") ?? textAt(failed, "reason");
+  if (!failed) return { state: "running", time: getString(status, "startTime"), reason: undefined };
+  const reason = getString(failed, "message") ?? getString(failed, "reason");
   return { state: "failed", time: changed, reason };
 }
 
 /** Parses the ConfigMap in which backup Jobs store their result. */
-export function backupStatus(result: JsonObject | undefined): LastBackup | undefined {
-  return result && lastBackupOf(objectAt(result, "data") as Record<string, string>);
+export function parseBackupResult(result: JsonObject | undefined): LastBackup | undefined {
+  return result && parseLastBackup(getObject(result, "data") as Record<string, string>);
 }

@@ -1,7 +1,7 @@
 import { findStrandedVolume } from "../../../components/replicas";
-import type { Address, Api } from "../kubernetes/client";
-import { isReady, obstacleOf, problemOf } from "../kubernetes/podStatus";
-import { type JsonObject, textAt } from "../util/json";
+import type { ObjectRef, KubeApi } from "../kubernetes/client";
+import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/podStatus";
+import { type JsonObject, getString } from "../util/json";
 import { findJobPod } from "./jobs";
 
 // Enough for a volume to be provisioned. The watchdog of the CronJob waits as long.
@@ -12,8 +12,8 @@ export class SchedulingCheck {
   private blockedSince: number | undefined;
 
   constructor(
-    private readonly api: Pick<Api, "find" | "list">,
-    private readonly job: Address,
+    private readonly api: Pick<KubeApi, "find" | "list">,
+    private readonly job: ObjectRef,
     private readonly log: (text: string) => void,
   ) {}
 
@@ -24,7 +24,7 @@ export class SchedulingCheck {
     if (pod === undefined) return undefined;
     const node = await this.findFailedNode(pod);
     if (node !== undefined) return `node ${node} of the pod is NotReady. Run the command again.`;
-    const problem = problemOf(pod);
+    const problem = diagnosePod(pod);
     const volume =
       problem?.state === "unplaced" && (await findStrandedVolume(this.api, namespace, pod));
     if (volume) {
@@ -33,7 +33,7 @@ export class SchedulingCheck {
         : "Bring the node back, or change backup.repository";
       return `the pod can't be scheduled, because ${volume.reason}. ${hint}.`;
     }
-    const blocker = obstacleOf(problem);
+    const blocker = getStartBlocker(problem);
     if (blocker === undefined) {
       this.blockedSince = undefined;
       return undefined;
@@ -45,8 +45,8 @@ export class SchedulingCheck {
   }
 
   private async findFailedNode(pod: JsonObject): Promise<string | undefined> {
-    const name = textAt(pod, "spec", "nodeName");
-    const isActive = ["Pending", "Running"].includes(textAt(pod, "status", "phase") ?? "");
+    const name = getString(pod, "spec", "nodeName");
+    const isActive = ["Pending", "Running"].includes(getString(pod, "status", "phase") ?? "");
     if (name === undefined || !isActive || isReady(pod)) return undefined;
     // Users who may not read Nodes get the reason from the watchdog.
     const ref = { apiVersion: "v1", kind: "Node", name };

@@ -1,21 +1,21 @@
 import { randomBytes } from "node:crypto";
-import { type Address, type Api, ApiError } from "../kubernetes/client";
-import { getLabel, nameOf, namespaceOf } from "../kubernetes/objectMeta";
-import { asObject, type JsonObject, objectAt, textAt } from "../util/json";
+import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/client";
+import { getLabel, getName, getNamespace } from "../kubernetes/objectMeta";
+import { asObject, type JsonObject, getObject, getString } from "../util/json";
 
 const secondsPerDay = 24 * 3600;
 
 /** Builds a Job from a CronJob's template, like `kubectl create job --from`. The Job and its log are kept for a day. */
-export function jobOf(cronJob: JsonObject): JsonObject {
-  const { metadata, spec } = objectAt(cronJob, "spec", "jobTemplate");
-  const [name = "", uid = ""] = [nameOf(cronJob), textAt(cronJob, "metadata", "uid")];
+export function buildJobFromCronJob(cronJob: JsonObject): JsonObject {
+  const { metadata, spec } = getObject(cronJob, "spec", "jobTemplate");
+  const [name = "", uid = ""] = [getName(cronJob), getString(cronJob, "metadata", "uid")];
   return {
     apiVersion: "batch/v1",
     kind: "Job",
     metadata: {
       ...asObject(metadata),
       name: `${name}-${randomBytes(4).toString("hex")}`,
-      namespace: namespaceOf(cronJob) ?? "default",
+      namespace: getNamespace(cronJob) ?? "default",
       annotations: { "cronjob.kubernetes.io/instantiate": "manual" },
       // Not `controller: true`, or the CronJob's history limit would delete the Job once a newer one finishes.
       ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name, uid }],
@@ -24,7 +24,10 @@ export function jobOf(cronJob: JsonObject): JsonObject {
   };
 }
 
-export async function findJobPod(api: Pick<Api, "list">, { name, namespace = "default" }: Address) {
+export async function findJobPod(
+  api: Pick<KubeApi, "list">,
+  { name, namespace = "default" }: ObjectRef,
+) {
   const pods = await api.list("v1", "Pod", namespace);
   return pods.find((pod) => getLabel(pod, "job-name") === name);
 }
@@ -33,9 +36,9 @@ export async function findJobPod(api: Pick<Api, "list">, { name, namespace = "de
 const maxAttempts = 60;
 
 /** Polls a Job until `getResult` returns a value. `getResult` receives undefined if the Job no longer exists. */
-export async function awaitJob<T>(
-  api: Api,
-  ref: Address,
+export async function pollJob<T>(
+  api: KubeApi,
+  ref: ObjectRef,
   getResult: (job: JsonObject | undefined) => Promise<T | undefined>,
   pause: () => Promise<unknown>,
 ): Promise<T> {

@@ -1,18 +1,18 @@
-import type { Address, Api } from "../kubernetes/client";
-import { commandingPod } from "../kubernetes/frontEndLabels";
+import type { ObjectRef, KubeApi } from "../kubernetes/client";
+import { findCommandPod } from "../kubernetes/frontEndLabels";
 import { getObjectKey } from "../kubernetes/objectMeta";
-import { frontEndsOf, type RehearsedStack } from "../pulumi/desiredState";
+import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
 
 /** A front-end and the pod in which to run OpenNebula commands: the leader, if there are several replicas. */
 export interface FrontEndPod {
   readonly name: string;
   readonly namespace: string;
-  readonly pod: Address;
+  readonly pod: ObjectRef;
 }
 
-export function frontEndPods(api: Api, stack: RehearsedStack): Promise<FrontEndPod[]> {
-  const frontEnds = frontEndsOf(stack).map(async (statefulSet) => {
-    return { ...getObjectKey(statefulSet), pod: await commandingPod(api, statefulSet) };
+export function listFrontEndPods(api: KubeApi, stack: DesiredState): Promise<FrontEndPod[]> {
+  const frontEnds = listFrontEndStatefulSets(stack).map(async (statefulSet) => {
+    return { ...getObjectKey(statefulSet), pod: await findCommandPod(api, statefulSet) };
   });
   return Promise.all(frontEnds);
 }

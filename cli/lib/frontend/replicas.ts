@@ -1,15 +1,15 @@
 import { describeOutage, readReplicas, type Replica } from "../../../components/replicas";
 import { CodedError } from "../../../components/util";
-import { type Address, type Api, ApiError } from "../kubernetes/client";
+import { type ObjectRef, type KubeApi, ApiError } from "../kubernetes/client";
 import { getObjectKey } from "../kubernetes/objectMeta";
-import { inOneLine } from "../terminal/output";
-import { type JsonObject, valueAt } from "../util/json";
+import { toSingleLine } from "../terminal/output";
+import { type JsonObject, getValue } from "../util/json";
 
-type Reader = Pick<Api, "find" | "list">;
+type Reader = Pick<KubeApi, "find" | "list">;
 
 /** Reads the live state of the replicas of a front-end's StatefulSet. */
-export function readReplicasOf(api: Reader, statefulSet: JsonObject): Promise<Replica[]> {
-  const replicas = Number(valueAt(statefulSet, "spec", "replicas") ?? 1);
+export function readStatefulSetReplicas(api: Reader, statefulSet: JsonObject): Promise<Replica[]> {
+  const replicas = Number(getValue(statefulSet, "spec", "replicas") ?? 1);
   return readReplicas(api, { ...getObjectKey(statefulSet), replicas });
 }
 
@@ -20,7 +20,7 @@ export function readReplicasOf(api: Reader, statefulSet: JsonObject): Promise<Re
  */
 export async function checkReplicas(
   api: Reader,
-  { name, pod }: { readonly name: string; readonly pod: Address },
+  { name, pod }: { readonly name: string; readonly pod: ObjectRef },
   warn: (text: string) => void,
 ): Promise<void> {
   const replicas = await findReplicas(api, name, pod.namespace);
@@ -32,7 +32,7 @@ export async function checkReplicas(
   if (replicas.length > 1) for (const outage of outages) warn(`Warning: ${outage}`);
 }
 
-const formatOutage = (replica: Replica): string => inOneLine(describeOutage(replica) ?? "");
+const formatOutage = (replica: Replica): string => toSingleLine(describeOutage(replica) ?? "");
 const isOnFailedNode = ({ outage }: Replica): boolean => outage?.cause === "nodeDown";
 
 /** Returns a one-line message for each replica whose node is down. */
@@ -48,7 +48,7 @@ export async function findReplicas(
 ): Promise<Replica[]> {
   try {
     const live = await api.find({ apiVersion: "apps/v1", kind: "StatefulSet", name, namespace });
-    return live === undefined ? [] : await readReplicasOf(api, live);
+    return live === undefined ? [] : await readStatefulSetReplicas(api, live);
   } catch (error) {
     if (error instanceof ApiError && error.code === 403) return [];
     throw error;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import type { Address, Api } from "../kubernetes/client";
+import type { ObjectRef, KubeApi } from "../kubernetes/client";
 
 const port = 2616;
 
@@ -11,7 +11,7 @@ interface Tunnel {
 }
 
 /** Forwards Sunstone's default port, or a random local port if the default is taken, to Sunstone in a pod. */
-export async function openSunstone(api: Api, { name, namespace = "default" }: Address) {
+export async function forwardSunstone(api: KubeApi, { name, namespace = "default" }: ObjectRef) {
   const forwarder = api.portForward;
   const server = createServer((socket) => {
     // Browsers routinely reset connections and open new ones.
@@ -35,6 +35,6 @@ export async function openSunstone(api: Api, { name, namespace = "default" }: Ad
 }
 
 /** Formats Sunstone's URL and the oneadmin credentials for the terminal. */
-export function loginText(address: string, password: string): string {
+export function formatSunstoneLogin(address: string, password: string): string {
   return `Sunstone   ${address}\nUser       oneadmin\nPassword   ${password}\n`;
 }

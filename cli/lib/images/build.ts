@@ -3,18 +3,18 @@ import {
   maskedArgument,
   secretArguments,
 } from "../evaluate/resources/imageBuilds";
-import type { Shell } from "../pulumi/cli/subprocess";
-import { telling } from "../util/heartbeat";
+import type { ProcessRunner } from "../pulumi/cli/subprocess";
+import { withHeartbeat } from "../util/heartbeat";
 
 /** Builds one of a stack's images with the same options as `up`, in the project directory. */
 export async function buildImage(
   { name, platform, network, dockerfile, args, context, [secretArguments]: secrets }: ImageBuild,
-  shell: Shell,
+  shell: ProcessRunner,
   log: (text: string) => void,
 ): Promise<void> {
   log(`Building image ${name}. The first build takes several minutes.`);
   const options = { platform, network, file: dockerfile };
-  const progress = new Steps();
+  const progress = new BuildProgress();
   // Docker reads a build argument without a value from its environment, which other users can't read. A secret that
   // only Pulumi can decrypt must be set in the user's environment variable of the same name.
   const build = (secrets === undefined ? shell : shell.withVariables(secrets)).follow(
@@ -27,13 +27,13 @@ export async function buildImage(
     ]),
     context,
   );
-  await telling(build, (seconds) => {
+  await withHeartbeat(build, (seconds) => {
     log(`  ${progress.last} after ${seconds} s`);
   });
 }
 
 /** Tracks a build's current step from Docker's output, with or without BuildKit. */
-export class Steps {
+export class BuildProgress {
   last = "starting";
 
   readonly read = (line: string): void => {

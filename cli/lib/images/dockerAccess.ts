@@ -1,14 +1,14 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
-import type { Shell } from "../pulumi/cli/subprocess";
-import { errorText } from "../util/errors";
+import type { ProcessRunner } from "../pulumi/cli/subprocess";
+import { getErrorMessage } from "../util/errors";
 
 /** Returns the error code of accessing a file, such as "EACCES", or undefined if the access is allowed. */
 type Access = (path: string, mode: number) => unknown;
 
 /** Returns why the Docker engine can't be used and how to fix that, or undefined if the engine responds. */
 export async function findDockerProblem(
-  runner: Pick<Shell, "output">,
+  runner: Pick<ProcessRunner, "output">,
   env: NodeJS.ProcessEnv,
   access: Access = tryAccess,
 ): Promise<string | undefined> {
@@ -28,7 +28,7 @@ export async function findDockerProblem(
     if (socket !== undefined && access(socket, constants.W_OK) === "EACCES") {
       return `You don't have permission to use Docker's socket ${socket}. Run \`sudo usermod -aG docker $USER\`, then log out and log in again.`;
     }
-    return `The Docker engine doesn't answer (${errorText(error)}). Start Docker Desktop, or run \`sudo systemctl start docker\`.`;
+    return `The Docker engine doesn't answer (${getErrorMessage(error)}). Start Docker Desktop, or run \`sudo systemctl start docker\`.`;
   }
 }
 

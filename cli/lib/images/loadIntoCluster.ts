@@ -1,23 +1,25 @@
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
-import type { Api } from "../kubernetes/client";
+import { type KubeContext, formatKubeContext } from "../kubernetes/auth/kubeconfig";
+import type { KubeApi } from "../kubernetes/client";
 import { findLocalNode } from "../kubernetes/hostIdentity";
-import { nameOf } from "../kubernetes/objectMeta";
-import type { Shell } from "../pulumi/cli/subprocess";
-import type { Tools } from "../pulumi/commandContext";
-import { errorText } from "../util/errors";
-import { telling } from "../util/heartbeat";
-import { type JsonObject, objectsAt, textAt, textsAt } from "../util/json";
+import { getName } from "../kubernetes/objectMeta";
+import type { ProcessRunner } from "../pulumi/cli/subprocess";
+import type { CommandContext } from "../pulumi/commandContext";
+import { getErrorMessage } from "../util/errors";
+import { withHeartbeat } from "../util/heartbeat";
+import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
 import { findExecutable } from "../util/pulumiBinaries";
 import { buildImage } from "./build";
 
-type Target = Pick<Login, "kubeconfig" | "context">;
+type Target = Pick<KubeContext, "kubeconfig" | "context">;
 
 /** A tool that runs a local Kubernetes cluster. */
-export type Maker = "kind" | "k3d" | "minikube";
+export type LocalClusterTool = "kind" | "k3d" | "minikube";
 
-const loaders: Readonly<Record<Maker, (image: string, cluster: string) => readonly string[]>> = {
+const loaders: Readonly<
+  Record<LocalClusterTool, (image: string, cluster: string) => readonly string[]>
+> = {
   kind: (image, cluster) => ["kind", "load", "docker-image", image, "--name", cluster],
   k3d: (image, cluster) => ["k3d", "image", "import", image, "--cluster", cluster],
   minikube: (image, cluster) => ["minikube", "image", "load", image, "--profile", cluster],
@@ -43,7 +45,7 @@ export function planDelivery(
   if (local?.tool === "k3d") return planK3dDelivery(image, local.cluster, nodes);
   if (local !== undefined) return { load: loaders[local.tool](image, local.cluster), pin: [] };
   if (nodes.length !== 1) return undefined;
-  const info = (key: string): string => textAt(nodes[0], "status", "nodeInfo", key) ?? "";
+  const info = (key: string): string => getString(nodes[0], "status", "nodeInfo", key) ?? "";
   // Rancher Desktop and `k3s --docker` run pods on the engine that builds.
   if (info("containerRuntimeVersion").startsWith("docker://")) return { load: [], pin: [] };
   const isLocalK3s = info("kubeletVersion").includes("+k3s") && findLocalNode(nodes) !== undefined;
@@ -51,7 +53,7 @@ export function planDelivery(
 }
 
 /** Returns the command that copies an image to a cluster: empty if none is needed, undefined if the cluster needs a registry. */
-export function handover(
+export function getLoadCommand(
   image: string,
   target: Target,
   nodes: readonly JsonObject[],
@@ -75,7 +77,7 @@ function planK3dDelivery(image: string, cluster: string, nodes: readonly JsonObj
   const mode = nodes.length === 0 ? ["--mode", "direct"] : [];
   return {
     load: [...loaders.k3d(image, cluster), ...mode],
-    pin: nodes.map((node) => ["docker", "exec", nameOf(node) ?? "", ...buildPinCommand(image)]),
+    pin: nodes.map((node) => ["docker", "exec", getName(node) ?? "", ...buildPinCommand(image)]),
   };
 }
 
@@ -89,29 +91,30 @@ function buildPinCommand(image: string): string[] {
 function isDockerDesktop({ context }: Target, nodes: readonly JsonObject[]): boolean {
   if (context === "kind-desktop") return false;
   return (
-    context === "docker-desktop" || nodes.some((node) => nameOf(node) === "desktop-control-plane")
+    context === "docker-desktop" || nodes.some((node) => getName(node) === "desktop-control-plane")
   );
 }
 
 function findLocalCluster(
   { kubeconfig, context }: Target,
   [node]: readonly JsonObject[],
-): { tool: Maker; cluster: string } | undefined {
+): { tool: LocalClusterTool; cluster: string } | undefined {
   const [, tool, cluster = ""] = /^(kind|k3d)-(.+)$/.exec(context) ?? [];
   if (tool === "kind" || tool === "k3d") return { tool, cluster };
   if (isMinikube(kubeconfig, context)) return { tool: "minikube", cluster: context };
   // The user may have renamed the context.
-  const [, kind] = /^kind:\/\/\w+\/([^/]+)\//.exec(textAt(node, "spec", "providerID") ?? "") ?? [];
+  const [, kind] =
+    /^kind:\/\/\w+\/([^/]+)\//.exec(getString(node, "spec", "providerID") ?? "") ?? [];
   return kind === undefined ? undefined : { tool: "kind", cluster: kind };
 }
 
 // A minikube profile can have any name, but minikube adds an extension to its kubeconfig contexts.
 function isMinikube(kubeconfig: JsonObject | undefined, context: string): boolean {
-  const entry = objectsAt(kubeconfig, "contexts").find(
+  const entry = getObjects(kubeconfig, "contexts").find(
     (candidate) => candidate["name"] === context,
   );
-  return objectsAt(entry, "context", "extensions").some(
-    (extension) => textAt(extension, "extension", "provider") === "minikube.sigs.k8s.io",
+  return getObjects(entry, "context", "extensions").some(
+    (extension) => getString(extension, "extension", "provider") === "minikube.sigs.k8s.io",
   );
 }
 
@@ -119,8 +122,8 @@ function isMinikube(kubeconfig: JsonObject | undefined, context: string): boolea
 export async function provideImage(
   image: ImageBuild,
   delivery: Delivery,
-  runner: Shell,
-  log: Tools["say"],
+  runner: ProcessRunner,
+  log: CommandContext["log"],
 ): Promise<void> {
   if (!(await hasImage(image.name, runner))) await buildImage(image, runner, log);
   await loadImage(image.name, delivery, runner, log);
@@ -130,34 +133,37 @@ export async function provideImage(
 export async function loadImage(
   name: string,
   delivery: Delivery,
-  runner: Shell,
-  log: Tools["say"],
+  runner: ProcessRunner,
+  log: CommandContext["log"],
 ): Promise<void> {
   const [command, ...args] = delivery.load;
   if (command === undefined) return;
   log(shell`Loading the image into the cluster: ${[command, ...args]}`);
-  await telling(runner.output(command, ...args), (seconds) => {
+  await withHeartbeat(runner.output(command, ...args), (seconds) => {
     log(`  ${command} is still running after ${seconds} s`);
   });
   await pinImage(delivery, runner).catch((error: unknown) => {
     throw new Error(
-      `A node doesn't have the image ${name} after the import (${errorText(error)}). Check the node's free disk space, then try again.`,
+      `A node doesn't have the image ${name} after the import (${getErrorMessage(error)}). Check the node's free disk space, then try again.`,
       { cause: error },
     );
   });
 }
 
 /** Protects a delivered image from garbage collection. Rejects if a node lacks the image. */
-export async function pinImage({ pin }: Delivery, runner: Pick<Shell, "output">): Promise<void> {
+export async function pinImage(
+  { pin }: Delivery,
+  runner: Pick<ProcessRunner, "output">,
+): Promise<void> {
   for (const [command = "", ...args] of pin) await runner.output(command, ...args);
 }
 
 /** Builds the images that aren't pushed to a registry and loads them into the cluster, unless every node has them. */
 export async function deliverImages(
   images: readonly ImageBuild[],
-  { api, login }: { readonly api: Api; readonly login: Login },
-  runner: Shell,
-  log: Tools["say"],
+  { api, login }: { readonly api: KubeApi; readonly login: KubeContext },
+  runner: ProcessRunner,
+  log: CommandContext["log"],
 ): Promise<void> {
   const localImages = images.filter(({ push }) => !push);
   // The user may lack permission to list nodes.
@@ -167,7 +173,7 @@ export async function deliverImages(
     const delivery = planDelivery(image.name, login, nodes);
     if (delivery === undefined) {
       log(
-        `Warning: image ${image.name} exists only on the local machine, so ${loginName(login)} may not find it. ` +
+        `Warning: image ${image.name} exists only on the local machine, so ${formatKubeContext(login)} may not find it. ` +
           "Set `image.build.registry` to a registry that both can reach.",
       );
     }
@@ -176,12 +182,12 @@ export async function deliverImages(
 }
 
 function nodeHasImage(node: JsonObject, name: string): boolean {
-  const names = objectsAt(node, "status", "images").flatMap((image) => textsAt(image, "names"));
+  const names = getObjects(node, "status", "images").flatMap((image) => getStrings(image, "names"));
   return names.some((stored) => stored === name || stored.endsWith(`/${name}`));
 }
 
 /** Returns true if the local Docker engine has the image. */
-export function hasImage(name: string, runner: Pick<Shell, "output">): Promise<boolean> {
+export function hasImage(name: string, runner: Pick<ProcessRunner, "output">): Promise<boolean> {
   return runner.output("docker", "image", "inspect", "--format", "{{.Id}}", name).then(
     () => true,
     () => false,

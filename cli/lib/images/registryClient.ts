@@ -1,11 +1,11 @@
-import { nameAndTag } from "../../../components/image";
-import { requestErrorText } from "../util/errors";
-import { jsonOf } from "../util/inputLimits";
-import { type JsonObject, textAt } from "../util/json";
-import type { Credentials } from "./dockerCredentials";
+import { splitNameAndTag } from "../../../components/image";
+import { getRequestErrorMessage } from "../util/errors";
+import { readJsonResponse } from "../util/inputLimits";
+import { type JsonObject, getString } from "../util/json";
+import type { RegistryCredentials } from "./dockerCredentials";
 
 /** A parsed image reference. */
-export interface Repository {
+export interface ImageReference {
   readonly host: string;
   readonly path: string;
   /** The tag or digest. */
@@ -13,9 +13,9 @@ export interface Repository {
 }
 
 /** Parses an image reference like Docker does. A reference without a host points to Docker Hub. */
-export function repositoryOf(image: string): Repository {
+export function parseImageReference(image: string): ImageReference {
   const [named = "", digest] = image.split("@");
-  const { name, tag = "latest" } = nameAndTag(named);
+  const { name, tag = "latest" } = splitNameAndTag(named);
   const [first = "", ...rest] = name.split("/");
   const hasHost = rest.length > 0 && /[.:]|^localhost$/.test(first);
   const path = hasHost ? rest.join("/") : rest.length === 0 ? `library/${name}` : name;
@@ -23,7 +23,7 @@ export function repositoryOf(image: string): Repository {
 }
 
 /** A registry's response. The status is 0 if the registry is unreachable. */
-export interface Answer {
+export interface RegistryResponse {
   readonly status: number;
   readonly reason: string;
   readonly location?: string | undefined;
@@ -32,37 +32,37 @@ export interface Answer {
 }
 
 /** A client for the OCI distribution API. */
-export class Registry {
+export class RegistryClient {
   private authorization: string | undefined;
 
   constructor(
-    private readonly repository: Repository,
+    private readonly repository: ImageReference,
     private readonly actions: "pull" | "pull,push",
-    private readonly credentials: Credentials | undefined,
+    private readonly credentials: RegistryCredentials | undefined,
     private readonly isInsecure: boolean,
   ) {}
 
   /** Tests push access by starting an upload and canceling it, which leaves nothing in the registry. */
-  async tryPush(): Promise<Answer> {
-    const upload = await this.ask("POST", `/v2/${this.repository.path}/blobs/uploads/`);
+  async tryPush(): Promise<RegistryResponse> {
+    const upload = await this.request("POST", `/v2/${this.repository.path}/blobs/uploads/`);
     if (upload.status === 202 && upload.location !== undefined) {
-      await this.ask("DELETE", upload.location);
+      await this.request("DELETE", upload.location);
     }
     return upload;
   }
 
   /** Requests the image's manifest. */
-  findImage(): Promise<Answer> {
+  findImage(): Promise<RegistryResponse> {
     const { path, reference } = this.repository;
-    return this.ask("HEAD", `/v2/${path}/manifests/${reference}`);
+    return this.request("HEAD", `/v2/${path}/manifests/${reference}`);
   }
 
-  private async ask(method: string, path: string): Promise<Answer> {
+  private async request(method: string, path: string): Promise<RegistryResponse> {
     try {
       let response = await this.send(method, path);
       const challenge = response.headers.get("www-authenticate") ?? "";
       if (response.status === 401 && this.authorization === undefined) {
-        this.authorization = await this.authorizationFor(challenge);
+        this.authorization = await this.authorize(challenge);
         if (this.authorization !== undefined) response = await this.send(method, path);
       }
       const { status, statusText, headers } = response;
@@ -70,7 +70,7 @@ export class Registry {
       const isAirPlay = /^AirTunes\b/.test(headers.get("server") ?? "");
       return { status, reason: `${status} ${statusText}`.trim(), location, isAirPlay };
     } catch (error) {
-      return { status: 0, reason: requestErrorText(error) };
+      return { status: 0, reason: getRequestErrorMessage(error) };
     }
   }
 
@@ -87,25 +87,25 @@ export class Registry {
     return fetch(url, { method, headers, signal: AbortSignal.timeout(15_000) });
   }
 
-  private async authorizationFor(challenge: string): Promise<string | undefined> {
+  private async authorize(challenge: string): Promise<string | undefined> {
     const basic = this.credentials && formatBasicAuth(this.credentials);
     if (!/^bearer /i.test(challenge)) return basic;
-    const url = tokenServer(challenge, this.isInsecure);
+    const url = getTokenUrl(challenge, this.isInsecure);
     url.searchParams.set("scope", `repository:${this.repository.path}:${this.actions}`);
     const headers = new Headers(basic === undefined ? {} : { authorization: basic });
     const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) });
     if (!response.ok) return undefined;
-    const body = (await jsonOf(response)) as JsonObject;
-    return `Bearer ${textAt(body, "token") ?? textAt(body, "access_token") ?? ""}`;
+    const body = (await readJsonResponse(response)) as JsonObject;
+    return `Bearer ${getString(body, "token") ?? getString(body, "access_token") ?? ""}`;
   }
 }
 
-function formatBasicAuth({ username, password }: Credentials): string {
+function formatBasicAuth({ username, password }: RegistryCredentials): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
 }
 
 /** Returns the token endpoint from a registry's challenge. The endpoint must use TLS if the registry does. */
-export function tokenServer(challenge: string, isInsecure: boolean): URL {
+export function getTokenUrl(challenge: string, isInsecure: boolean): URL {
   const getParameter = (name: string): string =>
     new RegExp(`\\b${name}="([^"]*)"`).exec(challenge)?.[1] ?? "";
   const url = new URL(getParameter("realm"));

@@ -1,27 +1,27 @@
 import { limits } from "../util/inputLimits";
-import { type JsonObject, textAt, valueAt } from "../util/json";
-import { actingAs, logIn } from "./auth/connection";
-import type { UserLogin } from "./auth/execCredential";
-import type { Login } from "./auth/kubeconfig";
+import { type JsonObject, getString, getValue } from "../util/json";
+import { impersonate, loadKubeconfigInto } from "./auth/connection";
+import type { Authenticator } from "./auth/execCredential";
+import type { KubeContext } from "./auth/kubeconfig";
 import type * as kubernetes from "./clientNode.mjs" with { "resolution-mode": "import" };
-import { inStep, type Socket, type Streams, Text } from "./execStreams";
-import { nameOf, namespaceOf } from "./objectMeta";
+import { applyBackpressure, type ExecSocket, type ExecStreams, TextSink } from "./execStreams";
+import { getName, getNamespace } from "./objectMeta";
 import {
-  allPages,
+  collectPages,
   ApiError,
-  codeOf,
-  inTime,
-  messageOf,
-  orNoLog,
-  orUndefined,
-  plain,
-  reasonOf,
+  getHandshakeStatus,
+  withRequestTimeout,
+  getApiErrorMessage,
+  ignoreMissingLog,
+  ignoreNotFound,
+  toPlainJson,
+  describeConnectionError,
 } from "./responses";
 
 export { ApiError } from "./responses";
 
 /** Reference to a Kubernetes object. */
-export interface Address {
+export interface ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
@@ -29,7 +29,7 @@ export interface Address {
 }
 
 /** An operation to check with a SelfSubjectAccessReview. */
-export interface Access {
+export interface ResourceAccess {
   readonly verb: string;
   readonly group: string;
   readonly resource: string;
@@ -37,16 +37,16 @@ export interface Access {
   readonly namespace: string | undefined;
 }
 
-export function addressOf(object: JsonObject): Address {
+export function toObjectRef(object: JsonObject): ObjectRef {
   return {
-    apiVersion: textAt(object, "apiVersion") ?? "",
-    kind: textAt(object, "kind") ?? "",
-    name: nameOf(object) ?? "",
-    namespace: namespaceOf(object),
+    apiVersion: getString(object, "apiVersion") ?? "",
+    kind: getString(object, "kind") ?? "",
+    name: getName(object) ?? "",
+    namespace: getNamespace(object),
   };
 }
 
-function toObjectHeader({ apiVersion, kind, name, namespace }: Address) {
+function toObjectHeader({ apiVersion, kind, name, namespace }: ObjectRef) {
   return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }) } };
 }
 
@@ -56,67 +56,68 @@ type LogOptions = Partial<Parameters<kubernetes.CoreV1Api["readNamespacedPodLog"
 const fieldManager = "opennebula-kubernetes";
 
 /** Kubernetes API client for plain JSON objects. Only `create`, `apply` and `remove` modify objects. */
-export class Api {
+export class KubeApi {
   private readonly objects: kubernetes.KubernetesObjectApi;
 
   private constructor(
     private readonly client: typeof kubernetes,
     private readonly kubeconfig: kubernetes.KubeConfig,
-    private readonly login: UserLogin | undefined,
+    private readonly auth: Authenticator | undefined,
   ) {
     this.objects = client.KubernetesObjectApi.makeApiClient(kubeconfig);
   }
 
-  static async open({ kubeconfig }: Login): Promise<Api> {
+  static async open({ kubeconfig }: KubeContext): Promise<KubeApi> {
     const client = await import("./clientNode.mjs");
     const config = new client.KubeConfig();
-    if (kubeconfig !== undefined) return new Api(client, config, await logIn(config, kubeconfig));
+    if (kubeconfig !== undefined)
+      return new KubeApi(client, config, await loadKubeconfigInto(config, kubeconfig));
     config.loadFromCluster();
-    return new Api(client, config, undefined);
+    return new KubeApi(client, config, undefined);
   }
 
   /** Returns a client that impersonates another user. Requires the `impersonate` permission. */
-  as(user: string): Api {
-    return new Api(this.client, actingAs(this.kubeconfig, user), this.login);
+  as(user: string): KubeApi {
+    return new KubeApi(this.client, impersonate(this.kubeconfig, user), this.auth);
   }
 
   /** Returns the server version, such as "v1.34.1". */
   async version(): Promise<string> {
     const versions = this.kubeconfig.makeApiClient(this.client.VersionApi);
-    return (await inTime(this.answer(() => versions.getCode()))).gitVersion;
+    return (await withRequestTimeout(this.send(() => versions.getCode()))).gitVersion;
   }
 
   /** Returns an object, or undefined if it doesn't exist. */
-  async find(ref: Address): Promise<JsonObject | undefined> {
-    const found = await orUndefined(this.answer(() => this.objects.read(toObjectHeader(ref))));
-    return found && plain(found);
+  async find(ref: ObjectRef): Promise<JsonObject | undefined> {
+    const found = await ignoreNotFound(this.send(() => this.objects.read(toObjectHeader(ref))));
+    return found && toPlainJson(found);
   }
 
   /** Lists objects in one or all namespaces. Returns an empty list if the server doesn't serve the kind. */
   async list(apiVersion: string, kind: string, namespace?: string): Promise<JsonObject[]> {
-    const all = await allPages(kind, (next) => {
+    const all = await collectPages(kind, (next) => {
       const [none, size] = [undefined, limits.page];
       const options = [none, none, none, none, none, size, next] as const;
-      return orUndefined(
-        this.answer(() => this.objects.list(apiVersion, kind, namespace, ...options)),
+      return ignoreNotFound(
+        this.send(() => this.objects.list(apiVersion, kind, namespace, ...options)),
       );
     });
-    return all.map((item) => plain({ ...item, apiVersion, kind }));
+    return all.map((item) => toPlainJson({ ...item, apiVersion, kind }));
   }
 
   /** Returns the result of a server-side apply by `manager`, without persisting it. */
   async dryRunApply(object: JsonObject, manager: string): Promise<JsonObject> {
-    return plain(await this.patch(object, manager, "All"));
+    return toPlainJson(await this.patch(object, manager, "All"));
   }
 
   /** Returns the result of creating an object, without persisting it. */
   async dryRunCreate(object: JsonObject): Promise<JsonObject> {
-    const create = () => this.objects.create(this.typed(object), undefined, "All");
-    return plain(await this.answer(create));
+    const create = () => this.objects.create(this.toModel(object), undefined, "All");
+    return toPlainJson(await this.send(create));
   }
 
   async create(object: JsonObject): Promise<JsonObject> {
-    return plain(await this.answer(() => this.objects.create(this.typed(object))));
+    return toPlainJson(await this.send(() => this.objects.create(this.toModel(object))));
   }
 
   /** Creates or updates an object with server-side apply. */
@@ -125,9 +126,9 @@ export class Api {
   }
 
   /** Deletes an object if it exists. The pods of a Job are orphaned unless a propagation policy is given. */
-  async remove(ref: Address, propagation?: "Background"): Promise<void> {
+  async remove(ref: ObjectRef, propagation?: "Background"): Promise<void> {
     const options = [undefined, undefined, undefined, undefined, propagation] as const;
-    await orUndefined(this.answer(() => this.objects.delete(toObjectHeader(ref), ...options)));
+    await ignoreNotFound(this.send(() => this.objects.delete(toObjectHeader(ref), ...options)));
   }
 
   /** Returns the discovery information for a kind, or undefined if the server doesn't serve the kind. */
@@ -138,29 +139,29 @@ export class Api {
       version === undefined
         ? this.kubeconfig.makeApiClient(CoreV1Api).getAPIResources()
         : this.kubeconfig.makeApiClient(CustomObjectsApi).getAPIResources({ group, version });
-    const { resources = [] } = (await orUndefined(this.answer(request))) ?? {};
+    const { resources = [] } = (await ignoreNotFound(this.send(request))) ?? {};
     return resources.find((resource) => resource.kind === kind && !resource.name.includes("/"));
   }
 
   /** Returns true if the current user is authorized to perform the operation. */
-  async isAllowed({ verb, group, resource, name, namespace }: Access): Promise<boolean> {
+  async isAllowed({ verb, group, resource, name, namespace }: ResourceAccess): Promise<boolean> {
     const review = {
       apiVersion: "authorization.k8s.io/v1",
       kind: "SelfSubjectAccessReview",
       spec: { resourceAttributes: { verb, group, resource, name, namespace } },
     };
-    const response = plain(await this.answer(() => this.objects.create(review)));
-    return valueAt(response, "status", "allowed") === true;
+    const response = toPlainJson(await this.send(() => this.objects.create(review)));
+    return getValue(response, "status", "allowed") === true;
   }
 
   /** Runs a short command in a container and returns its stdout. Throws on failure or timeout. */
-  exec(pod: Address, container: string, command: readonly string[]): Promise<string> {
-    return inTime(this.output(pod, container, command));
+  exec(pod: ObjectRef, container: string, command: readonly string[]): Promise<string> {
+    return withRequestTimeout(this.output(pod, container, command));
   }
 
   /** Runs a command in a container without a timeout and returns its stdout. Throws on failure. */
-  async output(pod: Address, container: string, command: readonly string[]): Promise<string> {
-    const [stdout, stderr] = [new Text(), new Text()];
+  async output(pod: ObjectRef, container: string, command: readonly string[]): Promise<string> {
+    const [stdout, stderr] = [new TextSink(), new TextSink()];
     const code = await this.run(pod, container, command, { stdout, stderr });
     if (code === 0) return stdout.text;
     throw new ApiError(0, stderr.text.trim() || `the command exited with code ${code}`);
@@ -168,10 +169,10 @@ export class Api {
 
   /** Runs a command in a container without a timeout, streams its I/O, and returns its exit code. */
   async run(
-    pod: Address,
+    pod: ObjectRef,
     container: string,
     command: readonly string[],
-    { stdin, stdout, stderr, isTerminal = false }: Streams,
+    { stdin, stdout, stderr, isTerminal = false }: ExecStreams,
   ): Promise<number> {
     const { name, namespace = "default" } = pod;
     const exec = new this.client.Exec(this.kubeconfig);
@@ -179,14 +180,14 @@ export class Api {
     const streams = [stdout, isTerminal ? null : stderr, stdin ?? null, isTerminal] as const;
     const execute = () =>
       new Promise<kubernetes.V1Status>((resolve, reject) => {
-        exec.exec(...target, ...streams, resolve).then((socket: Socket) => {
+        exec.exec(...target, ...streams, resolve).then((socket: ExecSocket) => {
           socket.onclose = () => {
             reject(new Error("the connection to the pod was lost. Run the command again."));
           };
-          inStep(socket, stdout);
+          applyBackpressure(socket, stdout);
         }, reject);
       });
-    const { status, message = "the command failed", details } = await this.answer(execute);
+    const { status, message = "the command failed", details } = await this.send(execute);
     if (status === "Success") return 0;
     const code = Number(details?.causes?.find(({ reason }) => reason === "ExitCode")?.message);
     if (Number.isNaN(code)) throw new ApiError(0, message);
@@ -194,10 +195,10 @@ export class Api {
   }
 
   /** Returns a container's log, or an empty string if the container hasn't started. */
-  async log({ name, namespace = "default" }: Address, options: LogOptions = {}): Promise<string> {
+  async log({ name, namespace = "default" }: ObjectRef, options: LogOptions = {}): Promise<string> {
     const core = this.kubeconfig.makeApiClient(this.client.CoreV1Api);
     const read = () => core.readNamespacedPodLog({ name, namespace, ...options });
-    return this.answer(read).catch(orNoLog);
+    return this.send(read).catch(ignoreMissingLog);
   }
 
   get portForward(): kubernetes.PortForward {
@@ -207,26 +208,26 @@ export class Api {
   private patch(object: JsonObject, manager: string, dryRun?: "All"): Promise<object> {
     const { ServerSideApply } = this.client.PatchStrategy;
     const options = [undefined, dryRun, manager, true, ServerSideApply] as const;
-    return this.answer(() => this.objects.patch(this.typed(object), ...options));
+    return this.send(() => this.objects.patch(this.toModel(object), ...options));
   }
 
   /** Converts an object to the client's model, which renames some fields and drops them under their API names. */
-  private typed(object: JsonObject): kubernetes.KubernetesObject {
+  private toModel(object: JsonObject): kubernetes.KubernetesObject {
     return this.client.loadYaml(JSON.stringify(object));
   }
 
-  private async answer<T>(request: () => Promise<T>): Promise<T> {
+  private async send<T>(request: () => Promise<T>): Promise<T> {
     const startTime = performance.now();
     try {
       const response = await request();
-      this.login?.accept?.();
+      this.auth?.accept?.();
       return response;
     } catch (error) {
       const { ApiException } = this.client;
-      const status = error instanceof ApiException ? error.code : codeOf(error);
-      if (status === 401 && this.login?.renew?.(startTime) === true) return this.answer(request);
-      if (error instanceof ApiException) throw new ApiError(error.code, messageOf(error));
-      throw new ApiError(0, reasonOf(error));
+      const status = error instanceof ApiException ? error.code : getHandshakeStatus(error);
+      if (status === 401 && this.auth?.renew?.(startTime) === true) return this.send(request);
+      if (error instanceof ApiException) throw new ApiError(error.code, getApiErrorMessage(error));
+      throw new ApiError(0, describeConnectionError(error));
     }
   }
 }

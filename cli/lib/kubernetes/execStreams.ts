@@ -1,7 +1,7 @@
 import { type Readable, Writable } from "node:stream";
 
 /** Standard streams of a command that runs in a container. */
-export interface Streams {
+export interface ExecStreams {
   readonly stdin?: Readable | undefined;
   readonly stdout: Writable;
   readonly stderr: Writable;
@@ -10,7 +10,7 @@ export interface Streams {
 }
 
 /** The WebSocket of an exec session. */
-export interface Socket {
+export interface ExecSocket {
   onclose: unknown;
   on(event: "message", listener: () => void): unknown;
   pause(): void;
@@ -18,7 +18,7 @@ export interface Socket {
 }
 
 /** Pauses the socket while `output` is full. The client ignores backpressure and would buffer everything in memory. */
-export function inStep(socket: Socket, output: Writable): void {
+export function applyBackpressure(socket: ExecSocket, output: Writable): void {
   socket.on("message", () => {
     if (output.writableNeedDrain) socket.pause();
   });
@@ -31,7 +31,7 @@ export function inStep(socket: Socket, output: Writable): void {
 export type Log = (text: string) => void;
 
 /** A writable stream that collects its input as a string, and passes each chunk to an optional callback. */
-export class Text extends Writable {
+export class TextSink extends Writable {
   private readonly chunks: Buffer[] = [];
 
   constructor(private readonly onOutput: Log = () => undefined) {

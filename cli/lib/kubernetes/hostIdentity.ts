@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
-import { type JsonObject, textAt } from "../util/json";
-import { ownNode } from "./localNode";
-import { nameOf } from "./objectMeta";
+import { type JsonObject, getString } from "../util/json";
+import { findNodeByLocalAddress } from "./localNode";
+import { getName } from "./objectMeta";
 
 /** What identifies a Linux host when its IP address changes. */
 interface HostIdentity {
@@ -19,9 +19,9 @@ export function findLocalNode(
   identity: HostIdentity = readIdentity(),
 ): JsonObject | undefined {
   const isSameHost = (node: JsonObject): boolean =>
-    textAt(node, "status", "nodeInfo", "machineID") === identity.machineId &&
-    nameOf(node) === identity.hostname.toLowerCase();
-  return nodes.find(isSameHost) ?? ownNode(nodes);
+    getString(node, "status", "nodeInfo", "machineID") === identity.machineId &&
+    getName(node) === identity.hostname.toLowerCase();
+  return nodes.find(isSameHost) ?? findNodeByLocalAddress(nodes);
 }
 
 /** Returns true if a network interface of this host has the IP address. */

@@ -1,27 +1,27 @@
-import { imageTable } from "../../../components/util";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../util/json";
-import { conditionOf } from "./objectMeta";
+import { readImageJson } from "../../../components/util";
+import { type Json, type JsonObject, getObjects, getString, getValue } from "../util/json";
+import { findStatusCondition } from "./objectMeta";
 
 /** Returns the statuses of a pod's init containers and containers, in start order. */
-export function containersOf(pod: JsonObject | undefined): JsonObject[] {
-  const initContainers = objectsAt(pod, "status", "initContainerStatuses");
-  return [...initContainers, ...objectsAt(pod, "status", "containerStatuses")];
+export function getContainerStatuses(pod: JsonObject | undefined): JsonObject[] {
+  const initContainers = getObjects(pod, "status", "initContainerStatuses");
+  return [...initContainers, ...getObjects(pod, "status", "containerStatuses")];
 }
 
-export function runs(pod: JsonObject, container: string): boolean {
-  const found = containersOf(pod).find((status) => status["name"] === container);
-  return valueAt(found, "state", "running") !== undefined;
+export function isContainerRunning(pod: JsonObject, container: string): boolean {
+  const found = getContainerStatuses(pod).find((status) => status["name"] === container);
+  return getValue(found, "state", "running") !== undefined;
 }
 
 /** Returns true if the `Ready` condition of a pod or node is true. */
 export function isReady(pod: JsonObject): boolean {
-  return conditionOf(pod, "Ready")?.["status"] === "True";
+  return findStatusCondition(pod, "Ready")?.["status"] === "True";
 }
 
 /** Returns a container's start time in epoch milliseconds, or undefined if it hasn't started. */
-export function begunAt(pod: JsonObject, container: string): number | undefined {
-  const status = containersOf(pod).find(({ name }) => name === container);
-  const getTime = (state: string) => textAt(status, "state", state, "startedAt");
+export function getContainerStartTime(pod: JsonObject, container: string): number | undefined {
+  const status = getContainerStatuses(pod).find(({ name }) => name === container);
+  const getTime = (state: string) => getString(status, "state", state, "startedAt");
   const time = getTime("running") ?? getTime("terminated");
   return time === undefined ? undefined : Date.parse(time);
 }
@@ -56,13 +56,13 @@ interface UnreadyRule {
 }
 
 // Shared with docker/library/start/pod.rb, which the Job that waits for a front-end runs.
-const rules = imageTable("library/start/unready.json") as readonly UnreadyRule[];
+const rules = readImageJson("library/start/unready.json") as readonly UnreadyRule[];
 
 /** Returns the most severe reason why a pod isn't ready, or undefined if the pod is ready. */
-export function problemOf(pod: JsonObject | undefined): PodProblem | undefined {
+export function diagnosePod(pod: JsonObject | undefined): PodProblem | undefined {
   if (pod !== undefined && isReady(pod)) return undefined;
-  const unready = containersOf(pod).filter((status) => status["ready"] !== true);
-  const initContainers = objectsAt(pod, "status", "initContainerStatuses");
+  const unready = getContainerStatuses(pod).filter((status) => status["ready"] !== true);
+  const initContainers = getObjects(pod, "status", "initContainerStatuses");
   const findMatch = (state: UnreadyRule["state"]): JsonObject | undefined =>
     unready.find((status) => {
       const isCritical = initContainers.includes(status) || status["name"] === "oned";
@@ -75,9 +75,9 @@ export function problemOf(pod: JsonObject | undefined): PodProblem | undefined {
     const text = `${getWaitingField(stuck, "reason")}: ${getWaitingField(stuck, "message") || "the node says no more"}`;
     return { state: "stuck", container: getContainerName(stuck), text };
   }
-  const scheduled = conditionOf(pod, "PodScheduled");
+  const scheduled = findStatusCondition(pod, "PodScheduled");
   if (scheduled?.["status"] === "False") {
-    const message = textAt(scheduled, "message") ?? textAt(scheduled, "reason") ?? "";
+    const message = getString(scheduled, "message") ?? getString(scheduled, "reason") ?? "";
     return { state: "unplaced", text: `unschedulable: ${message}` };
   }
   const retrying = unready.find((status) => getExitCode(status) !== 0);
@@ -86,21 +86,23 @@ export function problemOf(pod: JsonObject | undefined): PodProblem | undefined {
 }
 
 /** Returns the problem's message if the pod is stuck or unschedulable, otherwise undefined. */
-export function obstacleOf(problem: PodProblem | undefined): string | undefined {
+export function getStartBlocker(problem: PodProblem | undefined): string | undefined {
   return problem?.state === "stuck" || problem?.state === "unplaced" ? problem.text : undefined;
 }
 
-const getContainerName = (container: JsonObject): string => textAt(container, "name") ?? "";
+const getContainerName = (container: JsonObject): string => getString(container, "name") ?? "";
 
 const getWaitingField = (container: JsonObject, key: string): string =>
-  textAt(container, "state", "waiting", key) ?? "";
+  getString(container, "state", "waiting", key) ?? "";
 
 function getLastTermination(container: JsonObject): Json | undefined {
-  return valueAt(container, "state", "terminated") ?? valueAt(container, "lastState", "terminated");
+  return (
+    getValue(container, "state", "terminated") ?? getValue(container, "lastState", "terminated")
+  );
 }
 
 const getExitCode = (container: JsonObject): number =>
-  Number(valueAt(getLastTermination(container), "exitCode") ?? 0);
+  Number(getValue(getLastTermination(container), "exitCode") ?? 0);
 
 function matchesRule(rule: UnreadyRule, container: JsonObject, isCritical: boolean): boolean {
   const [code, reason] = [getExitCode(container), getWaitingField(container, "reason")];
@@ -122,10 +124,10 @@ function describeStarting(containers: readonly JsonObject[]): string {
 /** Describes a container's exit by the last line of its termination message, which may be the whole log. */
 function describeExit(container: JsonObject): { container: string; text: string } {
   const name = getContainerName(container);
-  if (textAt(getLastTermination(container), "reason") === "OOMKilled") {
+  if (getString(getLastTermination(container), "reason") === "OOMKilled") {
     return { container: name, text: `${name} was killed for lack of memory` };
   }
-  const lines = textAt(getLastTermination(container), "message")?.trim().split("\n") ?? [];
+  const lines = getString(getLastTermination(container), "message")?.trim().split("\n") ?? [];
   // Skip the Ruby backtrace that follows an error message.
   const lastLine = lines.filter((line) => !/^\s+from /.test(line)).at(-1);
   const text = lastLine || `${name} exited with code ${getExitCode(container)}`;

@@ -1,15 +1,16 @@
 import { asObject, type Json, type JsonObject } from "../util/json";
-import { clusterIn, ownConfig } from "./auth/kubeconfig";
+import { findClusterEntry, readProviderKubeconfig } from "./auth/kubeconfig";
 
 /** Pulumi type token of the Kubernetes provider. */
-export const kubernetesProvider = "pulumi:providers:kubernetes";
+export const kubernetesProviderType = "pulumi:providers:kubernetes";
 
 /** Returns the kubeconfig cluster entry that a Kubernetes provider's inputs select, if any. */
-export function activeCluster(inputs: JsonObject, cwd: string): Json | undefined {
+export function findProviderCluster(inputs: JsonObject, cwd: string): Json | undefined {
   const { kubeconfig } = inputs;
   try {
-    const config = typeof kubeconfig === "string" ? ownConfig(kubeconfig, cwd) : kubeconfig;
-    return clusterIn(asObject(config), inputs);
+    const config =
+      typeof kubeconfig === "string" ? readProviderKubeconfig(kubeconfig, cwd) : kubeconfig;
+    return findClusterEntry(asObject(config), inputs);
   } catch {
     return undefined;
   }

@@ -2,9 +2,9 @@ import { setTimeout } from "node:timers/promises";
 import type * as client from "@kubernetes/client-node" with { "resolution-mode": "import" };
 import { CodedError } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { errorText } from "../util/errors";
+import { getErrorMessage } from "../util/errors";
 import { limits } from "../util/inputLimits";
-import { jsonIn, type JsonObject, textAt } from "../util/json";
+import { tryParseJson, type JsonObject, getString } from "../util/json";
 
 /** A failed API request. `code` is the HTTP status, or 0 if there is none, as after a connection error. */
 export class ApiError extends Error {
@@ -17,14 +17,14 @@ export class ApiError extends Error {
 }
 
 /** Extracts the message from an API server error response. */
-export function messageOf({ code, body }: client.ApiException<unknown>): string {
-  const status = typeof body === "string" ? jsonIn(body) : (body as JsonObject);
+export function getApiErrorMessage({ code, body }: client.ApiException<unknown>): string {
+  const status = typeof body === "string" ? tryParseJson(body) : (body as JsonObject);
   if (typeof body === "string" && status === undefined) return body;
-  return textAt(status, "message") ?? `HTTP status ${code}`;
+  return getString(status, "message") ?? `HTTP status ${code}`;
 }
 
 /** Maps the errors for a container that hasn't started to an empty log, and rethrows all others. */
-export function orNoLog(error: unknown): "" {
+export function ignoreMissingLog(error: unknown): "" {
   if (!(error instanceof ApiError)) throw error;
   // A busy kubelet may not know a new pod yet, and then returns a generic 404.
   const isUnknown =
@@ -34,7 +34,7 @@ export function orNoLog(error: unknown): "" {
 }
 
 /** Collects all pages of a list response. Throws if the list exceeds the object limit. */
-export async function allPages(
+export async function collectPages(
   kind: string,
   fetchPage: (next: string | undefined) => Promise<client.KubernetesListObject<object> | undefined>,
 ): Promise<object[]> {
@@ -52,7 +52,7 @@ export async function allPages(
 }
 
 /** Converts a response to plain JSON, because the client returns class instances and dates. */
-export function plain(response: object): JsonObject {
+export function toPlainJson(response: object): JsonObject {
   // The client renames a NetworkPolicy's `from` to `_from`. No label or annotation key can start with "_".
   const isPolicy = "spec" in response && "kind" in response && response.kind === "NetworkPolicy";
   const text = JSON.stringify(response);
@@ -60,7 +60,7 @@ export function plain(response: object): JsonObject {
 }
 
 /** Resolves to undefined if the object or its kind doesn't exist. */
-export async function orUndefined<T>(request: Promise<T>): Promise<T | undefined> {
+export async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {
@@ -75,7 +75,7 @@ export async function orUndefined<T>(request: Promise<T>): Promise<T | undefined
 const timeoutSeconds = 15;
 
 /** Rejects with an `ApiError` if the request doesn't settle within the timeout. */
-export function inTime<T>(request: Promise<T>): Promise<T> {
+export function withRequestTimeout<T>(request: Promise<T>): Promise<T> {
   const timeout = setTimeout(timeoutSeconds * 1000, undefined, { ref: false }).then(() => {
     throw new ApiError(0, `no response within ${timeoutSeconds} s`);
   });
@@ -83,8 +83,8 @@ export function inTime<T>(request: Promise<T>): Promise<T> {
 }
 
 /** Returns the HTTP status of a rejected WebSocket handshake, or undefined for other errors. */
-export function codeOf(error: unknown): number | undefined {
-  const [, code] = /^Unexpected server response: (\d+)$/.exec(errorText(error)) ?? [];
+export function getHandshakeStatus(error: unknown): number | undefined {
+  const [, code] = /^Unexpected server response: (\d+)$/.exec(getErrorMessage(error)) ?? [];
   return code === undefined ? undefined : Number(code);
 }
 
@@ -95,7 +95,7 @@ const handshakeErrors: Readonly<Record<number, string>> = {
 };
 
 /** Extracts the cause of a connection error, as in "request to https://… failed, reason: connect ECONNREFUSED …". */
-export function reasonOf(error: unknown): string {
-  const cause = errorText(error).replace(/^.*, reason: /s, "");
-  return handshakeErrors[codeOf(error) ?? 0] ?? cause.replace(/\n.*/s, "");
+export function describeConnectionError(error: unknown): string {
+  const cause = getErrorMessage(error).replace(/^.*, reason: /s, "");
+  return handshakeErrors[getHandshakeStatus(error) ?? 0] ?? cause.replace(/\n.*/s, "");
 }

@@ -2,9 +2,13 @@ import { once } from "node:events";
 import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
-import { jsonIn } from "../util/json";
-import { logIn } from "./auth/connection";
-import { findLogin, type ProviderPlace, type ProviderSettings } from "./auth/kubeconfig";
+import { tryParseJson } from "../util/json";
+import { loadKubeconfigInto } from "./auth/connection";
+import {
+  resolveKubeContext,
+  type ProviderEnvironment,
+  type ProviderSettings,
+} from "./auth/kubeconfig";
 
 const timeoutMilliseconds = 20_000;
 
@@ -12,12 +16,12 @@ const timeoutMilliseconds = 20_000;
  * Returns a function that sends JSON requests to the cluster of a Kubernetes provider. The component's guards use it,
  * so this module must not import more of the component than `components/util`.
  */
-export async function openRestClient(settings: ProviderSettings, environment: ProviderPlace) {
-  const { kubeconfig } = findLogin(settings, environment);
+export async function openRestClient(settings: ProviderSettings, environment: ProviderEnvironment) {
+  const { kubeconfig } = resolveKubeContext(settings, environment);
   const { KubeConfig } = await import("./clientNode.mjs");
   const config = new KubeConfig();
   if (kubeconfig === undefined) config.loadFromCluster();
-  else await logIn(config, kubeconfig);
+  else await loadKubeconfigInto(config, kubeconfig);
   const server = (config.getCurrentCluster()?.server ?? "").replace(/\/$/, "");
   const send = server.startsWith("http:") ? httpRequest : httpsRequest;
 
@@ -37,6 +41,6 @@ export async function openRestClient(settings: ProviderSettings, environment: Pr
     // A timeout while the body is read fails `text` below, and is also emitted here.
     request.on("error", () => undefined);
     const [response] = (await once(request.end(payload), "response")) as [IncomingMessage];
-    return { status: response.statusCode ?? 0, body: jsonIn(await text(response)) };
+    return { status: response.statusCode ?? 0, body: tryParseJson(await text(response)) };
   };
 }

@@ -1,18 +1,18 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { type JsonObject, textAt } from "../util/json";
-import { instanceOf } from "./frontEndLabels";
-import { isTerminating, nameOf, namespaceOf } from "./objectMeta";
+import { type JsonObject, getString } from "../util/json";
+import { getInstanceName } from "./frontEndLabels";
+import { isTerminating, getName, getNamespace } from "./objectMeta";
 
 /**
  * Returns the steps that save the data of a terminating PVC, or undefined if the PVC isn't terminating. Kubernetes
  * defers the deletion while a pod uses the PVC, so the data is lost only at the next restart.
  */
-export function leavingText(pvc: JsonObject | undefined): string | undefined {
-  const volume = textAt(pvc, "spec", "volumeName");
+export function describeTerminatingPvc(pvc: JsonObject | undefined): string | undefined {
+  const volume = getString(pvc, "spec", "volumeName");
   if (pvc === undefined || volume === undefined || !isTerminating(pvc)) return undefined;
-  const [name = "", namespace = ""] = [nameOf(pvc), namespaceOf(pvc)];
-  const frontEnd = instanceOf(pvc) ?? "";
+  const [name = "", namespace = ""] = [getName(pvc), getNamespace(pvc)];
+  const frontEnd = getInstanceName(pvc) ?? "";
   const statefulSet = /-database-\d+$/.test(name) ? `${frontEnd}-database` : frontEnd;
   const formatPatch = (spec: object): string =>
     shell`kubectl patch pv ${volume} --type merge -p ${JSON.stringify({ spec })}`;

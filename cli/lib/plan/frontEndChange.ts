@@ -1,9 +1,9 @@
 import { componentType } from "../../../components/util";
-import { type JsonObject, textAt } from "../util/json";
+import { type JsonObject, getString } from "../util/json";
 import type { FieldChange } from "./compare/fields";
-import { isBelow } from "./compare/replacement";
-import type { Side } from "./compare/snapshot";
-import type { Step } from "./compare/step";
+import { isWithinField } from "./compare/replacement";
+import type { StackSnapshot } from "./compare/snapshot";
+import type { PlanStep } from "./compare/step";
 
 /** The changes to one front-end. */
 export interface FrontEndChange {
@@ -11,7 +11,7 @@ export interface FrontEndChange {
   /** Whether the front-end exists before and after the update. */
   readonly existed: boolean;
   readonly exists: boolean;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PlanStep[];
   /** The version of this package before and after the update, if known. */
   readonly releases?: readonly [before: string | undefined, after: string | undefined];
   /** The component's inputs after the update, even if they are unchanged. */
@@ -25,12 +25,12 @@ export interface FrontEndChange {
 }
 
 /** Groups steps by front-end. `others` has the steps that belong to no front-end. */
-export function byFrontEnd(
-  before: Side,
-  after: Side,
-  steps: readonly Step[],
-): { frontEnds: FrontEndChange[]; others: Step[] } {
-  const getComponents = ({ resources }: Side) =>
+export function groupByFrontEnd(
+  before: StackSnapshot,
+  after: StackSnapshot,
+  steps: readonly PlanStep[],
+): { frontEnds: FrontEndChange[]; others: PlanStep[] } {
+  const getComponents = ({ resources }: StackSnapshot) =>
     resources.filter(({ type }) => type === componentType);
   const existed = new Set(getComponents(before).map(({ name }) => name));
   const inputs = new Map(
@@ -42,7 +42,7 @@ export function byFrontEnd(
     renamed.set(step.before.name, step.after.name);
     existed.add(step.after.name);
   }
-  const getFrontEnd = (step: Step): string | undefined =>
+  const getFrontEnd = (step: PlanStep): string | undefined =>
     step.after?.frontEnd ?? renamed.get(step.before?.frontEnd) ?? step.before?.frontEnd;
   const all = [...new Set(steps.map(getFrontEnd))].filter((name) => name !== undefined).sort();
   return {
@@ -62,25 +62,25 @@ export function byFrontEnd(
 }
 
 /** Finds the step for the resource of the given kind that is named `<front-end><suffix>`. */
-export function stepAt(change: FrontEndChange, kind: string, suffix = ""): Step | undefined {
+export function findStep(change: FrontEndChange, kind: string, suffix = ""): PlanStep | undefined {
   return change.steps.find((step) => step.kind === kind && step.name === change.name + suffix);
 }
 
 /** Returns a step's changes to a field, including nested fields. */
-export function changesBelow(step: Step | undefined, field: string): FieldChange[] {
-  return (step?.changes ?? []).filter(({ path }) => isBelow(path, field));
+export function getFieldChanges(step: PlanStep | undefined, field: string): FieldChange[] {
+  return (step?.changes ?? []).filter(({ path }) => isWithinField(path, field));
 }
 
 /** Returns the string at a path of a resource's inputs, before and after the step. */
-export function textsAt(
-  step: Step | undefined,
+export function getInputStrings(
+  step: PlanStep | undefined,
   path: readonly string[],
 ): [before: string | undefined, after: string | undefined] {
-  return [textAt(step?.before?.inputs, ...path), textAt(step?.after?.inputs, ...path)];
+  return [getString(step?.before?.inputs, ...path), getString(step?.after?.inputs, ...path)];
 }
 
 /** Returns the object's `metadata.name`, or the resource name if the object is auto-named. */
-export function objectName(step: Step): string {
-  const [before, after] = textsAt(step, ["metadata", "name"]);
+export function getObjectName(step: PlanStep): string {
+  const [before, after] = getInputStrings(step, ["metadata", "name"]);
   return after ?? before ?? step.name;
 }

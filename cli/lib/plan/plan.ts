@@ -1,44 +1,49 @@
 import { componentType } from "../../../components/util";
-import { enumerated } from "../util/text";
-import { stepsBetween } from "./compare/computeSteps";
-import type { Side } from "./compare/snapshot";
-import type { Step } from "./compare/step";
-import { byFrontEnd, type FrontEndChange } from "./frontEndChange";
-import { mergeRestartItems, type Rule, type Sentence, sentence, sortItems } from "./planItem";
+import { formatList } from "../util/text";
+import { computeSteps } from "./compare/computeSteps";
+import type { StackSnapshot } from "./compare/snapshot";
+import type { PlanStep } from "./compare/step";
+import { groupByFrontEnd, type FrontEndChange } from "./frontEndChange";
+import { mergeRestartItems, type PlanRule, type PlanItem, createItem, sortItems } from "./planItem";
 import { addressRule } from "./rules/addresses";
-import { imageRule, placeholderRule, plainSentence, testPodRule } from "./rules/auxiliaryResources";
-import { keysRule } from "./rules/credentials";
-import { rolesRule } from "./rules/daemons";
-import { idleSentence, restSentences } from "./rules/fallback";
+import {
+  imageBuildRule,
+  placeholderRule,
+  describeStep,
+  preflightPodRule,
+} from "./rules/auxiliaryResources";
+import { credentialsRule } from "./rules/credentials";
+import { daemonsRule } from "./rules/daemons";
+import { describeNoEffect, describeRemainingSteps } from "./rules/fallback";
 import { featuresRule } from "./rules/features";
 import { hypervisorsRule } from "./rules/hypervisors";
 import {
-  lifeRule,
-  namespaceSentence,
-  protectionSentence,
-  refusalSentences,
+  lifecycleRule,
+  describeNamespaceMove,
+  describeProtected,
+  describeRejections,
 } from "./rules/lifecycle";
 import { networkRule } from "./rules/network";
 import { recoveryRule } from "./rules/recovery";
-import { renameSentence, retentionSentence } from "./rules/renames";
+import { describeRenames, describeRetention } from "./rules/renames";
 import { restartRule, versionRule } from "./rules/restart";
-import { dataRule } from "./rules/storage";
-import { edgeRule } from "./rules/tls";
+import { storageRule } from "./rules/storage";
+import { tlsRule } from "./rules/tls";
 
 /** The plan items for one front-end, or for the program's other resources. */
-export interface Chapter {
+export interface PlanSection {
   /** The front-end's name; undefined for the other resources. */
   readonly frontEnd: string | undefined;
-  readonly sentences: readonly Sentence[];
+  readonly items: readonly PlanItem[];
 }
 
 /** The effect of a change on one stack. */
-export interface Plan {
+export interface StackPlan {
   readonly stack: string;
-  readonly chapters: readonly Chapter[];
-  readonly steps: readonly Step[];
+  readonly sections: readonly PlanSection[];
+  readonly steps: readonly PlanStep[];
   /** Pulumi's preview of the same change; undefined if no preview was run. */
-  readonly engine?: EngineView;
+  readonly engine?: EnginePreview;
   /** The result of testing the upgrade on a clone; undefined if it wasn't tested. */
   readonly twin?: string;
   /** How removing hypervisors changes the VM failover forecast; undefined if the cluster wasn't queried. */
@@ -48,105 +53,113 @@ export interface Plan {
 }
 
 /** Pulumi's preview of the head revision, or the reason why the preview failed. */
-export type EngineView =
+export type EnginePreview =
   | { readonly missing: string }
   | {
-      readonly chapters: readonly Chapter[];
-      readonly steps: readonly Step[];
+      readonly sections: readonly PlanSection[];
+      readonly steps: readonly PlanStep[];
       /** One message for each difference between the preview and the comparison of the commits. */
       readonly disagreements: readonly string[];
     };
 
 /** Rules for a front-end that is created or deleted. */
-const lifecycleRules: readonly Rule[] = [lifeRule, dataRule, hypervisorsRule, imageRule];
+const lifecycleRules: readonly PlanRule[] = [
+  lifecycleRule,
+  storageRule,
+  hypervisorsRule,
+  imageBuildRule,
+];
 
 /** Rules for a front-end that exists before and after the change. */
-const updateRules: readonly Rule[] = [
-  lifeRule,
-  dataRule,
+const updateRules: readonly PlanRule[] = [
+  lifecycleRule,
+  storageRule,
   versionRule,
   restartRule,
-  rolesRule,
+  daemonsRule,
   hypervisorsRule,
   addressRule,
   networkRule,
-  edgeRule,
-  keysRule,
-  imageRule,
-  testPodRule,
+  tlsRule,
+  credentialsRule,
+  imageBuildRule,
+  preflightPodRule,
   placeholderRule,
   recoveryRule,
   featuresRule,
 ];
 
 /** Computes the plan for changing a stack from one snapshot to another. */
-export function planBetween(before: Side, after: Side): Plan {
-  const steps = stepsBetween(before, after);
+export function computePlan(before: StackSnapshot, after: StackSnapshot): StackPlan {
+  const steps = computeSteps(before, after);
   return {
     stack: after.stack,
-    chapters: chaptersOf(before, after, steps, refusalSentences),
+    sections: buildPlanSections(before, after, steps, describeRejections),
     steps,
   };
 }
 
 /** Describes the steps between two snapshots. If a guard rejects a front-end's update, only the rejection is listed. */
-export function chaptersOf(
-  before: Side,
-  after: Side,
-  steps: readonly Step[],
-  findRejections: (change: FrontEndChange) => Sentence[] = () => [],
-): Chapter[] {
-  const { frontEnds, others } = byFrontEnd(before, after, steps);
+export function buildPlanSections(
+  before: StackSnapshot,
+  after: StackSnapshot,
+  steps: readonly PlanStep[],
+  findRejections: (change: FrontEndChange) => PlanItem[] = () => [],
+): PlanSection[] {
+  const { frontEnds, others } = groupByFrontEnd(before, after, steps);
   const sections = frontEnds.map((change) => {
     const rejections = findRejections(change);
     const items = rejections.length > 0 ? rejections : describeFrontEnd(change);
-    return { frontEnd: change.name, sentences: sortItems(items) };
+    return { frontEnd: change.name, items: sortItems(items) };
   });
   const rest = sortItems([
-    protectionSentence(others),
-    ...others.filter(({ operation }) => operation !== "rename").map(plainSentence),
-    renameSentence(others),
+    describeProtected(others),
+    ...others.filter(({ operation }) => operation !== "rename").map(describeStep),
+    describeRenames(others),
     describeEncryptedConfig(before, after),
   ]);
-  return rest.length === 0 ? sections : [...sections, { frontEnd: undefined, sentences: rest }];
+  return rest.length === 0 ? sections : [...sections, { frontEnd: undefined, items: rest }];
 }
 
-function describeFrontEnd(change: FrontEndChange): ReturnType<Rule> {
+function describeFrontEnd(change: FrontEndChange): ReturnType<PlanRule> {
   // The rules ignore renames, which get an item of their own.
   const steps = change.steps.filter(({ operation }) => operation !== "rename");
-  const moved = namespaceSentence({ ...change, steps });
-  if (moved !== undefined) return [protectionSentence(steps), moved];
+  const moved = describeNamespaceMove({ ...change, steps });
+  if (moved !== undefined) return [describeProtected(steps), moved];
   const rules = change.existed && change.exists ? updateRules : lifecycleRules;
   const ruleItems = rules.flatMap((rule) => rule({ ...change, steps }));
-  const items = [...ruleItems, retentionSentence(change), renameSentence(change.steps)].filter(
+  const items = [...ruleItems, describeRetention(change), describeRenames(change.steps)].filter(
     (item) => item instanceof Object,
   );
-  const explained = new Set(items.flatMap(({ about }) => about));
+  const explained = new Set(items.flatMap(({ steps }) => steps));
   const rest = change.steps.filter((step) => !explained.has(step) && step.type !== componentType);
   const merged = mergeRestartItems(items);
-  const all = [protectionSentence(steps), ...merged, ...restSentences(change, rest)];
-  return all.some((item) => item instanceof Object) ? all : [idleSentence(change)];
+  const all = [describeProtected(steps), ...merged, ...describeRemainingSteps(change, rest)];
+  return all.some((item) => item instanceof Object) ? all : [describeNoEffect(change)];
 }
 
 /** Reports changed ciphertexts in the stack configuration. Only Pulumi can decrypt them, so their effect is unknown. */
-function describeEncryptedConfig(before: Side, after: Side): Sentence | undefined {
+function describeEncryptedConfig(
+  before: StackSnapshot,
+  after: StackSnapshot,
+): PlanItem | undefined {
   const paths = Object.keys({ ...before.encrypted, ...after.encrypted }).sort();
   const changed = paths.filter((path) => before.encrypted[path] !== after.encrypted[path]);
   if (changed.length === 0) return undefined;
-  const text = `The ciphertext of ${enumerated(changed)} differs. Whether the value has changed is unknown until the update decrypts it.`;
-  return sentence("UnknownValue", text, []);
+  const text = `The ciphertext of ${formatList(changed)} differs. Whether the value has changed is unknown until the update decrypts it.`;
+  return createItem("UnknownValue", text, []);
 }
 
-export type Verdict = "nothing" | "changes" | "grave";
+export type PlanVerdict = "nothing" | "changes" | "grave";
 
 /** Returns the most severe verdict of the plans and their previews. */
-export function verdictOf(plans: readonly Plan[]): Verdict {
+export function getVerdict(plans: readonly StackPlan[]): PlanVerdict {
   const previews = plans.flatMap(({ engine }) =>
     engine === undefined || "missing" in engine ? [] : [engine],
   );
   const all = [...plans, ...previews];
-  const items = all.flatMap((plan) => plan.chapters.flatMap((section) => section.sentences));
-  if (items.some((item) => item.grave)) return "grave";
+  const items = all.flatMap((plan) => plan.sections.flatMap((section) => section.items));
+  if (items.some((item) => item.destructive)) return "grave";
   const isEmpty = items.length === 0 && all.every(({ steps }) => steps.length === 0);
   return isEmpty ? "nothing" : "changes";
 }

@@ -1,5 +1,5 @@
-import { enumerated } from "../util/text";
-import type { Step } from "./compare/step";
+import { formatList } from "../util/text";
+import type { PlanStep } from "./compare/step";
 import type { FrontEndChange } from "./frontEndChange";
 
 /** Plan item codes by category, in display order. The JSON output of `diff` reports the category as `topic`. */
@@ -51,26 +51,26 @@ export interface Explanation {
 }
 
 /** One entry of a plan. */
-export interface Sentence extends Explanation {
-  readonly code?: PlanItemCode;
-  readonly weight: Category;
+export interface PlanItem extends Explanation {
+  readonly code: PlanItemCode;
+  readonly category: Category;
   /** True if something is deleted or replaced, or data is affected. */
-  readonly grave: boolean;
+  readonly destructive: boolean;
   /** The steps that the item explains, the main step first. */
-  readonly about: readonly Step[];
+  readonly steps: readonly PlanStep[];
   /** A short form to append to the restart item. An item without one is never merged. */
   readonly restartNote?: string;
   /** Work that prolongs the restart by an unknown time. */
   readonly work?: string;
   /** Set only on the restart item. */
-  readonly restart?: Restart;
+  readonly restart?: RestartForecast;
 }
 
 /** The reason for a front-end restart, and its expected downtime. */
-export interface Restart {
+export interface RestartForecast {
   readonly code: PlanItemCode;
   /** What restarts, and why. */
-  readonly head: string;
+  readonly summary: string;
   /** The changed inputs that cause the restart. */
   readonly inputs: readonly string[];
   /** The services that are unavailable during the restart. */
@@ -83,22 +83,22 @@ export interface Restart {
   readonly notes: readonly string[];
 }
 
-export function sentence(
+export function createItem(
   code: PlanItemCode,
   text: string | Explanation,
-  steps: readonly Step[],
+  steps: readonly PlanStep[],
   destructive = false,
-): Sentence {
+): PlanItem {
   const category = categories.find((name) => codesByCategory[name].some((c) => c === code));
   const explanation = typeof text === "string" ? { text } : text;
-  return { ...explanation, code, weight: category ?? "unknown", about: steps, grave: destructive };
+  return { ...explanation, code, category: category ?? "unknown", steps, destructive };
 }
 
 /**
  * Returns the steps that the update must perform for an item to be accurate. Its other steps may turn out to be no-ops,
  * because a preview treats an unknown value as changed.
  */
-export function getExpectedSteps({ code, about: steps }: Sentence): readonly Step[] {
+export function getExpectedSteps({ code, steps }: PlanItem): readonly PlanStep[] {
   if (code === "UnknownValue") return [];
   // These items name their first five objects.
   const isList = ["ResourcesChanged", "ResourcesRenamed", "RetentionChanged"].includes(code ?? "");
@@ -111,23 +111,23 @@ export function formatSentences(...clauses: readonly string[]): string {
 }
 
 export function createRestartItem(
-  restart: Restart,
-  steps: readonly Step[],
+  restart: RestartForecast,
+  steps: readonly PlanStep[],
   destructive: boolean,
-): Sentence {
+): PlanItem {
   const { code, services, time, work, notes } = restart;
-  const extra = work.length === 0 ? "" : `, plus the time for ${enumerated(work)}`;
-  const outage = `${enumerated(services)} are down for about ${time}${extra}`;
-  const text = formatSentences(restart.head, outage, "VMs keep running", ...notes);
-  const item = sentence(code, text, steps, destructive);
-  return { ...item, weight: destructive ? "upgrade" : "restart", restart };
+  const extra = work.length === 0 ? "" : `, plus the time for ${formatList(work)}`;
+  const outage = `${formatList(services)} are down for about ${time}${extra}`;
+  const text = formatSentences(restart.summary, outage, "VMs keep running", ...notes);
+  const item = createItem(code, text, steps, destructive);
+  return { ...item, category: destructive ? "upgrade" : "restart", restart };
 }
 
 // More notes than this make the restart item too long to read.
 const maxRestartNotes = 3;
 
 /** Merges the items that are side effects of a restart into the restart item. */
-export function mergeRestartItems(items: readonly Sentence[]): readonly Sentence[] {
+export function mergeRestartItems(items: readonly PlanItem[]): readonly PlanItem[] {
   const main = items.find((item) => item.restart !== undefined);
   if (main?.restart === undefined) return items;
   const { inputs, notes, work } = main.restart;
@@ -136,27 +136,28 @@ export function mergeRestartItems(items: readonly Sentence[]): readonly Sentence
     (item) => item.restartNote && (item.inputs ?? []).every((name) => inputs.includes(name)),
   );
   if (effects.length === 0 || effects.length > maxRestartNotes) return items;
-  const restart: Restart = {
+  const restart: RestartForecast = {
     ...main.restart,
     notes: [...notes, ...new Set(effects.flatMap((item) => item.restartNote ?? []))],
     work: [...work, ...effects.flatMap((item) => item.work ?? [])],
   };
   const merged = [main, ...effects];
-  const steps = [...new Set(merged.flatMap((item) => item.about))];
-  const destructive = merged.some((item) => item.grave);
+  const steps = [...new Set(merged.flatMap((item) => item.steps))];
+  const destructive = merged.some((item) => item.destructive);
   const others = items.filter((item) => !merged.includes(item));
   return [createRestartItem(restart, steps, destructive), ...others];
 }
 
 /** Removes duplicates, such as those from two patches of one object, and sorts destructive items first. */
-export function sortItems(items: Sentences): Sentence[] {
-  const rank = (item: Sentence): number => (item.grave ? 0 : 100) + categories.indexOf(item.weight);
+export function sortItems(items: PlanItems): PlanItem[] {
+  const rank = (item: PlanItem): number =>
+    (item.destructive ? 0 : 100) + categories.indexOf(item.category);
   const unique = new Map(items.flatMap((item) => (item ? [[item.text, item] as const] : [])));
   return [...unique.values()].sort((a, b) => rank(a) - rank(b) || (a.text < b.text ? -1 : 1));
 }
 
 /** Plan items, with false or undefined in place of those that don't apply. */
-export type Sentences = readonly (Sentence | false | undefined)[];
+export type PlanItems = readonly (PlanItem | false | undefined)[];
 
 /** Describes one aspect of a front-end's change. */
-export type Rule = (change: FrontEndChange) => Sentences;
+export type PlanRule = (change: FrontEndChange) => PlanItems;

@@ -3,38 +3,38 @@ import { homedir } from "node:os";
 import { promisify } from "node:util";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { errorText } from "../util/errors";
-import { isObject, objectAt, textAt, valueAt } from "../util/json";
-import { ok, fails, type Finding } from "./result";
+import { getErrorMessage } from "../util/errors";
+import { isObject, getObject, getString, getValue } from "../util/json";
+import { pass, fail, type PreflightFinding } from "./result";
 
 /** The result of the Docker check. */
-export interface Docker {
-  readonly finding: Finding;
+export interface DockerCheck {
+  readonly finding: PreflightFinding;
   /** The registries that Docker accesses without TLS. */
   readonly insecure: readonly string[];
 }
 
 /** Checks the Docker engine that Pulumi's Docker provider connects to. */
-export async function askDocker(
+export async function checkDocker(
   builds: readonly ImageBuild[],
   env: NodeJS.ProcessEnv = process.env,
-): Promise<Docker> {
+): Promise<DockerCheck> {
   if (builds.length === 0) {
-    return { finding: ok("Not needed: the stack builds no image."), insecure: [] };
+    return { finding: pass("Not needed: the stack builds no image."), insecure: [] };
   }
   try {
     const { host, server } = await findEngine(env);
     const info = await queryDocker(host, "info", "{{json .}}");
-    const registries = objectAt(info, "RegistryConfig", "IndexConfigs");
-    const platform = `${textAt(server, "Os") ?? ""}/${textAt(server, "Arch") ?? ""}`;
+    const registries = getObject(info, "RegistryConfig", "IndexConfigs");
+    const platform = `${getString(server, "Os") ?? ""}/${getString(server, "Arch") ?? ""}`;
     return {
-      finding: ok(`Engine ${textAt(server, "Version") ?? ""} for ${platform}.`),
+      finding: pass(`Engine ${getString(server, "Version") ?? ""} for ${platform}.`),
       insecure: Object.keys(registries).filter(
-        (name) => valueAt(registries, name, "Secure") === false,
+        (name) => getValue(registries, name, "Secure") === false,
       ),
     };
   } catch (error) {
-    return { finding: fails(errorText(error)), insecure: [] };
+    return { finding: fail(getErrorMessage(error)), insecure: [] };
   }
 }
 
@@ -68,7 +68,10 @@ async function findEngine(env: NodeJS.ProcessEnv) {
 async function getContextHost(env: NodeJS.ProcessEnv): Promise<string | undefined> {
   try {
     await queryDocker(env, "version", "{{json .Server}}");
-    return textAt(await queryDocker(env, "context inspect", "{{json .Endpoints.docker}}"), "Host");
+    return getString(
+      await queryDocker(env, "context inspect", "{{json .Endpoints.docker}}"),
+      "Host",
+    );
   } catch {
     return undefined;
   }

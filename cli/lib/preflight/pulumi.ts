@@ -1,28 +1,35 @@
-import { engineVersion, MissingPulumi, type Place, type Pulumi } from "../pulumi/cli/runner";
+import {
+  checkPulumiVersion,
+  PulumiUnavailableError,
+  type ExecOptions,
+  type PulumiCli,
+} from "../pulumi/cli/runner";
 import type { Backend } from "../pulumi/state/backend";
-import { loginAdvice } from "../pulumi/state/localBackend";
-import { errorText } from "../util/errors";
-import { ok, fails, warning, type Finding } from "./result";
+import { loginHint } from "../pulumi/state/localBackend";
+import { getErrorMessage } from "../util/errors";
+import { pass, fail, warn, type PreflightFinding } from "./result";
 
 /** Checks that Pulumi is installed, in a version that the project accepts. */
-export async function engineFinding(
-  pulumi: Pulumi,
-  execOptions: Place,
+export async function checkPulumiCli(
+  pulumi: PulumiCli,
+  execOptions: ExecOptions,
   required: string | undefined,
-): Promise<Finding> {
+): Promise<PreflightFinding> {
   try {
-    return ok(`Pulumi ${await engineVersion(pulumi, execOptions, required)}.`);
+    return pass(`Pulumi ${await checkPulumiVersion(pulumi, execOptions, required)}.`);
   } catch (error) {
-    return fails(errorText(error));
+    return fail(getErrorMessage(error));
   }
 }
 
 /** Checks that Pulumi is logged in to a state backend. */
-export async function stateFinding(backend: Promise<Backend | undefined>): Promise<Finding> {
+export async function checkStateBackend(
+  backend: Promise<Backend | undefined>,
+): Promise<PreflightFinding> {
   try {
-    return (await backend) === undefined ? warning(loginAdvice) : ok("A backend is configured.");
+    return (await backend) === undefined ? warn(loginHint) : pass("A backend is configured.");
   } catch (error) {
-    if (!(error instanceof MissingPulumi)) return warning(errorText(error));
-    return warning("Skipped: Pulumi isn't installed.");
+    if (!(error instanceof PulumiUnavailableError)) return warn(getErrorMessage(error));
+    return warn("Skipped: Pulumi isn't installed.");
   }
 }

@@ -1,74 +1,79 @@
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { credentialsFor } from "../images/dockerCredentials";
-import { type Answer, Registry, type Repository, repositoryOf } from "../images/registryClient";
-import { ok, fails, warning, type Finding } from "./result";
+import { readRegistryCredentials } from "../images/dockerCredentials";
+import {
+  type RegistryResponse,
+  RegistryClient,
+  type ImageReference,
+  parseImageReference,
+} from "../images/registryClient";
+import { pass, fail, warn, type PreflightFinding } from "./result";
 
 /** Checks that each built image can be pushed to its registry. `insecure` lists the registries without TLS. */
-export function pushFindings(
+export function checkPushAccess(
   builds: readonly ImageBuild[],
   insecure: readonly string[],
   env: NodeJS.ProcessEnv = process.env,
-): Promise<Finding[]> {
+): Promise<PreflightFinding[]> {
   const pushed = builds.filter(({ push }) => push);
   return Promise.all(
     pushed.map(async ({ name }) => {
-      const repository = repositoryOf(name);
-      const credentials = await credentialsFor(repository.host, env);
+      const repository = parseImageReference(name);
+      const credentials = await readRegistryCredentials(repository.host, env);
       const isInsecure = isLocal(repository.host) || insecure.includes(repository.host);
-      const registry = new Registry(repository, "pull,push", credentials, isInsecure);
+      const registry = new RegistryClient(repository, "pull,push", credentials, isInsecure);
       return describePush(repository, await registry.tryPush(), credentials !== undefined);
     }),
   );
 }
 
 /** Checks that an image exists in its registry. */
-export async function imageFinding(
+export async function checkImageExists(
   image: string,
   env: NodeJS.ProcessEnv = process.env,
-): Promise<Finding> {
-  const repository = repositoryOf(image);
+): Promise<PreflightFinding> {
+  const repository = parseImageReference(image);
   const { host } = repository;
-  const credentials = await credentialsFor(host, env);
-  const registry = new Registry(repository, "pull", credentials, isLocal(host));
+  const credentials = await readRegistryCredentials(host, env);
+  const registry = new RegistryClient(repository, "pull", credentials, isLocal(host));
   const { status, reason, isAirPlay } = await registry.findImage();
   if (isAirPlay) return reportAirPlay(host);
-  if (status === 200) return ok(`Image ${image} exists.`);
+  if (status === 200) return pass(`Image ${image} exists.`);
   if (status === 404) {
-    return fails(`Image ${image} was not found in ${host}. Push it, or correct image.reference.`);
+    return fail(`Image ${image} was not found in ${host}. Push it, or correct image.reference.`);
   }
   return status === 0
-    ? warning(`Can't reach ${host} from here (${reason}). The nodes must be able to reach it.`)
-    : warning(
+    ? warn(`Can't reach ${host} from here (${reason}). The nodes must be able to reach it.`)
+    : warn(
         `Registry ${host} denied access to ${image} (${reason}). If the nodes need credentials, set image.pullSecrets.`,
       );
 }
 
 function describePush(
-  { host, path }: Repository,
-  { status, reason, isAirPlay }: Answer,
+  { host, path }: ImageReference,
+  { status, reason, isAirPlay }: RegistryResponse,
   isLoggedIn: boolean,
-): Finding {
+): PreflightFinding {
   if (isAirPlay) return reportAirPlay(host);
-  if (status === 202) return ok(`Registry ${host} accepts pushes to ${path}.`);
+  if (status === 202) return pass(`Registry ${host} accepts pushes to ${path}.`);
   if (status === 0) {
-    return fails(
+    return fail(
       `Can't reach ${host} (${reason}). Start the registry, or set image.build.registry to one that Docker and the nodes can reach.`,
     );
   }
   const rejection = `Registry ${host} rejects pushes to ${path} (${reason})`;
   if (status !== 401 && status !== 403) {
-    return fails(`${rejection}. Create the repository, or choose another image.build.registry.`);
+    return fail(`${rejection}. Create the repository, or choose another image.build.registry.`);
   }
   return isLoggedIn
-    ? fails(`${rejection}. Run ${shell`docker login ${host}`} as a user with push access.`)
-    : warning(
+    ? fail(`${rejection}. Run ${shell`docker login ${host}`} as a user with push access.`)
+    : warn(
         `Registry ${host} requires authentication. Run ${shell`docker login ${host}`}, unless image.build.username and password are set.`,
       );
 }
 
-function reportAirPlay(host: string): Finding {
-  return fails(
+function reportAirPlay(host: string): PreflightFinding {
+  return fail(
     `${host} is the macOS AirPlay Receiver, not a registry. Run the registry on another port, such as 5001, or disable AirPlay Receiver in System Settings.`,
   );
 }

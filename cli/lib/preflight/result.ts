@@ -1,39 +1,42 @@
-import { inOneLine } from "../terminal/output";
+import { toSingleLine } from "../terminal/output";
 
 /** The result of one preflight check. */
-export interface Finding {
+export interface PreflightFinding {
   readonly verdict: "ok" | "warning" | "fails";
   /** The result and, unless the verdict is "ok", how to fix it. */
   readonly text: string;
 }
 
 /** A finding with the subject of its check, such as "Storage". */
-export interface TitledFinding extends Finding {
+export interface TitledFinding extends PreflightFinding {
   readonly subject: string;
 }
 
-export const ok = (text: string): Finding => ({ verdict: "ok", text });
-export const warning = (text: string): Finding => ({ verdict: "warning", text });
-export const fails = (text: string): Finding => ({ verdict: "fails", text });
+export const pass = (text: string): PreflightFinding => ({ verdict: "ok", text });
+export const warn = (text: string): PreflightFinding => ({ verdict: "warning", text });
+export const fail = (text: string): PreflightFinding => ({ verdict: "fails", text });
 
 // These subjects are part of the JSON output, so only their display names differ.
 const displayNames: Readonly<Record<string, string>> = { Room: "Capacity", Rights: "Permissions" };
 
 /** Adds a subject to findings. */
-export function about(subject: string, ...results: readonly Finding[]): TitledFinding[] {
+export function addSubject(
+  subject: string,
+  ...results: readonly PreflightFinding[]
+): TitledFinding[] {
   return results.map(({ verdict, text }) => ({ verdict, subject, text }));
 }
 
 /** Formats one line per finding. */
-export function findingLines(findings: readonly TitledFinding[]): string {
+export function formatPreflightFindings(findings: readonly TitledFinding[]): string {
   const lines = findings.map(
     ({ verdict, subject, text }) =>
-      `${verdict.padEnd("warning".length)}  ${displayNames[subject] ?? subject}: ${inOneLine(text)}\n`,
+      `${verdict.padEnd("warning".length)}  ${displayNames[subject] ?? subject}: ${toSingleLine(text)}\n`,
   );
   return lines.join("");
 }
 
 /** Returns 1 if any check failed, otherwise 0. */
-export function exitCodeOf(findings: readonly Finding[]): number {
+export function getPreflightExitCode(findings: readonly PreflightFinding[]): number {
   return findings.some(({ verdict }) => verdict === "fails") ? 1 : 0;
 }

@@ -1,15 +1,15 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import { addressOf, type Api } from "../kubernetes/client";
-import { numberOf } from "../kubernetes/clusterId";
+import { toObjectRef, type KubeApi } from "../kubernetes/client";
+import { getClusterId } from "../kubernetes/clusterId";
 import { isFrontEnd } from "../kubernetes/frontEndLabels";
 import { UsageError } from "../util/errors";
-import { objectAt, objectsAt, textAt } from "../util/json";
+import { getObject, getObjects, getString } from "../util/json";
 import type { Backend } from "./state/backend";
 import { type KnownCluster, readCluster } from "./state/stackTags";
 
 /** Returns the cluster that the stack was last deployed to, or undefined if that is unknown. */
-export function lastCluster(backend: Promise<Backend | undefined>) {
+export function findLastCluster(backend: Promise<Backend | undefined>) {
   return backend
     .then((found) => (found?.configuration === undefined ? undefined : readCluster(found)))
     .catch(() => undefined);
@@ -20,24 +20,24 @@ export function lastCluster(backend: Promise<Backend | undefined>) {
  * name. If the cluster IDs differ, as after a restore of the whole cluster, a matching StatefulSet UID is accepted
  * instead.
  */
-export async function refuseForeignCluster(
+export async function checkStackCluster(
   known: KnownCluster | undefined,
   backend: Promise<Backend | undefined>,
-  { api, name }: { readonly api: Api; readonly name: string },
+  { api, name }: { readonly api: KubeApi; readonly name: string },
 ): Promise<void> {
-  const clusterId = known && (await numberOf(api).catch(() => undefined));
-  if (known === undefined || clusterId === undefined || known.number === clusterId) return;
+  const clusterId = known && (await getClusterId(api).catch(() => undefined));
+  if (known === undefined || clusterId === undefined || known.id === clusterId) return;
   const found = await backend;
-  const state = await found?.state().catch(() => undefined);
-  const statefulSets = objectsAt(state, "deployment", "resources").filter((resource) =>
-    isFrontEnd(objectAt(resource, "inputs")),
+  const state = await found?.exportState().catch(() => undefined);
+  const statefulSets = getObjects(state, "deployment", "resources").filter((resource) =>
+    isFrontEnd(getObject(resource, "inputs")),
   );
   // A destroyed stack belongs to no cluster.
   if (state !== undefined && statefulSets.length === 0) return;
   for (const statefulSet of statefulSets) {
-    const live = await api.find(addressOf(objectAt(statefulSet, "inputs")));
-    const uid = textAt(live, "metadata", "uid");
-    if (uid !== undefined && uid === textAt(statefulSet, "outputs", "metadata", "uid")) return;
+    const live = await api.find(toObjectRef(getObject(statefulSet, "inputs")));
+    const uid = getString(live, "metadata", "uid");
+    if (uid !== undefined && uid === getString(statefulSet, "outputs", "metadata", "uid")) return;
   }
   const stack = found?.stack ?? "";
   throw new UsageError(

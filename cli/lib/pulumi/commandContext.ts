@@ -1,27 +1,30 @@
-import { errorText, UsageError } from "../util/errors";
-import type { Place, Pulumi } from "./cli/runner";
-import type { RehearsedStack } from "./desiredState";
-import type { Options } from "./stackOptions";
+import { getErrorMessage, UsageError } from "../util/errors";
+import type { ExecOptions, PulumiCli } from "./cli/runner";
+import type { DesiredState } from "./desiredState";
+import type { StackOptions } from "./stackOptions";
 
 /** The output and exit code of a CLI command. */
-export interface Answer {
+export interface CommandResult {
   readonly text: string;
   readonly code: number;
 }
 
 /** The dependencies that are injected into every CLI command. */
-export interface Tools {
-  readonly place: Place;
-  readonly pulumi: Pulumi;
-  readonly rehearse: (options: Options) => Promise<RehearsedStack>;
+export interface CommandContext {
+  readonly execOptions: ExecOptions;
+  readonly pulumi: PulumiCli;
+  readonly evaluate: (options: StackOptions) => Promise<DesiredState>;
   /** Prints a progress message to stderr, separately from the command's result. */
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 /** Runs a CLI command with the arguments that follow its name. */
-export type Command = (args: readonly string[], context: Tools) => Promise<Answer>;
+export type CommandHandler = (
+  args: readonly string[],
+  context: CommandContext,
+) => Promise<CommandResult>;
 
 /** Converts an error to a result, with exit code 2 for a `UsageError` and 1 otherwise. */
-export function failureAnswer(error: unknown): Answer {
-  return { text: `${errorText(error)}\n`, code: error instanceof UsageError ? 2 : 1 };
+export function toErrorResult(error: unknown): CommandResult {
+  return { text: `${getErrorMessage(error)}\n`, code: error instanceof UsageError ? 2 : 1 };
 }

@@ -1,17 +1,17 @@
 import { componentType } from "../../../components/util";
-import { type Rehearsal, rehearse } from "../evaluate/evaluate";
+import { type Evaluation, evaluateProgram } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { isMade } from "../evaluate/resources/placeholders";
+import { hasPlaceholder } from "../evaluate/resources/placeholders";
 import type { Registration } from "../evaluate/resources/resource";
-import { covered, revealed } from "../evaluate/resources/secrets";
-import { type ProviderSettings, settingsBy } from "../kubernetes/auth/kubeconfig";
+import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
+import { type ProviderSettings, collectProviderSettings } from "../kubernetes/auth/kubeconfig";
 import { isFrontEnd } from "../kubernetes/frontEndLabels";
-import { kindOf, nameOf } from "../kubernetes/objectMeta";
-import { asObject, type JsonObject, mapObject, textAt } from "../util/json";
-import type { Options } from "./stackOptions";
+import { getKind, getName } from "../kubernetes/objectMeta";
+import { asObject, type JsonObject, mapObject, getString } from "../util/json";
+import type { StackOptions } from "./stackOptions";
 
 /** A Kubernetes resource that the stack's program declares. */
-export interface DeclaredResource {
+export interface DesiredResource {
   readonly type: string;
   /** The Pulumi resource name. */
   readonly name: string;
@@ -28,10 +28,10 @@ export interface DeclaredResource {
 }
 
 /** What a stack's program declares, according to an offline evaluation or a preview. */
-export interface RehearsedStack {
+export interface DesiredState {
   /** Settings of the Kubernetes provider, as far as they are known without Pulumi. */
   readonly provider: ProviderSettings;
-  readonly resources: readonly DeclaredResource[];
+  readonly resources: readonly DesiredResource[];
   readonly images: readonly ImageBuild[];
   /** Front-end inputs by name. Secret values are replaced with the string "secret". */
   readonly frontEnds?: Readonly<Record<string, JsonObject>>;
@@ -42,13 +42,13 @@ export interface RehearsedStack {
 }
 
 /** Evaluates the stack's program offline, without side effects. */
-export async function rehearsedStack(options: Options): Promise<RehearsedStack> {
+export async function evaluateDesiredState(options: StackOptions): Promise<DesiredState> {
   const { stack, cwd, program, quiet = false } = options;
-  return stackOf(await rehearse({ cwd, stack, program, quiet }));
+  return toDesiredState(await evaluateProgram({ cwd, stack, program, quiet }));
 }
 
 /** Extracts the Kubernetes objects and front-ends from an evaluation. */
-export function stackOf(evaluation: Rehearsal): RehearsedStack {
+export function toDesiredState(evaluation: Evaluation): DesiredState {
   const { files, images } = evaluation;
   const objects = new Map(files.map(({ urn, manifest }) => [urn, manifest.shown]));
   const resources = evaluation.resources
@@ -56,20 +56,28 @@ export function stackOf(evaluation: Rehearsal): RehearsedStack {
     .sort((a, b) => (a.urn < b.urn ? -1 : 1));
   const frontEnds = evaluation.resources.filter(({ type }) => type === componentType);
   return {
-    provider: providerOf(evaluation),
+    provider: getDefaultProviderSettings(evaluation),
     resources: resources.map(({ type, name, urn, existing, lifecycle }) => {
       const object = objects.get(urn);
-      const isUnnamed = object !== undefined && isGenerated(nameOf(object) ?? "", name);
-      return { type, name, existing, object, isUnnamed, ignored: lifecycle?.ignored ?? [], urn };
+      const isUnnamed = object !== undefined && isAutoName(getName(object) ?? "", name);
+      return {
+        type,
+        name,
+        existing,
+        object,
+        isUnnamed,
+        ignored: lifecycle?.ignoreChanges ?? [],
+        urn,
+      };
     }),
     images,
     frontEnds: Object.fromEntries(
-      frontEnds.map(({ name, inputs }) => [name, asObject(covered(inputs, "secret"))]),
+      frontEnds.map(({ name, inputs }) => [name, asObject(maskSecrets(inputs, "secret"))]),
     ),
     registrations: evaluation.resources,
     sunstones: Object.fromEntries(
       frontEnds.flatMap(({ name, outputs = null }) => {
-        const address = textAt(outputs, "endpoints", "fireedge");
+        const address = getString(outputs, "endpoints", "fireedge");
         return address === undefined ? [] : [[name, address]];
       }),
     ),
@@ -77,28 +85,28 @@ export function stackOf(evaluation: Rehearsal): RehearsedStack {
 }
 
 /** Returns the stack's Kubernetes objects of the given kind. */
-export function objectsOf(
-  { resources }: Pick<RehearsedStack, "resources">,
+export function listDesiredObjects(
+  { resources }: Pick<DesiredState, "resources">,
   kind: string,
 ): JsonObject[] {
-  return resources.flatMap(({ object }) => (object && kindOf(object) === kind ? [object] : []));
+  return resources.flatMap(({ object }) => (object && getKind(object) === kind ? [object] : []));
 }
 
-export function frontEndsOf(stack: RehearsedStack): JsonObject[] {
-  return objectsOf(stack, "StatefulSet").filter(isFrontEnd);
+export function listFrontEndStatefulSets(stack: DesiredState): JsonObject[] {
+  return listDesiredObjects(stack, "StatefulSet").filter(isFrontEnd);
 }
 
 /** Returns the default provider's settings. Settings that only Pulumi can resolve are reported as encrypted. */
-export function providerOf({
+export function getDefaultProviderSettings({
   defaultProvider,
   hasEnvironment,
-}: Pick<Rehearsal, "defaultProvider" | "hasEnvironment">): ProviderSettings {
-  if (hasEnvironment || isMade(defaultProvider)) return { isEncrypted: true };
-  const settings = mapObject(defaultProvider, revealed);
-  return settingsBy((name) => textAt(settings, name));
+}: Pick<Evaluation, "defaultProvider" | "hasEnvironment">): ProviderSettings {
+  if (hasEnvironment || hasPlaceholder(defaultProvider)) return { isEncrypted: true };
+  const settings = mapObject(defaultProvider, revealSecrets);
+  return collectProviderSettings((name) => getString(settings, name));
 }
 
 /** Returns true if `name` is the resource name plus the random suffix of Pulumi's auto-naming. */
-export function isGenerated(name: string, resource: string): boolean {
+export function isAutoName(name: string, resource: string): boolean {
   return name.startsWith(`${resource}-`) && /^[0-9a-f]{8}$/.test(name.slice(resource.length + 1));
 }

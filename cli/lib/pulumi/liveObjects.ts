@@ -1,12 +1,12 @@
-import { type Address, addressOf, type Api } from "../kubernetes/client";
-import { instanceOf } from "../kubernetes/frontEndLabels";
-import { nameOf, newestFirst } from "../kubernetes/objectMeta";
-import { type JsonObject, textAt, valueAt } from "../util/json";
-import { type DeclaredResource, isGenerated } from "./desiredState";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../kubernetes/client";
+import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getName, sortNewestFirst } from "../kubernetes/objectMeta";
+import { type JsonObject, getString, getValue } from "../util/json";
+import { type DesiredResource, isAutoName } from "./desiredState";
 
 /** A desired object and its live counterpart. */
-export interface Pair {
-  readonly resource: DeclaredResource;
+export interface ObjectPair {
+  readonly resource: DesiredResource;
   /** The desired object, with auto-generated names replaced by the live names. */
   readonly declared: JsonObject;
   /** Undefined if the object doesn't exist in the cluster. */
@@ -15,17 +15,17 @@ export interface Pair {
 
 /** A stack's objects in the cluster. */
 export interface LiveStack {
-  readonly pairs: readonly Pair[];
+  readonly pairs: readonly ObjectPair[];
   /** Objects that have the labels of one of the stack's front-ends but aren't in the program. */
   readonly leftOver: readonly JsonObject[];
 }
 
-type ManagedResource = DeclaredResource & { readonly object: JsonObject };
+type ManagedResource = DesiredResource & { readonly object: JsonObject };
 
 /** Finds each desired object in the cluster. Auto-named objects are matched by their resource name. */
-export async function liveStack(
-  api: Api,
-  resources: readonly DeclaredResource[],
+export async function readLiveStack(
+  api: KubeApi,
+  resources: readonly DesiredResource[],
 ): Promise<LiveStack> {
   const managed = resources.filter(
     (resource): resource is ManagedResource => resource.object !== undefined && !resource.existing,
@@ -35,13 +35,13 @@ export async function liveStack(
     await Promise.all(
       managed
         .filter(({ isUnnamed }) => !isUnnamed)
-        .map(async (resource) => [resource, await api.find(addressOf(resource.object))] as const),
+        .map(async (resource) => [resource, await api.find(toObjectRef(resource.object))] as const),
     ),
   );
   const referrers = JSON.stringify([...named.values()]);
   const found = managed.map((resource) => {
     const { object, isUnnamed } = resource;
-    const candidates = isUnnamed ? (lists.get(getListKey(addressOf(object))) ?? []) : [];
+    const candidates = isUnnamed ? (lists.get(getListKey(toObjectRef(object))) ?? []) : [];
     return {
       resource,
       live: named.get(resource) ?? findAutoNamed(resource, candidates, referrers),
@@ -49,7 +49,7 @@ export async function liveStack(
   });
   const names = found.flatMap(({ resource, live }) =>
     live && resource.isUnnamed
-      ? [[nameOf(resource.object) ?? "", nameOf(live) ?? ""] as const]
+      ? [[getName(resource.object) ?? "", getName(live) ?? ""] as const]
       : [],
   );
   const pairs = found.map(({ resource, live }) => ({
@@ -62,10 +62,10 @@ export async function liveStack(
 
 /** Lists all objects of the desired kinds in their namespaces. */
 async function listByKind(
-  api: Api,
+  api: KubeApi,
   managed: readonly ManagedResource[],
 ): Promise<Map<string, readonly JsonObject[]>> {
-  const references = managed.map(({ object }) => addressOf(object));
+  const references = managed.map(({ object }) => toObjectRef(object));
   const namespaced = references.filter(({ namespace }) => namespace !== undefined);
   const distinct = new Map(namespaced.map((reference) => [getListKey(reference), reference]));
   const lists = [...distinct].map(
@@ -75,7 +75,7 @@ async function listByKind(
   return new Map(await Promise.all(lists));
 }
 
-function getListKey({ apiVersion, kind, namespace }: Address): string {
+function getListKey({ apiVersion, kind, namespace }: ObjectRef): string {
   return `${apiVersion} ${kind} ${namespace ?? ""}`;
 }
 
@@ -88,11 +88,15 @@ function findAutoNamed(
   objects: readonly JsonObject[],
   referrers: string,
 ): JsonObject | undefined {
-  const generated = newestFirst(
-    objects.filter((candidate) => isGenerated(nameOf(candidate) ?? "", name)),
+  const generated = sortNewestFirst(
+    objects.filter((candidate) => isAutoName(getName(candidate) ?? "", name)),
   );
-  const used = generated.find((candidate) => referrers.includes(JSON.stringify(nameOf(candidate))));
-  return objects.find((candidate) => nameOf(candidate) === nameOf(object)) ?? used ?? generated[0];
+  const used = generated.find((candidate) =>
+    referrers.includes(JSON.stringify(getName(candidate))),
+  );
+  return (
+    objects.find((candidate) => getName(candidate) === getName(object)) ?? used ?? generated[0]
+  );
 }
 
 function replaceNames(
@@ -106,21 +110,21 @@ function replaceNames(
   return JSON.parse(text) as JsonObject;
 }
 
-function findOrphans(pairs: readonly Pair[], objects: readonly JsonObject[]): JsonObject[] {
-  const getKey = (object: JsonObject): string => JSON.stringify(addressOf(object));
+function findOrphans(pairs: readonly ObjectPair[], objects: readonly JsonObject[]): JsonObject[] {
+  const getKey = (object: JsonObject): string => JSON.stringify(toObjectRef(object));
   const known = new Set(pairs.map(({ live = {} }) => getKey(live)));
   const owners = new Set(pairs.map(({ declared }) => getOwnerKey(declared)));
   return objects.filter((object) => {
     const owner = getOwnerKey(object);
     // Kubernetes deletes an object together with its owner.
-    const isOwned = valueAt(object, "metadata", "ownerReferences") !== undefined;
+    const isOwned = getValue(object, "metadata", "ownerReferences") !== undefined;
     return owner !== undefined && owners.has(owner) && !isOwned && !known.has(getKey(object));
   });
 }
 
 /** Returns a key made of an object's managed-by and instance labels. */
 function getOwnerKey(object: JsonObject): string | undefined {
-  const manager = textAt(object, "metadata", "labels", "app.kubernetes.io/managed-by");
-  const instance = instanceOf(object);
+  const manager = getString(object, "metadata", "labels", "app.kubernetes.io/managed-by");
+  const instance = getInstanceName(object);
   return manager && instance && `${manager} ${instance}`;
 }

@@ -1,24 +1,24 @@
-import { placeOf } from "../evaluate/runtime/languages";
+import { resolveEntryPoint } from "../evaluate/runtime/languages";
 import {
-  findLogin,
-  type Login,
-  loginName,
+  resolveKubeContext,
+  type KubeContext,
+  formatKubeContext,
   type ProviderSettings,
 } from "../kubernetes/auth/kubeconfig";
-import { Api } from "../kubernetes/client";
-import { errorText } from "../util/errors";
+import { KubeApi } from "../kubernetes/client";
+import { getErrorMessage } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
-import { MissingPulumi, type Place } from "./cli/runner";
-import { lastCluster, refuseForeignCluster } from "./clusterGuard";
-import type { Tools } from "./commandContext";
-import type { RehearsedStack } from "./desiredState";
-import type { Options } from "./stackOptions";
-import { type Backend, configuredProvider, findBackend } from "./state/backend";
+import { PulumiUnavailableError, type ExecOptions } from "./cli/runner";
+import { findLastCluster, checkStackCluster } from "./clusterGuard";
+import type { CommandContext } from "./commandContext";
+import type { DesiredState } from "./desiredState";
+import type { StackOptions } from "./stackOptions";
+import { type Backend, readProviderSettings, findBackend } from "./state/backend";
 
 /** A connection to a reachable cluster. */
-export interface Cluster {
-  readonly api: Api;
-  readonly login: Login;
+export interface ClusterConnection {
+  readonly api: KubeApi;
+  readonly login: KubeContext;
   /** Display name for messages. */
   readonly name: string;
   /** The Kubernetes version, such as "v1.34.1". */
@@ -26,23 +26,23 @@ export interface Cluster {
 }
 
 /** Evaluates a stack's program, finds its backend, and connects to its cluster. */
-export async function openStack(options: Options, context: Tools) {
-  const backend = backendOf(options, context);
+export async function openStack(options: StackOptions, context: CommandContext) {
+  const backend = findStackBackend(options, context);
   // Defer backend errors, so that errors in the stack configuration are reported first.
   backend.catch(() => undefined);
-  const lastKnown = lastCluster(backend);
-  const stack = await context.rehearse(options);
+  const lastKnown = findLastCluster(backend);
+  const stack = await context.evaluate(options);
   const cluster = await openCluster(options, stack, backend, context);
-  await refuseForeignCluster(await lastKnown, backend, cluster);
+  await checkStackCluster(await lastKnown, backend, cluster);
   return { stack, backend, cluster };
 }
 
 /** Finds the backend of a stack. Throws `PulumiUnavailableError` if Pulumi isn't installed. */
-export function backendOf(
-  { stack, cwd }: Options,
-  { pulumi, place: execOptions }: Tools,
+export function findStackBackend(
+  { stack, cwd }: StackOptions,
+  { pulumi, execOptions }: CommandContext,
 ): Promise<Backend | undefined> {
-  return findBackend(pulumi, stack, { folder: cwd, env: execOptions.env });
+  return findBackend(pulumi, stack, { cwd, env: execOptions.env });
 }
 
 /**
@@ -50,38 +50,41 @@ export function backendOf(
  * evaluation.
  */
 export async function openCluster(
-  { cwd }: Options,
-  { provider }: Pick<RehearsedStack, "provider">,
+  { cwd }: StackOptions,
+  { provider }: Pick<DesiredState, "provider">,
   pendingBackend: Promise<Backend | undefined>,
-  { place: { env } }: Tools,
-): Promise<Cluster> {
+  { execOptions: { env } }: CommandContext,
+): Promise<ClusterConnection> {
   const backend = await pendingBackend.catch((error: unknown) => {
     // The stack configuration file also identifies the cluster, unless the settings are encrypted.
-    if (error instanceof MissingPulumi || provider.isEncrypted !== true) return undefined;
+    if (error instanceof PulumiUnavailableError || provider.isEncrypted !== true) return undefined;
     throw error;
   });
-  const settings = backend?.configuration ? await configuredProvider(backend) : provider;
+  const settings = backend?.configuration ? await readProviderSettings(backend) : provider;
   // A kubeconfig's exec credential plugin must inherit the ESC variables too.
   Object.assign(env, backend?.configuration?.env);
-  return connect(settings, { folder: placeOf(readProject(cwd)).folder, env });
+  return connectCluster(settings, { cwd: resolveEntryPoint(readProject(cwd)).folder, env });
 }
 
 /** Connects to the cluster that a Kubernetes provider with these settings would use. */
-export async function connect(settings: ProviderSettings, execOptions: Place): Promise<Cluster> {
+export async function connectCluster(
+  settings: ProviderSettings,
+  execOptions: ExecOptions,
+): Promise<ClusterConnection> {
   if (settings.isEncrypted === true) {
     throw new Error(
       "The stack's cluster is unknown: its settings are encrypted or in an ESC environment, which only Pulumi can read. Create the " +
         "stack (pulumi stack init), and set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE if it has a passphrase.",
     );
   }
-  const login = findLogin(settings, execOptions);
-  const api = await Api.open(login);
-  const name = loginName(login);
+  const login = resolveKubeContext(settings, execOptions);
+  const api = await KubeApi.open(login);
+  const name = formatKubeContext(login);
   try {
     return { api, login, name, version: await api.version() };
   } catch (error) {
     throw new Error(
-      `${name} is unreachable: ${errorText(error)}. Start the cluster, or select another with \`kubectl config use-context NAME\`.`,
+      `${name} is unreachable: ${getErrorMessage(error)}. Start the cluster, or select another with \`kubectl config use-context NAME\`.`,
       { cause: error },
     );
   }

@@ -1,22 +1,22 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import {
-  type Declaration,
+  type CommandSpec,
   flag,
   option,
-  type OptionTable,
+  type OptionSpecs,
   stackOption,
-  type Values,
+  type OptionValues,
 } from "../args/commandSpec";
-import { type ParsedArguments, readArguments, type Readable } from "../args/parse";
-import { stackMeantBy } from "../args/suggestions";
+import { type ParsedArguments, parseCommandArguments, type ParsingSpec } from "../args/parse";
+import { toStackName } from "../args/suggestions";
 import { UsageError } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
-import type { Place, Pulumi } from "./cli/runner";
-import { selectedStack } from "./selectedStack";
+import type { ExecOptions, PulumiCli } from "./cli/runner";
+import { getSelectedStack } from "./selectedStack";
 
 /** The options that all commands that read a stack share. */
-export interface Options {
+export interface StackOptions {
   readonly stack: string;
   /** The project directory. */
   readonly cwd: string;
@@ -31,8 +31,8 @@ export interface Options {
 }
 
 interface PulumiContext {
-  readonly place: Place;
-  readonly pulumi: Pulumi;
+  readonly execOptions: ExecOptions;
+  readonly pulumi: PulumiCli;
 }
 
 export { stackOption };
@@ -46,48 +46,49 @@ const commonOptions = {
 } as const;
 
 /** The resolved options of a command that reads a stack. */
-export type Given<Spec extends Declaration> = StackArguments<Spec["options"]> & Options;
+export type StackCommandOptions<Spec extends CommandSpec> = StackArguments<Spec["options"]> &
+  StackOptions;
 
-type StackArguments<Specs extends OptionTable> = ParsedArguments<Specs> &
-  Values<typeof commonOptions>;
+type StackArguments<Specs extends OptionSpecs> = ParsedArguments<Specs> &
+  OptionValues<typeof commonOptions>;
 
 /** Parses the arguments of a command that reads a stack, and resolves the stack. Returns undefined for --help. */
-export async function readOptions<const Specs extends OptionTable>(
-  spec: Readable<Specs>,
+export async function parseStackOptions<const Specs extends OptionSpecs>(
+  spec: ParsingSpec<Specs>,
   args: readonly string[],
   context: PulumiContext,
-): Promise<Given<Declaration<Specs>> | undefined> {
-  const parsed = readLine(spec, args, context.place.env);
-  return parsed.help ? undefined : withStack(parsed, context);
+): Promise<StackCommandOptions<CommandSpec<Specs>> | undefined> {
+  const parsed = parseStackArguments(spec, args, context.execOptions.env);
+  return parsed.help ? undefined : resolveStackOptions(parsed, context);
 }
 
 /** Parses the arguments of a command that reads a stack, without running Pulumi to resolve the stack. */
-export function readLine<const Specs extends OptionTable>(
-  spec: Readable<Specs>,
+export function parseStackArguments<const Specs extends OptionSpecs>(
+  spec: ParsingSpec<Specs>,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): StackArguments<Specs> {
   const options = { ...spec.options, ...commonOptions };
   // TypeScript can't split the values of the merged table into their two parts.
-  return readArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
+  return parseCommandArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
 }
 
 /** Resolves the paths and the stack name in parsed arguments. */
-export async function withStack<const Specs extends OptionTable>(
+export async function resolveStackOptions<const Specs extends OptionSpecs>(
   parsed: StackArguments<Specs>,
-  { place: execOptions, pulumi }: PulumiContext,
-): Promise<Given<Declaration<Specs>>> {
+  { execOptions, pulumi }: PulumiContext,
+): Promise<StackCommandOptions<CommandSpec<Specs>>> {
   const resolvePath = (path: string | undefined): string | undefined =>
-    path === undefined ? undefined : resolve(execOptions.folder, path);
-  const cwd = resolvePath(parsed.cwd) ?? execOptions.folder;
+    path === undefined ? undefined : resolve(execOptions.cwd, path);
+  const cwd = resolvePath(parsed.cwd) ?? execOptions.cwd;
   if (!existsSync(cwd)) {
     throw new UsageError("DirectoryNotFound", `--cwd ${cwd}: no such directory.`);
   }
   const { requiredEngine } = readProject(cwd);
   const stack =
-    stackMeantBy(parsed.stack) ?? (await selectedStack(pulumi, { ...execOptions, folder: cwd }));
+    toStackName(parsed.stack) ?? (await getSelectedStack(pulumi, { ...execOptions, cwd }));
   const json = "json" in parsed && parsed.json === true;
-  const resolved: Options = {
+  const resolved: StackOptions = {
     cwd,
     program: resolvePath(parsed.program),
     stack,

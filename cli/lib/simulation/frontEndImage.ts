@@ -1,17 +1,17 @@
-import { publishedImage } from "../../../components/image";
+import { findPublishedImage } from "../../../components/image";
 import type { OpenNebulaArgs } from "../../../index";
-import type { Evaluate } from "../evaluate/evaluate";
+import type { ProgramRunner } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { normalizeProxyVariables, readProxy } from "../images/buildProxy";
 import { findDockerProblem } from "../images/dockerAccess";
 import { type Delivery, planDelivery, provideImage } from "../images/loadIntoCluster";
-import { type Login, loginName } from "../kubernetes/auth/kubeconfig";
-import { processorsOf } from "../preflight/cluster/nodes";
-import { Shell } from "../pulumi/cli/subprocess";
-import type { Tools } from "../pulumi/commandContext";
+import { type KubeContext, formatKubeContext } from "../kubernetes/auth/kubeconfig";
+import { listArchitectures } from "../preflight/cluster/nodes";
+import { ProcessRunner } from "../pulumi/cli/subprocess";
+import type { CommandContext } from "../pulumi/commandContext";
 import { UsageError } from "../util/errors";
 import type { JsonObject } from "../util/json";
-import { imageOfFrontEnd } from "./manifests";
+import { withFrontEndImageBuild } from "./manifests";
 
 /** The image of a front-end, and the nodes that can run it. */
 export type ImageArgs = Pick<OpenNebulaArgs, "image" | "scheduling">;
@@ -20,8 +20,8 @@ export type ImageArgs = Pick<OpenNebulaArgs, "image" | "scheduling">;
 type ProvidedImage = ImageArgs & { readonly reference: string };
 
 /** The cluster that will run an image. */
-export interface Recipient {
-  readonly login: Login;
+export interface ImageTarget {
+  readonly login: KubeContext;
   readonly nodes: readonly JsonObject[];
   /** A registry that both the local machine and the cluster can reach. */
   readonly registry: string | undefined;
@@ -31,16 +31,16 @@ export interface Recipient {
  * Returns the published image for an OpenNebula version. If there is none, builds the image locally and delivers it to
  * the cluster.
  */
-export async function imageFor(
+export async function provideFrontEndImage(
   version: string,
-  target: Recipient,
-  tools: Pick<Tools, "place" | "say">,
-  evaluate?: Evaluate,
+  target: ImageTarget,
+  tools: Pick<CommandContext, "execOptions" | "log">,
+  evaluate?: ProgramRunner,
 ): Promise<ProvidedImage> {
   const architecture = selectArchitecture(target);
-  const published = architecture === "amd64" ? publishedImage(version) : undefined;
+  const published = architecture === "amd64" ? findPublishedImage(version) : undefined;
   if (architecture !== "amd64") {
-    tools.say("The nodes have ARM CPUs. OpenNebula's ARM packages are in beta.");
+    tools.log("The nodes have ARM CPUs. OpenNebula's ARM packages are in beta.");
   }
   const build = { platform: `linux/${architecture}` };
   const reference = published ?? (await buildAndDeliver(version, build, target, tools, evaluate));
@@ -54,46 +54,46 @@ export async function imageFor(
 function buildAndDeliver(
   version: string,
   { platform }: { readonly platform: string },
-  target: Recipient,
-  { place: { env }, say }: Pick<Tools, "place" | "say">,
-  evaluate?: Evaluate,
+  target: ImageTarget,
+  { execOptions: { env }, log }: Pick<CommandContext, "execOptions" | "log">,
+  evaluate?: ProgramRunner,
 ): Promise<string> {
   const { registry } = target;
   const build = { platform, ...(registry === undefined ? { skipPush: true } : { registry }) };
   const provide = async (image: ImageBuild, folder: string): Promise<string> => {
-    const runner = new Shell({ env, folder });
+    const runner = new ProcessRunner({ env, cwd: folder });
     const delivery = chooseDelivery(image.name, target);
     const problem = await findDockerProblem(runner, env);
     if (problem !== undefined) throw new UsageError("DockerUnavailable", problem);
     // Docker doesn't pass the proxy variables of the shell to a build.
     const proxy =
       readProxy(env)?.setting && normalizeProxyVariables(env, ["localhost", "127.0.0.1"]);
-    await provideImage({ ...image, args: { ...image.args, ...proxy } }, delivery, runner, say);
+    await provideImage({ ...image, args: { ...image.args, ...proxy } }, delivery, runner, log);
     return image.name;
   };
-  return imageOfFrontEnd({ version, image: { build } }, provide, evaluate);
+  return withFrontEndImageBuild({ version, image: { build } }, provide, evaluate);
 }
 
 /** Selects the CPU architecture of the image. Throws if OpenNebula has no packages for any of the nodes. */
-function selectArchitecture({ login, nodes }: Recipient): "amd64" | "arm64" {
-  const architectures = processorsOf(nodes);
+function selectArchitecture({ login, nodes }: ImageTarget): "amd64" | "arm64" {
+  const architectures = listArchitectures(nodes);
   if (architectures.length === 0 || architectures.includes("amd64")) return "amd64";
   if (architectures.includes("arm64")) return "arm64";
   throw new UsageError(
     "UnsupportedArchitecture",
-    `The nodes of ${loginName(login)} are ${architectures.join(" and ")}, for which OpenNebula has no packages. Choose another ` +
+    `The nodes of ${formatKubeContext(login)} are ${architectures.join(" and ")}, for which OpenNebula has no packages. Choose another ` +
       "cluster with --context, or pass a compatible image with --image.",
   );
 }
 
 /** Returns how a cluster gets a locally built image. Throws if it needs a registry and none is given. */
-export function chooseDelivery(image: string, { login, nodes, registry }: Recipient): Delivery {
+export function chooseDelivery(image: string, { login, nodes, registry }: ImageTarget): Delivery {
   if (registry !== undefined) return { load: ["docker", "push", "--quiet", image], pin: [] };
   const delivery = planDelivery(image, login, nodes);
   if (delivery !== undefined) return delivery;
   throw new UsageError(
     "RegistryRequired",
-    `--registry is required: the image is built locally, and ${loginName(login)} can only pull it from a registry. Pass one that ` +
+    `--registry is required: the image is built locally, and ${formatKubeContext(login)} can only pull it from a registry. Pass one that ` +
       "both can reach, such as registry.example.net/cloud.",
   );
 }

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import sshpk from "sshpk";
 import { packageRoot } from "../../../components/util";
 import type { OpenNebulaArgs } from "../../../index";
-import { type Evaluate, rehearse, type Rehearsal } from "../evaluate/evaluate";
+import { type ProgramRunner, evaluateProgram, type Evaluation } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { kindOf } from "../kubernetes/objectMeta";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../util/json";
+import { getKind } from "../kubernetes/objectMeta";
+import { type Json, type JsonObject, getObject, getObjects, getString } from "../util/json";
 
 const project = "opennebula-simulation";
 
@@ -23,31 +23,33 @@ const requiredKinds = [
 ];
 
 /** Renders the objects of a front-end with simulated hypervisors and ephemeral storage, in apply order. */
-export async function simulatedFrontEnd(
+export async function renderEphemeralSimulation(
   name: string,
   args: OpenNebulaArgs,
-  evaluate?: Evaluate,
+  evaluate?: ProgramRunner,
 ): Promise<JsonObject[]> {
-  return (await simulatedObjects(name, args, evaluate)).map(useEmptyDirVolumes);
+  return (await renderSimulation(name, args, evaluate)).map(useEmptyDirVolumes);
 }
 
 /** Renders the objects of a front-end with simulated hypervisors and persistent volumes, in apply order. */
-export function simulatedObjects(
+export function renderSimulation(
   name: string,
   args: object,
-  evaluate?: Evaluate,
+  evaluate?: ProgramRunner,
 ): Promise<JsonObject[]> {
   return withEvaluation(name, args, evaluate, ({ files }) => {
     const objects = files.map(({ manifest }) => manifest.content);
-    return objects.filter((object) => requiredKinds.includes(kindOf(object))).map(enableSimulation);
+    return objects
+      .filter((object) => requiredKinds.includes(getKind(object)))
+      .map(enableSimulation);
   });
 }
 
 /** Calls `use` with a front-end's image build and a temporary project directory, which is deleted afterwards. */
-export function imageOfFrontEnd<T>(
+export function withFrontEndImageBuild<T>(
   args: OpenNebulaArgs,
   use: (build: ImageBuild, folder: string) => Promise<T>,
-  evaluate?: Evaluate,
+  evaluate?: ProgramRunner,
 ): Promise<T> {
   return withEvaluation("image", args, evaluate, ({ images: [build], projectFolder }) => {
     if (build === undefined) throw new Error("These arguments don't build an image.");
@@ -59,8 +61,8 @@ export function imageOfFrontEnd<T>(
 async function withEvaluation<T>(
   name: string,
   args: object,
-  evaluate: Evaluate | undefined,
-  use: (evaluation: Rehearsal) => T | Promise<T>,
+  evaluate: ProgramRunner | undefined,
+  use: (evaluation: Evaluation) => T | Promise<T>,
 ): Promise<T> {
   const cwd = mkdtempSync(join(tmpdir(), `${project}-`));
   try {
@@ -74,14 +76,14 @@ async function withEvaluation<T>(
       writeFileSync(join(cwd, file), JSON.stringify(content));
     }
     const program = join(packageRoot(), "bin/cli/lib/simulation/program.js");
-    return await use(await rehearse({ cwd, program, withSecrets: true }, evaluate));
+    return await use(await evaluateProgram({ cwd, program, withSecrets: true }, evaluate));
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
 
 /** Generates the SSH keys of a new front-end, which Pulumi would otherwise create. */
-export function newKeys(): { readonly sshPrivateKey: string; readonly sshHostKey: string } {
+export function generateSshKeys(): { readonly sshPrivateKey: string; readonly sshHostKey: string } {
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   return {
     sshPrivateKey: privateKey.export({ type: "pkcs1", format: "pem" }).toString(),
@@ -91,35 +93,35 @@ export function newKeys(): { readonly sshPrivateKey: string; readonly sshHostKey
 
 /** Enables the simulated drivers in a StatefulSet's pod. */
 function enableSimulation(object: JsonObject): JsonObject {
-  if (kindOf(object) !== "StatefulSet") return object;
-  const pod = objectAt(object, "spec", "template", "spec");
-  const initContainers = objectsAt(pod, "initContainers").map((container): JsonObject => {
-    if (textAt(container, "name") !== "prepare") return container;
+  if (getKind(object) !== "StatefulSet") return object;
+  const pod = getObject(object, "spec", "template", "spec");
+  const initContainers = getObjects(pod, "initContainers").map((container): JsonObject => {
+    if (getString(container, "name") !== "prepare") return container;
     const env: Json = [
-      ...objectsAt(container, "env"),
+      ...getObjects(container, "env"),
       { name: "OPENNEBULA_SIMULATION", value: "yes" },
     ];
     return { ...container, env };
   });
-  return withPod(object, { ...pod, initContainers });
+  return withPodSpec(object, { ...pod, initContainers });
 }
 
 /** Replaces a StatefulSet's persistent volumes with `emptyDir` volumes. */
 function useEmptyDirVolumes(object: JsonObject): JsonObject {
-  if (kindOf(object) !== "StatefulSet") return object;
-  const { volumeClaimTemplates: _, ...spec } = objectAt(object, "spec");
-  const pod = objectAt(spec, "template", "spec");
-  const volumes = objectsAt(pod, "volumes").map((volume): JsonObject =>
+  if (getKind(object) !== "StatefulSet") return object;
+  const { volumeClaimTemplates: _, ...spec } = getObject(object, "spec");
+  const pod = getObject(spec, "template", "spec");
+  const volumes = getObjects(pod, "volumes").map((volume): JsonObject =>
     "persistentVolumeClaim" in volume ? { name: volume["name"] ?? "", emptyDir: {} } : volume,
   );
-  return withPod({ ...object, spec }, { ...pod, volumes });
+  return withPodSpec({ ...object, spec }, { ...pod, volumes });
 }
 
 /** Returns a copy of a StatefulSet with another pod spec. */
-export function withPod(statefulSet: JsonObject, pod: JsonObject): JsonObject {
-  const spec = objectAt(statefulSet, "spec");
+export function withPodSpec(statefulSet: JsonObject, pod: JsonObject): JsonObject {
+  const spec = getObject(statefulSet, "spec");
   return {
     ...statefulSet,
-    spec: { ...spec, template: { ...objectAt(spec, "template"), spec: pod } },
+    spec: { ...spec, template: { ...getObject(spec, "template"), spec: pod } },
   };
 }

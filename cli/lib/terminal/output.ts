@@ -10,7 +10,7 @@ const colorCodes = /(?![\n\t])\p{Cc}\[[\d;]*m/gu;
 /**
  * Strips colors and escapes other control characters. The escapes use JSON syntax, so JSON output keeps its meaning.
  */
-export function visible(text: string): string {
+export function escapeControlCharacters(text: string): string {
   return text
     .replace(colorCodes, "")
     .replaceAll("\r\n", "\n")
@@ -18,7 +18,7 @@ export function visible(text: string): string {
 }
 
 /** Replaces line breaks with spaces, so that an untrusted name or message can't inject lines. */
-export function inOneLine(text: string): string {
+export function toSingleLine(text: string): string {
   return text.trim().replace(/\s*[\n\v\f\r\u0085\u2028\u2029]\s*/g, " ");
 }
 
@@ -26,7 +26,7 @@ export function inOneLine(text: string): string {
 let segmenter: Intl.Segmenter | undefined;
 
 /** Truncates text to `length` graphemes, including the ellipsis. */
-export function shortened(text: string, length: number): string {
+export function truncate(text: string, length: number): string {
   if (text.length <= length) return text;
   // Limit the input, because a grapheme can have any number of combining marks.
   const start = text.slice(0, 8 * length);
@@ -38,24 +38,25 @@ export function shortened(text: string, length: number): string {
 
 /** Writes text to stdout, with control characters escaped. */
 export function print(text: string, done?: (error?: Error | null) => void): void {
-  process.stdout.write(visible(text), done);
+  process.stdout.write(escapeControlCharacters(text), done);
 }
 
 /** Writes text to stderr, with control characters escaped. */
 export function warn(text: string, done?: (error?: Error | null) => void): void {
-  process.stderr.write(visible(text), done);
+  process.stderr.write(escapeControlCharacters(text), done);
 }
 
 /**
  * Wraps a stream for the output of a remote command. Control characters are escaped for a terminal, but not for a file
  * or pipe.
  */
-export function outputOf(stream: NodeJS.WriteStream): Writable {
+export function createSafeOutput(stream: NodeJS.WriteStream): Writable {
   if (!stream.isTTY) return stream;
   const decoder = new StringDecoder();
   return new Writable({
-    write: (chunk: Buffer, _, done) => stream.write(visible(decoder.write(chunk)), done),
-    final: (done) => stream.write(visible(decoder.end()), done),
+    write: (chunk: Buffer, _, done) =>
+      stream.write(escapeControlCharacters(decoder.write(chunk)), done),
+    final: (done) => stream.write(escapeControlCharacters(decoder.end()), done),
   });
 }
 
@@ -63,7 +64,7 @@ export function outputOf(stream: NodeJS.WriteStream): Writable {
 const exitCodeBrokenPipe = 141;
 
 /** Exits the process if stdout or stderr can't be written, for example after a broken pipe or on a full disk. */
-export function endWithOutput(): void {
+export function exitOnOutputError(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "EPIPE") process.exit(exitCodeBrokenPipe);

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline/promises";
 
 /** Prompts for a line of input. Returns undefined on Ctrl-C or Ctrl-D. */
-export async function answerTo(question: string): Promise<string | undefined> {
+export async function promptLine(question: string): Promise<string | undefined> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const closed = new Promise<undefined>((resolve) => {
     terminal.once("close", () => {
@@ -16,6 +16,6 @@ export async function answerTo(question: string): Promise<string | undefined> {
 }
 
 /** Asks a yes/no question that defaults to no. */
-export async function isConfirmed(question: string): Promise<boolean> {
-  return /^y(es)?$/i.test((await answerTo(`${question} (y/N) `)) ?? "");
+export async function confirm(question: string): Promise<boolean> {
+  return /^y(es)?$/i.test((await promptLine(`${question} (y/N) `)) ?? "");
 }

@@ -1,5 +1,5 @@
 import { print } from "./output";
-import { isConfirmed } from "./prompt";
+import { confirm } from "./prompt";
 
 /** Terminal interaction of a command that asks for confirmation. */
 export interface Prompter {
@@ -9,5 +9,5 @@ export interface Prompter {
 }
 
 export function createTerminalPrompter(): Prompter {
-  return { isTerminal: process.stdin.isTTY, confirm: isConfirmed, log: print };
+  return { isTerminal: process.stdin.isTTY, confirm, log: print };
 }

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 
 /** Writes a file atomically: a full disk or a killed process leaves the previous content intact. */
-export function writeWhole(file: string, text: string): void {
+export function writeFileAtomically(file: string, text: string): void {
   const [target, mode] = existsSync(file)
     ? [realpathSync(file), statSync(file).mode & 0o777]
     : [file, undefined];

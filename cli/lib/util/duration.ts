@@ -1,5 +1,5 @@
 /** Formats a duration, such as "18 s", "2 min 5 s" or "1 h 3 min". */
-export function durationText(milliseconds: number): string {
+export function formatDuration(milliseconds: number): string {
   const seconds = Math.round(milliseconds / 1000);
   const minutes = Math.floor(seconds / 60);
   if (minutes === 0) return `${seconds} s`;

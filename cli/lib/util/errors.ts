@@ -5,24 +5,17 @@ export class UsageError extends CodedError {
   override readonly name = "UsageError";
 }
 
-/** A `UsageError` that has no code yet. */
-export class Failure extends UsageError {
-  constructor(message: string, options?: ErrorOptions) {
-    super("Unknown", message, options);
-  }
-}
-
 /** Returns the message of an error or of a WebSocket error event. */
-export function errorText(error: unknown): string {
+export function getErrorMessage(error: unknown): string {
   const hasMessage = typeof error === "object" && error !== null && "message" in error;
   return String(hasMessage ? error.message : error);
 }
 
 /** Returns the reason why a request failed, which `fetch` hides in the error's `cause`. */
-export function requestErrorText(error: unknown): string {
+export function getRequestErrorMessage(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   // A host name with several addresses yields one error per address.
-  const text = errorText(cause instanceof AggregateError ? cause.errors[0] : cause);
+  const text = getErrorMessage(cause instanceof AggregateError ? cause.errors[0] : cause);
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
   return unknownIssuer.test(code)
     ? `${text}; if a TLS-inspecting proxy is in use, set NODE_EXTRA_CA_CERTS to its CA certificate`

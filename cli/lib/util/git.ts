@@ -6,7 +6,7 @@ import { UsageError } from "./errors";
 /**
  * Removes Git's repository variables from an environment. In a hook, they point to the index of the commit in progress.
  */
-export function withoutGit(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+export function omitGitVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   // Keep the user's Git configuration, and the settings needed to reach the remote of a partial clone.
   const kept =
     /^GIT_(ASKPASS|SSH|SSH_COMMAND|SSH_VARIANT|SSL_\w+|TERMINAL_PROMPT|EXEC_PATH|CONFIG_(GLOBAL|SYSTEM|NOSYSTEM|COUNT|(KEY|VALUE)_\d+))$/;
@@ -40,9 +40,9 @@ function isRepository(path: string): boolean {
 }
 
 /** Runs Git in the repository that contains `cwd`, with hooks and optional index updates disabled. */
-export function git(cwd: string, ...args: readonly string[]): string {
+export function runGit(cwd: string, ...args: readonly string[]): string {
   const env = {
-    ...withoutGit(process.env),
+    ...omitGitVariables(process.env),
     ...locateRepository(cwd, process.env),
     GIT_OPTIONAL_LOCKS: "0",
     // Skip Git LFS downloads: a CI job may have neither the credentials nor the time.

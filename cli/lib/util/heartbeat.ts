@@ -1,5 +1,5 @@
 /** Awaits `promise`, calling `onTick` with the elapsed seconds every 20 seconds until it settles. */
-export async function telling<T>(
+export async function withHeartbeat<T>(
   promise: Promise<T>,
   onTick: (seconds: number) => void,
 ): Promise<T> {

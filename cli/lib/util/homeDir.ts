@@ -4,7 +4,7 @@ import { homedir, userInfo } from "node:os";
  * Returns the current user's home directory from the user database, as Pulumi does. HOME may differ, for example under
  * sudo.
  */
-export function accountHome(): string {
+export function getUserHomeDir(): string {
   try {
     return userInfo().homedir;
   } catch {

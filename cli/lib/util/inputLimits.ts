@@ -23,7 +23,7 @@ export const limits = {
 } as const;
 
 /** Formats a size in whole KiB or MiB, rounded up. */
-export function limitText(bytes: number): string {
+export function formatSizeLimit(bytes: number): string {
   return bytes >= 1 << 20 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${Math.ceil(bytes / 1024)} KiB`;
 }
 
@@ -34,14 +34,14 @@ export function readSettingsFile(file: string): Buffer {
   if (stats.size > limits.settingsFile) {
     throw new UsageError(
       "FileTooLarge",
-      `The file is ${limitText(stats.size)}, but the limit is ${limitText(limits.settingsFile)}. Move long values into the program.`,
+      `The file is ${formatSizeLimit(stats.size)}, but the limit is ${formatSizeLimit(limits.settingsFile)}. Move long values into the program.`,
     );
   }
   return readFileSync(file);
 }
 
 /** Throws if YAML aliases expand to too many nodes (a "billion laughs" document) or form a cycle. */
-export function checkReferences(content: unknown): void {
+export function checkAliasExpansion(content: unknown): void {
   const pending = [content];
   for (let count = 0; pending.length > 0; count += 1) {
     if (count > limits.settingsFile) {
@@ -60,7 +60,7 @@ export function checkReferences(content: unknown): void {
 }
 
 /** Parses a JSON response. Throws if the body exceeds the size limit. */
-export async function jsonOf(response: Response): Promise<unknown> {
+export async function readJsonResponse(response: Response): Promise<unknown> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   const body: AsyncIterable<Uint8Array> | readonly Uint8Array[] = response.body ?? [];
@@ -69,7 +69,7 @@ export async function jsonOf(response: Response): Promise<unknown> {
     if (length > limits.responseBytes) {
       throw new UsageError(
         "ResponseTooLarge",
-        `The response from ${new URL(response.url).host} exceeds ${limitText(limits.responseBytes)}. Check that the address is correct.`,
+        `The response from ${new URL(response.url).host} exceeds ${formatSizeLimit(limits.responseBytes)}. Check that the address is correct.`,
       );
     }
     chunks.push(chunk);

@@ -9,7 +9,7 @@ export function isObject(value: unknown): value is JsonObject {
 }
 
 /** Parses JSON, or returns undefined if the text is invalid. */
-export function jsonIn(text: string): Json | undefined {
+export function tryParseJson(text: string): Json | undefined {
   try {
     return JSON.parse(text) as Json;
   } catch {
@@ -23,65 +23,67 @@ export function asObject(value: Json | undefined): JsonObject {
 }
 
 /** Returns the value at a property path, or undefined. */
-export function valueAt(value: Json | undefined, ...path: readonly string[]): Json | undefined {
+export function getValue(value: Json | undefined, ...path: readonly string[]): Json | undefined {
   return path.reduce((found, key) => asObject(found)[key], value);
 }
 
 /** Returns the object at a property path, or an empty object. */
-export function objectAt(value: Json | undefined, ...path: readonly string[]): JsonObject {
-  return asObject(valueAt(value, ...path));
+export function getObject(value: Json | undefined, ...path: readonly string[]): JsonObject {
+  return asObject(getValue(value, ...path));
 }
 
 /** Returns the string at a property path, or undefined if it is missing or empty. */
-export function textAt(value: Json | undefined, ...path: readonly string[]): string | undefined {
-  const found = valueAt(value, ...path);
+export function getString(value: Json | undefined, ...path: readonly string[]): string | undefined {
+  const found = getValue(value, ...path);
   return typeof found === "string" && found !== "" ? found : undefined;
 }
 
 /** Returns the array at a property path, or an empty array. */
-export function listAt(value: Json | undefined, ...path: readonly string[]): Json[] {
-  const found = valueAt(value, ...path);
+export function getArray(value: Json | undefined, ...path: readonly string[]): Json[] {
+  const found = getValue(value, ...path);
   return Array.isArray(found) ? found : [];
 }
 
 /** Returns the objects in the array at a property path. */
-export function objectsAt(value: Json | undefined, ...path: readonly string[]): JsonObject[] {
-  return listAt(value, ...path).filter(isObject);
+export function getObjects(value: Json | undefined, ...path: readonly string[]): JsonObject[] {
+  return getArray(value, ...path).filter(isObject);
 }
 
 /** Returns the strings in the array at a property path. */
-export function textsAt(value: Json | undefined, ...path: readonly string[]): string[] {
-  return listAt(value, ...path).filter((item) => typeof item === "string");
+export function getStrings(value: Json | undefined, ...path: readonly string[]): string[] {
+  return getArray(value, ...path).filter((item) => typeof item === "string");
 }
 
 /** Sorts keys recursively: those in `first` come first, and the rest follow alphabetically. */
-export function ordered(value: Json, first: readonly string[] = ["name"]): Json {
-  if (Array.isArray(value)) return value.map((item) => ordered(item));
+export function sortKeysDeep(value: Json, first: readonly string[] = ["name"]): Json {
+  if (Array.isArray(value)) return value.map((item) => sortKeysDeep(item));
   if (!isObject(value)) return value;
   const leading = first.filter((key) => key in value);
   const rest = Object.keys(value).filter((key) => !leading.includes(key));
   rest.sort();
-  return Object.fromEntries([...leading, ...rest].map((key) => [key, ordered(value[key] ?? null)]));
+  return Object.fromEntries(
+    [...leading, ...rest].map((key) => [key, sortKeysDeep(value[key] ?? null)]),
+  );
 }
 
 /** Returns true if the value or any nested value satisfies `test`. */
-export function holds(value: Json | undefined, test: (part: Json) => boolean): boolean {
+export function someDeep(value: Json | undefined, test: (part: Json) => boolean): boolean {
   if (value === undefined) return false;
   if (test(value)) return true;
   if (typeof value !== "object" || value === null) return false;
-  return Object.values(value).some((part) => holds(part, test));
+  return Object.values(value).some((part) => someDeep(part, test));
 }
 
 /** Collects all strings in a value, including object keys. */
-export function allTexts(value: Json): string[] {
+export function collectStrings(value: Json): string[] {
   if (typeof value === "string") return [value];
-  if (Array.isArray(value)) return value.flatMap(allTexts);
+  if (Array.isArray(value)) return value.flatMap(collectStrings);
   if (!isObject(value)) return [];
-  return Object.entries(value).flatMap(([key, item]) => [key, ...allTexts(item)]);
+  return Object.entries(value).flatMap(([key, item]) => [key, ...collectStrings(item)]);
 }
 
 /** Replaces nested values top-down. Where `replace` returns undefined, the traversal descends. */
-export function replaceIn(
+export function replaceDeep(
   value: Json,
   replace: (part: Json, path: readonly string[]) => Json | undefined,
   path: readonly string[] = [],
@@ -89,10 +91,10 @@ export function replaceIn(
   const replaced = replace(value, path);
   if (replaced !== undefined) return replaced;
   if (Array.isArray(value)) {
-    return value.map((item, i) => replaceIn(item, replace, [...path, String(i)]));
+    return value.map((item, i) => replaceDeep(item, replace, [...path, String(i)]));
   }
   if (!isObject(value)) return value;
-  return mapObject(value, (item, key) => replaceIn(item, replace, [...path, key]));
+  return mapObject(value, (item, key) => replaceDeep(item, replace, [...path, key]));
 }
 
 /** Maps the values of an object. */

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, sep } from "node:path";
-import { accountHome } from "./homeDir";
+import { getUserHomeDir } from "./homeDir";
 
 /**
  * Finds a Pulumi executable on PATH, next to the Pulumi CLI, in Pulumi's home directory, or among the downloads of the
@@ -34,7 +34,7 @@ function compareNewestFirst(a: string, b: string): number {
 }
 
 /** Reorders a PATH so that installed commands precede those from node_modules, which npm puts first. */
-export function installedFirst(path = ""): string {
+export function preferInstalledCommands(path = ""): string {
   const directories = path.split(delimiter);
   return [...new Set([...directories.filter(isInstalled), ...directories])].join(delimiter);
 }
@@ -46,7 +46,7 @@ function isInstalled(directory: string): boolean {
 /** Finds a provider plugin in the plugin cache or on PATH. An empty `version` selects the newest. */
 export function findPlugin(name: string, version: string): string | undefined {
   const executable = `pulumi-resource-${name}`;
-  const plugins = join(getPulumiHome(accountHome()), "plugins");
+  const plugins = join(getPulumiHome(getUserHomeDir()), "plugins");
   const prefix = `resource-${name}-v`;
   const downloaded = existsSync(plugins)
     ? readdirSync(plugins)

@@ -6,7 +6,7 @@ const units = [
 ] as const;
 
 /** Formats the time since a timestamp in its two largest units, such as "2 d 3 h ago". */
-export function agoText(time: string, now: number): string {
+export function formatTimeAgo(time: string, now: number): string {
   let remaining = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
   if (Number.isNaN(remaining)) return time;
   const parts: string[] = [];

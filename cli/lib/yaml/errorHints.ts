@@ -1,9 +1,9 @@
-import { errorText } from "../util/errors";
+import { getErrorMessage } from "../util/errors";
 import { YAMLException } from "./jsYaml";
 
 /** Returns a YAML parser's error message without the source excerpt, which may contain a secret. */
-export function yamlProblem(error: unknown): string {
-  const [line = ""] = errorText(error).split("\n");
+export function formatYamlError(error: unknown): string {
+  const [line = ""] = getErrorMessage(error).split("\n");
   // Messages about tags and aliases quote the input. All others only state what was expected.
   const isQuoting =
     error instanceof YAMLException && /\b(tag|tags|alias|anchor|handle)\b/.test(line);
@@ -13,7 +13,7 @@ export function yamlProblem(error: unknown): string {
 }
 
 /** Returns a hint for a common YAML mistake, or "" if none applies. Hints never contain values, which may be secret. */
-export function yamlAdvice(text: string, error: unknown): string {
+export function getYamlHint(text: string, error: unknown): string {
   const errorLine = / \((\d+):\d+\)/.exec(error instanceof Error ? error.message : "")?.[1];
   if (errorLine === undefined) return "";
   if (error instanceof Error && error.message.startsWith("duplicated mapping key")) {
@@ -74,7 +74,7 @@ function getIndent(line: string): number {
 }
 
 /** Rejects text that YAML would silently misread. */
-export function checkText(text: string): void {
+export function checkYamlText(text: string): void {
   const lines = blankBlockScalars(text.split(/\r?\n/));
   const reject = (isWrong: (line: string, next: string) => boolean, message: string): void => {
     const found = lines.findIndex((line, index) => isWrong(line, lines[index + 1] ?? ""));

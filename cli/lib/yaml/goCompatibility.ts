@@ -4,12 +4,12 @@ interface Collection {
   readonly isMapping: boolean;
   readonly isFlow: boolean;
   /** True if the next node is a key rather than a value. */
-  isNameNext: boolean;
+  isKeyNext: boolean;
   hasMerge: boolean;
 }
 
 /** Rejects nodes that Go's YAML parser, which Pulumi uses, reads differently from js-yaml. */
-export function checkNodes(text: string): void {
+export function checkGoYamlCompatibility(text: string): void {
   const collections: Collection[] = [];
   let offset = 0;
   for (const event of parseEvents(text, {})) {
@@ -19,7 +19,7 @@ export function checkNodes(text: string): void {
       collections.pop();
       continue;
     }
-    const isKey = parent?.isNameNext === true;
+    const isKey = parent?.isKeyNext === true;
     if (event.type === EVENT_ID.SCALAR) {
       offset = Math.max(offset, event.valueStart);
       const problem = checkScalar(text, event, isKey, parent);
@@ -27,11 +27,11 @@ export function checkNodes(text: string): void {
         throw new Error(`Line ${text.slice(0, offset).split(/\r\n?|\n/).length} ${problem}`);
       }
     }
-    if (parent?.isMapping === true) parent.isNameNext = !isKey;
+    if (parent?.isMapping === true) parent.isKeyNext = !isKey;
     if (event.type === EVENT_ID.SCALAR || event.type === EVENT_ID.ALIAS) continue;
     const isMapping = event.type === EVENT_ID.MAPPING;
     const isFlow = event.style === COLLECTION_STYLE.FLOW;
-    collections.push({ isMapping, isFlow, isNameNext: isMapping, hasMerge: false });
+    collections.push({ isMapping, isFlow, isKeyNext: isMapping, hasMerge: false });
   }
 }
 

@@ -74,7 +74,7 @@ function parseInteger(digits: string): bigint | undefined {
 }
 
 /** Parses a configuration file as the Pulumi engine does. Returns undefined if it has only comments. */
-export function loadSettings(text: string): unknown {
+export function parseConfigYaml(text: string): unknown {
   const all = loadAll(text, { schema });
   if (all.length > 1) {
     throw new Error(
@@ -90,7 +90,7 @@ export function loadKubeconfig(text: string): unknown {
 }
 
 /** Decodes a file by its byte-order mark: PowerShell and some editors on Windows write UTF-16. */
-export function decoded(bytes: Buffer): string {
+export function decodeTextFile(bytes: Buffer): string {
   const mark = bytes.subarray(0, 2).toString("hex");
   const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
   try {

@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { UsageError } from "../util/errors";
-import { checkReferences, readSettingsFile } from "../util/inputLimits";
-import { isObject, objectAt, textAt, type JsonObject } from "../util/json";
-import { checkText, yamlAdvice, yamlProblem } from "./errorHints";
-import { checkNodes } from "./goCompatibility";
-import { decoded, loadSettings } from "./load";
+import { checkAliasExpansion, readSettingsFile } from "../util/inputLimits";
+import { isObject, getObject, getString, type JsonObject } from "../util/json";
+import { checkYamlText, getYamlHint, formatYamlError } from "./errorHints";
+import { checkGoYamlCompatibility } from "./goCompatibility";
+import { decodeTextFile, parseConfigYaml } from "./load";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 
@@ -13,7 +13,7 @@ const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 export interface Project {
   readonly name: string;
   /** Directory of the project file. */
-  readonly folder: string;
+  readonly directory: string;
   /** The name of the `runtime`. */
   readonly language: string;
   /** `runtime.options`, as written. */
@@ -31,7 +31,7 @@ export interface Project {
   /** `config`, as written. */
   readonly config: JsonObject;
   /** Directory of the stack configuration files. */
-  readonly stackFolder: string;
+  readonly stackConfigDir: string;
 }
 
 /** Reads the project file in a directory or its nearest ancestor. */
@@ -39,36 +39,36 @@ export function readProject(from: string): Project {
   const file = findProjectFile(path.resolve(from));
   const content = readYaml(file);
   const folder = path.dirname(file);
-  const name = textAt(content, "name");
+  const name = getString(content, "name");
   if (name === undefined) {
     throw new UsageError(
       "InvalidProjectFile",
       `${file}: "name" is missing. Give the project a name.`,
     );
   }
-  const runtime = objectAt(content, "runtime");
-  const language = textAt(runtime, "name") ?? textAt(content, "runtime");
+  const runtime = getObject(content, "runtime");
+  const language = getString(runtime, "name") ?? getString(content, "runtime");
   if (language === undefined) {
     throw new UsageError(
       "InvalidProjectFile",
       `${file}: "runtime" is missing. Set the program's language, such as nodejs.`,
     );
   }
-  const options = objectAt(runtime, "options");
+  const options = getObject(runtime, "options");
   return {
     name,
-    folder,
+    directory: folder,
     language,
     options,
-    main: textAt(content, "main"),
-    nodeArguments: splitArguments(textAt(options, "nodeargs") ?? ""),
+    main: getString(content, "main"),
+    nodeArguments: splitArguments(getString(options, "nodeargs") ?? ""),
     typeScript: options["typescript"] !== false,
-    tsconfig: textAt(options, "tsconfig"),
-    requiredEngine: textAt(content, "requiredPulumiVersion"),
-    config: objectAt(content, "config"),
-    stackFolder: path.resolve(
+    tsconfig: getString(options, "tsconfig"),
+    requiredEngine: getString(content, "requiredPulumiVersion"),
+    config: getObject(content, "config"),
+    stackConfigDir: path.resolve(
       folder,
-      textAt(content, "stackConfigDir") ?? textAt(content, "config") ?? ".",
+      getString(content, "stackConfigDir") ?? getString(content, "config") ?? ".",
     ),
   };
 }
@@ -84,13 +84,16 @@ export function readYaml(file: string): JsonObject {
   let content: unknown;
   let text = "";
   try {
-    text = decoded(readSettingsFile(file));
-    checkText(text);
-    content = loadSettings(text);
-    checkNodes(text);
-    checkReferences(content);
+    text = decodeTextFile(readSettingsFile(file));
+    checkYamlText(text);
+    content = parseConfigYaml(text);
+    checkGoYamlCompatibility(text);
+    checkAliasExpansion(content);
   } catch (error) {
-    throw new UsageError("InvalidYaml", `${file}: ${yamlProblem(error)}${yamlAdvice(text, error)}`);
+    throw new UsageError(
+      "InvalidYaml",
+      `${file}: ${formatYamlError(error)}${getYamlHint(text, error)}`,
+    );
   }
   if (content === null || content === undefined) return {};
   if (!isObject(content)) throw new UsageError("InvalidYaml", `${file}: expected a YAML mapping.`);

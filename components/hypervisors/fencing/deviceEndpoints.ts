@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Server, serverAt } from "../../network";
+import { type EgressServer, resolveServerUrl } from "../../network";
 import { mapInput } from "../../validation";
 import type { PowerControl } from "./deviceSettings";
-import type { RecoveredSettings } from "./settings";
+import type { FailoverSettings } from "./settings";
 
 const snmpAgents = /^fence_(emerson|ibmblade|intelmodular|ipdu|lindypdu|\w+_snmp)$/;
 const ipmiAgents = /^fence_(idrac|ilo[345]|imm|ipmilan|ipmilanplus)$/;
@@ -11,10 +11,10 @@ const ipmiAgents = /^fence_(idrac|ilo[345]|imm|ipmilan|ipmilanplus)$/;
 const fallbackPorts = [22, 23, 80, 443];
 
 /** Lists the BMCs and PDUs that the front-end connects to in order to fence a failed hypervisor. */
-export function powerServers({
+export function listFencingServers({
   recovery,
   hypervisors = [],
-}: RecoveredSettings): pulumi.Input<pulumi.Input<Server>[]> {
+}: FailoverSettings): pulumi.Input<pulumi.Input<EgressServer>[]> {
   if (recovery === undefined) return [];
   return mapInput(hypervisors, (hosts) =>
     hosts.flatMap(({ powerControl }) =>
@@ -24,7 +24,7 @@ export function powerServers({
 }
 
 function listDeviceServers({ redfish, ipmi, agent = "", options = {} }: PowerControl) {
-  if (redfish !== undefined) return [serverAt(redfish)];
+  if (redfish !== undefined) return [resolveServerUrl(redfish)];
   if (ipmi !== undefined) return [toServer(ipmi, 623, "UDP")];
   const address = options["ip"] ?? options["ipaddr"];
   // Fence agents for public clouds take no address and find the API themselves.
@@ -40,7 +40,7 @@ function toServer(
   host: pulumi.Input<string>,
   port: pulumi.Input<string | number>,
   protocol?: "UDP",
-): pulumi.Output<Server> {
+): pulumi.Output<EgressServer> {
   return pulumi.unsecret(
     pulumi.all([host, port]).apply(([name, number]) => ({
       host: name,

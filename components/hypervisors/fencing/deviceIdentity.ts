@@ -1,4 +1,4 @@
-import { imageTable } from "../../util";
+import { readImageJson } from "../../util";
 import { withoutFinalDot } from "../../validation";
 import type { PowerControl } from "./deviceSettings";
 
@@ -22,7 +22,7 @@ interface FencingFacts {
   readonly choosing: readonly string[];
 }
 
-const facts = imageTable("caretaker/recovery/controls.json") as FencingFacts;
+const facts = readImageJson("caretaker/recovery/controls.json") as FencingFacts;
 const singleServerAgents = new RegExp(`^${facts.ofOneServer}$`);
 
 /** Returns true if two fencing devices control, or may control, the same server. */
@@ -81,7 +81,7 @@ function buildTarget(
 ): FencingTarget {
   const lists = Object.entries(others).map(([key, value]) => [key, [normalize(value)]] as const);
   return {
-    address: canonicalAddress(address),
+    address: normalizeDeviceAddress(address),
     port: facts.ports.includes(port) ? "" : port,
     selectors: {
       ...Object.fromEntries(lists),
@@ -113,7 +113,7 @@ function normalize(text: string): string {
 }
 
 /** Normalizes a DNS name or IP address with the URL parser, so that equivalent spellings compare equal. */
-export function canonicalAddress(text: string): string {
+export function normalizeDeviceAddress(text: string): string {
   const name = withoutFinalDot(text.trim().toLowerCase());
   const url = `http://${name.includes(":") && !name.startsWith("[") ? `[${name}]` : name}`;
   return URL.canParse(url) ? withoutFinalDot(new URL(url).hostname) : name;

@@ -54,14 +54,14 @@ export function resolvePowerControl(
     redfish: urlRule,
     ipmi: bmcAddressRule,
     agent: agentRule,
-    user: lineRule,
-    password: { rule: lineRule, isSecret: true },
+    user: singleLineRule,
+    password: { rule: singleLineRule, isSecret: true },
   });
   const { options } = control;
   if (options === undefined) return checked;
   // Treat all options as secret, because some agents take passwords as options.
   const rules = Object.keys(options).map(
-    (key) => [key, { rule: lineRule, isSecret: true }] as const,
+    (key) => [key, { rule: singleLineRule, isSecret: true }] as const,
   );
   return {
     ...checked,
@@ -99,7 +99,7 @@ const bmcAddressRule: Rule<string> = (value) =>
     : "is not a DNS name or IP address. Use the address without a scheme or port.";
 
 // Fence agents read one option per line.
-export const lineRule: Rule<string> = (value) =>
+export const singleLineRule: Rule<string> = (value) =>
   /^[^\p{Cc}]+$/u.test(value)
     ? undefined
     : "is empty or contains control characters. Use a single line of text.";

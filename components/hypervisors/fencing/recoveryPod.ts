@@ -1,18 +1,23 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { basePodSpec, containerSpec, limited, type Runtime } from "../../image";
 import {
-  annotationsOf,
-  autonamedMetadata,
-  commonLabels,
-  createAccount,
+  buildBasePodSpec,
+  buildContainerSpec,
+  applyContainerLimits,
+  type Runtime,
+} from "../../image";
+import {
+  getUserAnnotations,
+  buildAutonamedMetadata,
+  getCommonLabels,
+  createServiceAccount,
   createSecret,
   type Scope,
-  secretVolume,
+  buildSecretVolume,
 } from "../../kubernetes";
-import { sshClientEnvironment, sshClientMounts, sshClientVolumes } from "../../pod";
-import type { EnrolledFrontEnd } from "../enrolmentJob";
-import { type RecoveredSettings, recoveryPlan } from "./settings";
+import { buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../../pod";
+import type { EnrollmentDependencies } from "../enrolmentJob";
+import { type FailoverSettings, buildRecoveryPlan } from "./settings";
 
 const component = "recovery";
 const planMount = { name: "plan", mountPath: "/etc/opennebula/recovery", readOnly: true };
@@ -20,7 +25,7 @@ const planMount = { name: "plan", mountPath: "/etc/opennebula/recovery", readOnl
 /** Time after which the pod is evicted from an unresponsive node. The Kubernetes default is 5 minutes. */
 const evictionSeconds = 10;
 
-type WatchedFrontEnd = Pick<EnrolledFrontEnd, "network" | "configuration" | "statefulSet">;
+type WatchedFrontEnd = Pick<EnrollmentDependencies, "network" | "configuration" | "statefulSet">;
 
 /**
  * Creates the Deployment that makes the front-end watch its hypervisors for VM failover. Only this pod has the fencing
@@ -29,16 +34,16 @@ type WatchedFrontEnd = Pick<EnrolledFrontEnd, "network" | "configuration" | "sta
 export function createRecovery(
   scope: Scope,
   runtime: Runtime,
-  { recovery, hypervisors }: RecoveredSettings,
+  { recovery, hypervisors }: FailoverSettings,
   frontEnd: WatchedFrontEnd,
 ): void {
   if (recovery === undefined) return;
   const resource = `${scope.name}-recovery`;
-  const metadata = autonamedMetadata(scope, component);
-  const data = { "recovery.json": recoveryPlan(recovery, hypervisors) };
+  const metadata = buildAutonamedMetadata(scope, component);
+  const data = { "recovery.json": buildRecoveryPlan(recovery, hypervisors) };
   const plan = createSecret(scope, resource, data, component);
   const account = createEventAccount(scope, resource, frontEnd.statefulSet.metadata.name);
-  const labels = commonLabels(scope, component);
+  const labels = getCommonLabels(scope, component);
   const matchLabels = {
     "app.kubernetes.io/instance": scope.name,
     "app.kubernetes.io/component": component,
@@ -50,7 +55,7 @@ export function createRecovery(
     strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
     selector: { matchLabels },
     template: {
-      metadata: { labels, ...annotationsOf(scope) },
+      metadata: { labels, ...getUserAnnotations(scope) },
       spec: buildPodSpec(scope, runtime, frontEnd, { plan, account }),
     },
   };
@@ -63,7 +68,7 @@ function createEventAccount(
   resource: string,
   statefulSet: pulumi.Input<string>,
 ): pulumi.Output<string> {
-  return createAccount(scope, resource, autonamedMetadata(scope, component), [
+  return createServiceAccount(scope, resource, buildAutonamedMetadata(scope, component), [
     { apiGroups: [""], resources: ["events"], verbs: ["create"] },
     {
       apiGroups: ["apps"],
@@ -88,17 +93,17 @@ function buildPodSpec(
     tolerationSeconds: evictionSeconds,
   }));
   const container = {
-    ...containerSpec("recovery-watch", runtime),
-    env: sshClientEnvironment(scope, network, ""),
+    ...buildContainerSpec("recovery-watch", runtime),
+    env: buildSshClientEnv(scope, network, ""),
     resources: { requests: { cpu: "10m", memory: "32Mi" } },
     volumeMounts: [...sshClientMounts, planMount],
   };
   return {
-    ...basePodSpec(runtime),
+    ...buildBasePodSpec(runtime),
     tolerations: [...tolerations, ...evictionTolerations],
     serviceAccountName: account,
     terminationGracePeriodSeconds: 5,
-    containers: limited(runtime, [container]),
-    volumes: [...sshClientVolumes(configuration), secretVolume(planMount.name, plan)],
+    containers: applyContainerLimits(runtime, [container]),
+    volumes: [...buildSshClientVolumes(configuration), buildSecretVolume(planMount.name, plan)],
   };
 }

@@ -7,7 +7,7 @@ import {
   wholeNumberRule,
 } from "../../validation";
 import type { KnownHypervisor } from "../hypervisors";
-import { lineRule } from "./deviceSettings";
+import { singleLineRule } from "./deviceSettings";
 
 /**
  * VM high availability. The VMs of a failed hypervisor restart on other hosts once that hypervisor is fenced, through
@@ -45,20 +45,20 @@ export function resolveRecovery(
     { silenceSeconds: 5, lease: false, ...recovery },
     {
       silenceSeconds: wholeNumberRule("a timeout", 3, 3600, "seconds"),
-      user: lineRule,
-      password: lineRule,
+      user: singleLineRule,
+      password: singleLineRule,
     },
   );
 }
 
 /** Settings that determine which VMs fail over automatically. */
-export interface RecoveredSettings {
+export interface FailoverSettings {
   readonly recovery?: RecoverySettings;
   readonly hypervisors?: pulumi.Input<readonly KnownHypervisor[]>;
 }
 
 /** Returns warnings about hypervisors that cannot be fenced, and about fencing devices that are never used. */
-export function recoveryWarnings({ recovery, hypervisors = [] }: RecoveredSettings): string[] {
+export function getRecoveryWarnings({ recovery, hypervisors = [] }: FailoverSettings): string[] {
   const [withDevice, withoutDevice] = [true, false].map((hasDevice) =>
     (getIfKnown(hypervisors) ?? [])
       .filter(({ powerControl }) => (powerControl !== undefined) === hasDevice)
@@ -80,7 +80,7 @@ export function recoveryWarnings({ recovery, hypervisors = [] }: RecoveredSettin
 }
 
 /** Lists the optional image role with the fencing packages, if any hypervisor uses IPMI or a fence agent. */
-export function powerRoles({ recovery, hypervisors = [] }: RecoveredSettings): string[] {
+export function listFencingRoles({ recovery, hypervisors = [] }: FailoverSettings): string[] {
   // The image must not depend on unresolved hosts: adding one would make the preview restart the front-end.
   const isNeeded =
     getIfKnown(hypervisors)?.some(
@@ -90,7 +90,7 @@ export function powerRoles({ recovery, hypervisors = [] }: RecoveredSettings): s
 }
 
 /** Builds the JSON plan that docker/caretaker/recovery/plan.rb reads. */
-export function recoveryPlan(
+export function buildRecoveryPlan(
   { silenceSeconds, lease, ...credentials }: RecoverySettings,
   hypervisors: pulumi.Input<readonly KnownHypervisor[]> = [],
 ): pulumi.Output<string> {

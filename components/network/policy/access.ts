@@ -5,14 +5,19 @@ import {
   cidrRange,
   concatInputs,
   getIfKnown,
-  isRange,
+  isCidr,
   mapInput,
   portRule,
   type Problems,
-  rangeList,
+  createCidrMatcher,
   type WithDefaults,
 } from "../../validation";
-import { type ExposeSettings, hasOwnAddress, ServiceType, TrafficPolicy } from "../service/expose";
+import {
+  type ExposeSettings,
+  hasExternalAddress,
+  ServiceType,
+  TrafficPolicy,
+} from "../service/expose";
 import type { Destination } from "./destinations";
 import { type AccessPeer, checkPeers, peerRules, requireEntries } from "./peers";
 
@@ -124,7 +129,7 @@ function checkSourceIpPreserved(
     problems.add("access.networkPolicy", true, violation, "Conflict");
     return;
   }
-  const isRoutedViaNodes = hasOwnAddress(expose) || expose.type === ServiceType.NodePort;
+  const isRoutedViaNodes = hasExternalAddress(expose) || expose.type === ServiceType.NodePort;
   if (isRestricted && isRoutedViaNodes && expose.externalTrafficPolicy !== TrafficPolicy.Local) {
     const policy = expose.externalTrafficPolicy ?? TrafficPolicy.Cluster;
     const violation =
@@ -140,7 +145,7 @@ function checkHypervisorsAllowed(
   hypervisors: readonly HypervisorAddress[],
 ): void {
   if (!ranges?.every((range) => typeof range === "string")) return;
-  const isAllowed = rangeList(ranges.filter(isRange));
+  const isAllowed = createCidrMatcher(ranges.filter(isCidr));
   const blocked = hypervisors
     .map(({ name, address = name }) => address)
     .filter((address) => typeof address === "string")

@@ -9,7 +9,7 @@ export interface Destination {
 }
 
 /** An external server that an input refers to, and that the pods therefore need egress to. */
-export interface Server {
+export interface EgressServer {
   /** DNS name or IP address. */
   readonly host: string;
   readonly port: number;
@@ -18,25 +18,25 @@ export interface Server {
 }
 
 /** Returns the host and port of an HTTP or HTTPS URL. */
-export function serverOf(url: string): Server {
+export function parseServerUrl(url: string): EgressServer {
   const { hostname, port, protocol } = new URL(url);
   const defaultPort = protocol === "https:" ? 443 : 80;
   return { host: hostname.replace(/^\[|\]$/g, ""), port: port === "" ? defaultPort : Number(port) };
 }
 
 /** Returns the host and port of a URL that may be an Output. */
-export function serverAt(url: pulumi.Input<string>): pulumi.Output<Server> {
-  return pulumi.output(url).apply(serverOf);
+export function resolveServerUrl(url: pulumi.Input<string>): pulumi.Output<EgressServer> {
+  return pulumi.output(url).apply(parseServerUrl);
 }
 
 type Values = Readonly<Record<string, pulumi.Input<string> | undefined>>;
 
 /** A backup repository outside the cluster. docker/caretaker/restic/store.rb opens it in the pods. */
-export interface Store {
+export interface RemoteStore {
   /** Repository location in restic's format. Contains no secrets. */
   readonly location: pulumi.Output<string>;
   /** Servers that the pods connect to. */
-  readonly servers: readonly pulumi.Input<Server>[];
+  readonly servers: readonly pulumi.Input<EgressServer>[];
   /** Environment variables of the pods. Contains no secrets. */
   readonly variables?: Values;
   /** Secret values, by file name. */

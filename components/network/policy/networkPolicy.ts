@@ -1,14 +1,14 @@
 import { isIP } from "node:net";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { objectMetadata, type Scope, selectorLabels } from "../../kubernetes";
+import { buildObjectMetadata, type Scope, getSelectorLabels } from "../../kubernetes";
 import { getIfKnown } from "../../validation";
-import { type ExternalPort, externalPorts } from "../service/externalPorts";
+import { type ExternalPort, listExternalPorts } from "../service/externalPorts";
 import type { NetworkSettings } from "../settings";
-import { hasOwnProxy, trustedLogin } from "../trustedProxy";
+import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
 import type { Access, AccessSettings } from "./access";
-import type { Server } from "./destinations";
-import { type AccessPeer, machinesIn, podsOf, policyPeers } from "./peers";
+import type { EgressServer } from "./destinations";
+import { type AccessPeer, toIpBlockPeers, toNamespacePeer, toPolicyPeers } from "./peers";
 
 type EgressRule = k8s.types.input.networking.v1.NetworkPolicyEgressRule;
 type IngressRule = k8s.types.input.networking.v1.NetworkPolicyIngressRule;
@@ -20,12 +20,12 @@ type PolicySpec = k8s.types.input.networking.v1.NetworkPolicySpec;
  * Builds the front-end's NetworkPolicy. Ingress is allowed from the configured ranges and from the front-end's pods and
  * Jobs. Egress is restricted only if `access.destinations` is set, in which case `servers` are allowed too.
  */
-export function policySpec(
+export function buildNetworkPolicySpec(
   settings: NetworkSettings,
-  servers: pulumi.Input<readonly pulumi.Input<Server>[]> = [],
+  servers: pulumi.Input<readonly pulumi.Input<EgressServer>[]> = [],
 ): PolicySpec {
   // Omits the component label to include the Jobs, which connect over SSH.
-  const { "app.kubernetes.io/component": _component, ...matchLabels } = selectorLabels(settings);
+  const { "app.kubernetes.io/component": _component, ...matchLabels } = getSelectorLabels(settings);
   const frontEndPods: Peer[] = [{ podSelector: { matchLabels } }];
   const spec = buildIngressPolicy(settings, [
     ...buildIngressRules(settings),
@@ -48,31 +48,31 @@ export function allowPeers(
   peers: pulumi.Input<readonly AccessPeer[]> | undefined,
   ports: readonly string[],
 ): void {
-  const rule = { from: policyPeers(peers), ports: ports.map(toTcpPort) };
-  createPolicy(scope, access, resource, buildIngressPolicy(scope, [rule]));
+  const rule = { from: toPolicyPeers(peers), ports: ports.map(toTcpPort) };
+  createNetworkPolicy(scope, access, resource, buildIngressPolicy(scope, [rule]));
 }
 
 /** Creates a NetworkPolicy if `access.networkPolicy` is enabled. */
-export function createPolicy(
+export function createNetworkPolicy(
   scope: Scope,
   access: AccessSettings | undefined,
   resource: string,
   spec: PolicySpec,
 ): void {
   if (access?.networkPolicy !== true) return;
-  const metadata = objectMetadata(resource, scope);
+  const metadata = buildObjectMetadata(resource, scope);
   new k8s.networking.v1.NetworkPolicy(resource, { metadata, spec }, scope.opts);
 }
 
 function buildIngressPolicy({ name }: Pick<Scope, "name">, ingress: IngressRule[]): PolicySpec {
-  const podSelector = { matchLabels: selectorLabels({ name }) };
+  const podSelector = { matchLabels: getSelectorLabels({ name }) };
   return { podSelector, policyTypes: ["Ingress"], ingress };
 }
 
 function buildIngressRules(settings: NetworkSettings): IngressRule[] {
   const { hypervisorRanges, clientRanges, proxies = [] }: Access = settings.access ?? {};
   const filterPorts = (predicate: (port: ExternalPort) => boolean): PolicyPort[] =>
-    externalPorts(settings)
+    listExternalPorts(settings)
       .filter(predicate)
       .map(({ target, protocol }) => ({ port: target, protocol }));
   // Hypervisors forward VM traffic to the proxied ports.
@@ -81,33 +81,33 @@ function buildIngressRules(settings: NetworkSettings): IngressRule[] {
       audience === "hypervisors" || settings.tproxy.frontEndPorts.includes(number),
   );
   // A FireEdge that trusts its reverse proxy must be reachable only by that proxy.
-  const isProxyOnly = trustedLogin(settings) !== undefined;
+  const isProxyOnly = findPasswordlessAuth(settings) !== undefined;
   const forClients = filterPorts(
     ({ audience, daemon }) => audience === "clients" && !(isProxyOnly && daemon === "fireedge"),
   );
   const sunstone = filterPorts(({ daemon }) => daemon === "fireedge");
   // With an Ingress or a Gateway, Sunstone has a dedicated Service and NetworkPolicy.
-  const hasProxies = getIfKnown(proxies)?.length !== 0 && !hasOwnProxy(settings);
+  const hasProxies = getIfKnown(proxies)?.length !== 0 && !hasIngressOrGateway(settings);
   return [
-    { from: machinesIn(hypervisorRanges), ports: forHypervisors },
-    { from: machinesIn(clientRanges), ports: forClients },
-    ...(hasProxies ? [{ from: policyPeers(proxies), ports: sunstone }] : []),
+    { from: toIpBlockPeers(hypervisorRanges), ports: forHypervisors },
+    { from: toIpBlockPeers(clientRanges), ports: forClients },
+    ...(hasProxies ? [{ from: toPolicyPeers(proxies), ports: sunstone }] : []),
   ];
 }
 
 /** Builds the egress rules for the connections that a front-end always needs, and for `access.destinations`. */
 function buildEgressRules(
   { access, replicas, clusterDomain }: NetworkSettings,
-  servers: pulumi.Input<readonly pulumi.Input<Server>[]>,
+  servers: pulumi.Input<readonly pulumi.Input<EgressServer>[]>,
 ): pulumi.Output<EgressRule[]> {
   const { destinations = [], hypervisorRanges }: Access = access ?? {};
   return pulumi.output({ servers, destinations }).apply((resolved) => [
     { ports: dnsPorts.flatMap((port) => [{ port, protocol: "UDP" }, toTcpPort(port)]) },
-    { to: machinesIn(hypervisorRanges), ports: hypervisorPorts },
+    { to: toIpBlockPeers(hypervisorRanges), ports: hypervisorPorts },
     ...(replicas > 1 ? [{ ports: apiServerPorts }] : []),
     ...resolved.servers.flatMap((server) => buildServerRules(server, clusterDomain)),
     ...resolved.destinations.map(({ range, ports }) => ({
-      to: machinesIn([range]),
+      to: toIpBlockPeers([range]),
       ports: ports?.map(toTcpPort),
     })),
   ]);
@@ -130,15 +130,15 @@ const apiServerPorts = [443, 6443, 8443, 16_443].map(toTcpPort);
 // A NetworkPolicy can't match DNS names, so a named server's port is allowed at any address. For an in-cluster Service,
 // the whole namespace is allowed, because the target port may differ.
 function buildServerRules(
-  { host, port, protocol = "TCP" }: Server,
+  { host, port, protocol = "TCP" }: EgressServer,
   clusterDomain: string,
 ): EgressRule[] {
   const bits = { 0: undefined, 4: 32, 6: 128 }[isIP(host)];
   const range = bits === undefined ? undefined : [`${host}/${bits}`];
   const namespace = findServiceNamespace(host, clusterDomain);
   return [
-    { to: machinesIn(range), ports: [{ port, protocol }] },
-    ...(namespace === undefined ? [] : [{ to: [podsOf(namespace)] }]),
+    { to: toIpBlockPeers(range), ports: [{ port, protocol }] },
+    ...(namespace === undefined ? [] : [{ to: [toNamespacePeer(namespace)] }]),
   ];
 }
 

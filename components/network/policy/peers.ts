@@ -53,25 +53,25 @@ export function checkPeers(
 }
 
 /** Converts peers to NetworkPolicy peers. Undefined selects all pods on the cluster network. */
-export function policyPeers(
+export function toPolicyPeers(
   peers: pulumi.Input<readonly AccessPeer[]> | undefined,
 ): pulumi.Input<Peer[]> {
   if (peers === undefined) return [{ namespaceSelector: {} }];
   return mapInput(peers, (resolved) =>
     resolved.map(({ namespace, range }) =>
-      range === undefined ? podsOf(namespace ?? "") : { ipBlock: { cidr: range } },
+      range === undefined ? toNamespacePeer(namespace ?? "") : { ipBlock: { cidr: range } },
     ),
   );
 }
 
 /** Converts CIDR ranges to NetworkPolicy peers. Returns undefined, which matches any address, without ranges. */
-export function machinesIn(
+export function toIpBlockPeers(
   ranges: pulumi.Input<readonly pulumi.Input<string>[]> | undefined,
 ): pulumi.Input<Peer[]> | undefined {
   return ranges && mapInput(ranges, (resolved) => resolved.map((cidr) => ({ ipBlock: { cidr } })));
 }
 
 /** Returns a peer that selects all pods of a namespace, by the name label that the API server sets. */
-export function podsOf(namespace: pulumi.Input<string>): Peer {
+export function toNamespacePeer(namespace: pulumi.Input<string>): Peer {
   return { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } } };
 }

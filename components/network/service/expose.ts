@@ -3,7 +3,7 @@ import { defaultMonitorPort, portTable } from "../../daemons";
 import {
   checkFields,
   cidrRange,
-  classRule,
+  loadBalancerClassRule,
   externalIP,
   portRule,
   type Problems,
@@ -11,7 +11,7 @@ import {
   type WithDefaults,
 } from "../../validation";
 import { requireEntries } from "../policy/peers";
-import { checkNodePorts, nodePortViolation } from "./nodePorts";
+import { checkNodePorts, checkMonitorNodePort } from "./nodePorts";
 
 /** Kubernetes type of the external Service. */
 export const ServiceType = {
@@ -82,13 +82,13 @@ export type ExposeSettings = WithDefaults<
 >;
 
 /** Returns true if the Service has a dedicated external address: a load balancer or an external IP. */
-export function hasOwnAddress({ type, externalIPs }: ExposeSettings): boolean {
+export function hasExternalAddress({ type, externalIPs }: ExposeSettings): boolean {
   return type === ServiceType.LoadBalancer || externalIPs.length > 0;
 }
 
 /** Returns true if the inputs make the front-end reachable from outside the cluster. */
 export function isExternal(expose: ExposeSettings): boolean {
-  return hasOwnAddress(expose) || expose.type === ServiceType.NodePort || expose.hostNetwork;
+  return hasExternalAddress(expose) || expose.type === ServiceType.NodePort || expose.hostNetwork;
 }
 
 /** Validates `expose` and applies defaults. */
@@ -116,7 +116,7 @@ export function resolveExpose(problems: Problems, expose: Expose = {}): ExposeSe
   return {
     ...checkFields<ExposeSettings>(problems, "expose", settings, {
       externalIPs: externalIP,
-      loadBalancerClass: classRule,
+      loadBalancerClass: loadBalancerClassRule,
       loadBalancerSourceRanges: cidrRange,
     }),
     nodePorts: Object.fromEntries(fixedPorts),
@@ -136,7 +136,7 @@ export function resolveMonitorPort(
     (value) =>
       portRule(value) ??
       freePortRule(value) ??
-      (expose.type === ServiceType.NodePort ? nodePortViolation(value, expose) : undefined),
+      (expose.type === ServiceType.NodePort ? checkMonitorNodePort(value, expose) : undefined),
   );
   return monitorPort;
 }

@@ -1,6 +1,6 @@
-import { listeningPorts, type Port } from "../../daemons";
+import { getListeningPorts, type Port } from "../../daemons";
 import type { NetworkSettings } from "../settings";
-import { hasOwnProxy } from "../trustedProxy";
+import { hasIngressOrGateway } from "../trustedProxy";
 
 /** A port of the external Service. */
 export interface ExternalPort extends Port {
@@ -17,8 +17,8 @@ export interface ExternalPort extends Port {
  * Lists the ports of the external Service. With TLS, each port keeps its number and targets the TLS proxy. With the
  * transparent proxy, OneGate's port stays plain HTTP for the VMs, and TLS gets an additional port.
  */
-export function externalPorts(settings: NetworkSettings): ExternalPort[] {
-  const listening = listeningPorts(settings);
+export function listExternalPorts(settings: NetworkSettings): ExternalPort[] {
+  const listening = getListeningPorts(settings);
   const plain = listening.filter(({ secures }) => secures === undefined);
   return plain.flatMap((port) => {
     const direct = { ...port, target: port.number, isSecure: false };
@@ -31,8 +31,8 @@ export function externalPorts(settings: NetworkSettings): ExternalPort[] {
 }
 
 /** Lists the daemons that bind only to loopback, because their clients connect through the TLS proxy. */
-export function loopbackDaemons(settings: NetworkSettings): string[] {
-  const listening = listeningPorts(settings);
+export function listLoopbackDaemons(settings: NetworkSettings): string[] {
+  const listening = getListeningPorts(settings);
   const secured = new Set(listening.map(({ secures }) => secures));
   const daemons = listening
     .filter((port) => secured.has(port.name) && !hasPlainClients(port, settings))
@@ -43,7 +43,7 @@ export function loopbackDaemons(settings: NetworkSettings): string[] {
 // Replicas connect to each other's oned, and an Ingress or a Gateway connects to FireEdge.
 function hasPlainClients(port: Port, settings: NetworkSettings): boolean {
   if (port.daemon === "oned") return settings.replicas > 1;
-  if (port.daemon === "fireedge") return hasOwnProxy(settings);
+  if (port.daemon === "fireedge") return hasIngressOrGateway(settings);
   return isProxied(port, settings);
 }
 

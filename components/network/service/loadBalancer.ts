@@ -1,9 +1,9 @@
 import { isIPv4 } from "node:net";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { lookupOptions, type Scope } from "../../kubernetes";
+import { getLookupOptions, type Scope } from "../../kubernetes";
 import { CodedError } from "../../util";
-import { unknownText } from "../../validation";
+import { createUnknownString } from "../../validation";
 
 /** Status of a Service. All fields are absent until the cluster sets them. */
 interface Status {
@@ -13,7 +13,7 @@ interface Status {
 }
 
 /** Returns the load balancer's first IPv4 address or, failing that, its first other address or hostname. */
-export function chosenAddress({ loadBalancer }: Status = {}): string | undefined {
+export function selectIngressAddress({ loadBalancer }: Status = {}): string | undefined {
   const addresses = (loadBalancer?.ingress ?? []).flatMap(
     ({ ip, hostname }) => ip ?? hostname ?? [],
   );
@@ -21,21 +21,21 @@ export function chosenAddress({ loadBalancer }: Status = {}): string | undefined
 }
 
 /** Returns the load balancer address of the Services. They must share it, because hypervisors get only one. */
-export function balancerAddress(
+export function getLoadBalancerAddress(
   services: readonly k8s.core.v1.Service[],
   scope: Pick<Scope, "name" | "opts">,
 ): pulumi.Output<string> {
   const addresses = services.map((service, index) => {
     // The address may change between updates. Pulumi reads a resource from `.get` again on every run.
     const readName = `${scope.name}${index === 0 ? "" : "-udp"}-address`;
-    const lookup = k8s.core.v1.Service.get(readName, service.id, lookupOptions(scope));
+    const lookup = k8s.core.v1.Service.get(readName, service.id, getLookupOptions(scope));
     const liveStatus: pulumi.Output<Status | undefined> = lookup.status;
     // Some load balancers withdraw the address while no pod is ready, so fall back to the address in the state.
     return pulumi
       .all([liveStatus, service.status, service.metadata.name])
       .apply(([live, recorded, name]) => ({
         name,
-        address: chosenAddress(live) ?? chosenAddress(recorded),
+        address: selectIngressAddress(live) ?? selectIngressAddress(recorded),
       }));
   });
   return pulumi.all(addresses).apply(requireSharedAddress);
@@ -47,7 +47,7 @@ function requireSharedAddress(
   const [first, ...others] = addresses;
   const missing = addresses.find(({ address }) => address === undefined);
   // A Service that is changing to type LoadBalancer has no address yet, and a preview shows its current status.
-  if (missing !== undefined && pulumi.runtime.isDryRun()) return unknownText();
+  if (missing !== undefined && pulumi.runtime.isDryRun()) return createUnknownString();
   if (first?.address === undefined || missing !== undefined) {
     throw new CodedError(
       "LoadBalancerAddressMissing",

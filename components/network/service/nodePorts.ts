@@ -1,5 +1,5 @@
 import { portTable } from "../../daemons";
-import { nearestName } from "../../util";
+import { findNearestName } from "../../util";
 import type { Problems, Violation } from "../../validation";
 
 interface NodePortSettings {
@@ -37,7 +37,10 @@ export function checkNodePorts(problems: Problems, settings: NodePortSettings): 
 }
 
 /** Checks that `monitorPort` is also a valid node port, because hypervisors connect to monitord's port number. */
-export function nodePortViolation(port: number, settings: NodePortSettings): Violation | undefined {
+export function checkMonitorNodePort(
+  port: number,
+  settings: NodePortSettings,
+): Violation | undefined {
   const { nodePorts, nodePortRange } = settings;
   if (checkPortRange(port, nodePortRange) !== undefined) {
     return `must be in the node port range (${nodePortRange}), because hypervisors connect to monitord's port number. Set \`monitorPort: ${parseRange(nodePortRange).first + 1124}\`, or use expose.type "LoadBalancer".`;
@@ -55,7 +58,7 @@ function checkPortName(name: string, port: number): Violation | undefined {
   if (names.includes(name)) return undefined;
   const suggestion = /^(https?|web|ui|sunstone)$/i.test(name)
     ? "fireedge"
-    : nearestName(name, names);
+    : findNearestName(name, names);
   return suggestion === undefined
     ? `is set for an unknown port. Valid names are ${names.join(", ")}. For monitoring, use \`monitorPort\`.`
     : `is set for an unknown port. Use \`${suggestion}: ${port}\`.`;

@@ -1,15 +1,21 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { basePodSpec, containerSpec, limited, outsideMeshes, type Runtime } from "../../image";
 import {
-  annotationsOf,
-  autonamedMetadata,
-  clientSelector,
-  commonLabels,
-  createAccount,
+  buildBasePodSpec,
+  buildContainerSpec,
+  applyContainerLimits,
+  noSidecarLabels,
+  type Runtime,
+} from "../../image";
+import {
+  getUserAnnotations,
+  buildAutonamedMetadata,
+  getClientSelector,
+  getCommonLabels,
+  createServiceAccount,
   createBarePodOrJob,
-  objectMetadata,
-  podDnsName,
+  buildObjectMetadata,
+  getPodDnsName,
   type Scope,
 } from "../../kubernetes";
 import type { NetworkSettings } from "../settings";
@@ -21,7 +27,7 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
  * Creates a placeholder endpoint. Some load balancers assign no address to a Service without pods, but the front-end
  * pod needs that address to start. The placeholder listens on none of the Service's ports, so it serves no clients.
  */
-export function createFirstEndpoint(
+export function createPlaceholderEndpoint(
   scope: Scope,
   runtime: Runtime,
   settings: NetworkSettings,
@@ -43,17 +49,17 @@ function createPlaceholder(
   const opts = { ...scope.opts, ignoreChanges: ["spec"] };
   const wait = { ...scope.annotations, "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
   if (!acceptsBarePods) {
-    const metadata = { ...autonamedMetadata(scope), annotations: wait };
+    const metadata = { ...buildAutonamedMetadata(scope), annotations: wait };
     const spec = buildJobSpec(scope, runtime, settings);
     return new k8s.batch.v1.Job(name, { metadata, spec }, opts);
   }
-  const metadata = objectMetadata(name, scope);
-  const account = createAccount(scope, name, metadata, [
+  const metadata = buildObjectMetadata(name, scope);
+  const account = createServiceAccount(scope, name, metadata, [
     { apiGroups: [""], resources: ["services"], resourceNames: [scope.name], verbs: ["get"] },
     { apiGroups: [""], resources: ["pods"], resourceNames: [name], verbs: ["patch"] },
   ]);
   // The pod sets the component label on itself. If Pulumi owned that label too, the two would conflict.
-  const { "app.kubernetes.io/component": _component, ...labels } = commonLabels(scope);
+  const { "app.kubernetes.io/component": _component, ...labels } = getCommonLabels(scope);
   const spec = buildBarePodSpec(name, labels, account, runtime, settings);
   const args = { metadata: { ...metadata, labels, annotations: wait }, spec };
   return new k8s.core.v1.Pod(name, args, opts);
@@ -61,7 +67,9 @@ function createPlaceholder(
 
 /** Returns the Service's selector labels for any replica count, so that scaling doesn't change the placeholder. */
 function getAllSelectorLabels(settings: NetworkSettings): Record<string, string> {
-  const [single, replicated] = [1, 3].map((replicas) => clientSelector({ ...settings, replicas }));
+  const [single, replicated] = [1, 3].map((replicas) =>
+    getClientSelector({ ...settings, replicas }),
+  );
   return { ...single, ...replicated };
 }
 
@@ -74,23 +82,27 @@ function buildJobSpec(
   runtime: Runtime,
   settings: NetworkSettings,
 ): k8s.types.input.batch.v1.JobSpec {
-  const labels = { ...outsideMeshes, ...commonLabels(scope), ...getAllSelectorLabels(settings) };
+  const labels = {
+    ...noSidecarLabels,
+    ...getCommonLabels(scope),
+    ...getAllSelectorLabels(settings),
+  };
   const loop = 'until getent hosts "$FRONT_END" >/dev/null; do sleep 1; done';
-  const env = [{ name: "FRONT_END", value: podDnsName(settings) }];
+  const env = [{ name: "FRONT_END", value: getPodDnsName(settings) }];
   const spec = {
-    ...basePodSpec(runtime),
+    ...buildBasePodSpec(runtime),
     automountServiceAccountToken: false,
     restartPolicy: "OnFailure",
     containers: buildContainers(runtime, loop, env),
   };
-  return { template: { metadata: { labels, ...annotationsOf(scope) }, spec } };
+  return { template: { metadata: { labels, ...getUserAnnotations(scope) }, spec } };
 }
 
 function buildContainers(runtime: Runtime, script: string, env: k8s.types.input.core.v1.EnvVar[]) {
   const command = ["/bin/bash", "-euc", script];
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
-  const container = containerSpec("first-endpoint", runtime);
-  return limited(runtime, [{ ...container, command, args: [], env, resources }]);
+  const container = buildContainerSpec("first-endpoint", runtime);
+  return applyContainerLimits(runtime, [{ ...container, command, args: [], env, resources }]);
 }
 
 // If the Service has no address, the pod adds the Service's selector labels to itself.
@@ -108,11 +120,11 @@ function buildBarePodSpec(
     { name: "POD", value: name },
     { name: "SERVICE", value: settings.name },
     { name: "NAMESPACE", value: settings.namespace },
-    { name: "FRONT_END", value: podDnsName(settings) },
+    { name: "FRONT_END", value: getPodDnsName(settings) },
     { name: "LABELS", value: JSON.stringify(Object.fromEntries(missing)) },
   ];
   return {
-    ...basePodSpec(runtime),
+    ...buildBasePodSpec(runtime),
     serviceAccountName,
     restartPolicy: "OnFailure",
     containers: buildContainers(runtime, labelScript, env),

@@ -1,43 +1,46 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { listeningPorts, type Port, type Protocol } from "../../daemons";
+import { getListeningPorts, type Port, type Protocol } from "../../daemons";
 import {
-  clientSelector,
-  headlessName,
-  objectAnnotations,
-  objectMetadata,
-  nonEmpty,
+  getClientSelector,
+  getHeadlessName,
+  getObjectAnnotations,
+  buildObjectMetadata,
+  omitIfEmpty,
   type Scope,
-  selectorLabels,
+  getSelectorLabels,
 } from "../../kubernetes";
 import { beforeChange } from "../../validation";
 import type { NetworkSettings } from "../settings";
-import { hasOwnProxy, trustedLogin } from "../trustedProxy";
+import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
 import { type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
-import { externalPorts } from "./externalPorts";
-import { lostUdp, nodeSshWarnings, takesPortsAnew } from "./warnings";
+import { listExternalPorts } from "./externalPorts";
+import { findAwsUdpWarning, listNodeSshWarnings, claimsNewAddresses } from "./warnings";
 
 type ServiceSpec = k8s.types.input.core.v1.ServiceSpec;
 type ServicePort = k8s.types.input.core.v1.ServicePort;
 
 /** Builds the spec of the external Service, with all ports or only those of one protocol. */
-export function externalServiceSpec(settings: NetworkSettings, protocol?: Protocol): ServiceSpec {
+export function buildExternalServiceSpec(
+  settings: NetworkSettings,
+  protocol?: Protocol,
+): ServiceSpec {
   const { expose } = settings;
   const { loadBalancerClass, loadBalancerSourceRanges, externalTrafficPolicy } = expose;
-  const isProxyOnly = trustedLogin(settings) !== undefined && hasOwnProxy(settings);
-  const ports = externalPorts(settings)
+  const isProxyOnly = findPasswordlessAuth(settings) !== undefined && hasIngressOrGateway(settings);
+  const ports = listExternalPorts(settings)
     .filter((port) => protocol === undefined || port.protocol === protocol)
     .filter(({ daemon }) => daemon !== "fireedge" || !isProxyOnly);
   return {
     type: expose.type,
     // Otherwise one unready daemon would take down the ports of all the others.
     publishNotReadyAddresses: true,
-    selector: clientSelector(settings),
+    selector: getClientSelector(settings),
     ports: ports.map((port) => ({
       ...toServicePort(port, port.target),
       nodePort: getNodePort(port, expose),
     })),
-    externalIPs: nonEmpty(expose.externalIPs),
+    externalIPs: omitIfEmpty(expose.externalIPs),
     loadBalancerClass,
     loadBalancerSourceRanges,
     externalTrafficPolicy,
@@ -49,14 +52,18 @@ export function createHeadlessService(
   scope: Scope,
   settings: NetworkSettings,
 ): k8s.core.v1.Service {
-  const name = headlessName(scope.name);
+  const name = getHeadlessName(scope.name);
   const spec = {
     clusterIP: "None",
     publishNotReadyAddresses: true,
-    selector: selectorLabels(settings),
-    ports: listeningPorts(settings).map((port) => toServicePort(port, port.number)),
+    selector: getSelectorLabels(settings),
+    ports: getListeningPorts(settings).map((port) => toServicePort(port, port.number)),
   };
-  return new k8s.core.v1.Service(name, { metadata: objectMetadata(name, scope), spec }, scope.opts);
+  return new k8s.core.v1.Service(
+    name,
+    { metadata: buildObjectMetadata(name, scope), spec },
+    scope.opts,
+  );
 }
 
 /** Creates the external Services. Their status holds the load balancer's address. */
@@ -64,7 +71,7 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   const { name, opts } = scope;
   const { expose } = settings;
   const annotations = {
-    ...objectAnnotations(scope),
+    ...getObjectAnnotations(scope),
     ...expose.annotations,
     // The pod's configuration needs the load balancer's address, so the Service can't wait for endpoints.
     ...(expose.type === ServiceType.LoadBalancer && {
@@ -76,14 +83,14 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
   const services = protocols.map((protocol) => {
     const isUdp = protocol === "UDP";
     const service = isUdp ? `${name}-udp` : name;
-    const metadata = { ...objectMetadata(service, scope), annotations };
-    const spec = externalServiceSpec(settings, protocol);
+    const metadata = { ...buildObjectMetadata(service, scope), annotations };
+    const spec = buildExternalServiceSpec(settings, protocol);
     const hooks = isUdp ? opts.hooks : { ...opts.hooks, ...createNodeSshHook(settings) };
     return new k8s.core.v1.Service(service, { metadata, spec }, { ...opts, hooks });
   });
   for (const { spec } of services) {
     pulumi.all([spec, annotations]).apply(([{ ports }, resolved]) => {
-      const warning = lostUdp(expose, resolved, ports);
+      const warning = findAwsUdpWarning(expose, resolved, ports);
       if (warning !== undefined) void pulumi.log.warn(warning);
     });
   }
@@ -92,10 +99,10 @@ export function createServices(scope: Scope, settings: NetworkSettings): k8s.cor
 
 // Warns only when the Service is created or gets new addresses, because most load balancers don't use node addresses.
 function createNodeSshHook({ name, expose }: NetworkSettings): pulumi.ResourceHookBinding {
-  const warnings = nodeSshWarnings(expose);
+  const warnings = listNodeSshWarnings(expose);
   if (warnings.length === 0) return {};
   return beforeChange(`${name}-warns-of-ssh`, (inputs) => {
-    if (takesPortsAnew(inputs)) for (const warning of warnings) void pulumi.log.warn(warning);
+    if (claimsNewAddresses(inputs)) for (const warning of warnings) void pulumi.log.warn(warning);
   });
 }
 

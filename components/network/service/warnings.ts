@@ -1,15 +1,15 @@
-import { portNumber } from "../../daemons";
-import { type Inputs, isSameAt, valueAt } from "../../validation";
+import { getPortNumber } from "../../daemons";
+import { type HookInputs, isSameAt, valueAt } from "../../validation";
 import { type ExposeSettings, ServiceType } from "./expose";
 
 const lockoutHint =
   "which makes the node's SSH server unreachable. Move that server to another port first";
 
 /** Lists warnings for settings with which the Service's port 22 may cut off SSH access to the nodes. */
-export function nodeSshWarnings(expose: ExposeSettings): string[] {
+export function listNodeSshWarnings(expose: ExposeSettings): string[] {
   const { annotations, externalIPs, loadBalancerClass, nodePorts, type } = expose;
   const hasCustomBalancer = loadBalancerClass !== undefined || Object.keys(annotations).length > 0;
-  const ssh = portNumber("ssh");
+  const ssh = getPortNumber("ssh");
   return [
     type === ServiceType.LoadBalancer &&
       !hasCustomBalancer &&
@@ -22,7 +22,7 @@ export function nodeSshWarnings(expose: ExposeSettings): string[] {
 }
 
 /** Returns true if a Service is being created, or if its type or external IPs change. */
-export function takesPortsAnew({ oldInputs, newInputs }: Inputs): boolean {
+export function claimsNewAddresses({ oldInputs, newInputs }: HookInputs): boolean {
   if (valueAt(oldInputs, ["spec"]) === undefined) return true;
   return ["type", "externalIPs"].some(
     (field) => isSameAt(["spec", field], oldInputs, newInputs) === false,
@@ -42,7 +42,7 @@ interface LivePort {
  * Returns a warning if an AWS load balancer would drop UDP monitoring traffic. Its controller sends TCP and UDP of a
  * port to one node port, but the API server assigns the same node port to both only when it creates the Service.
  */
-export function lostUdp(
+export function findAwsUdpWarning(
   { loadBalancerClass }: Pick<ExposeSettings, "loadBalancerClass">,
   annotations: Readonly<Record<string, string>>,
   ports: readonly LivePort[],
@@ -69,7 +69,7 @@ const gkeBackendService = "cloud.google.com/l4-rbs";
 const gkeTypeKeys = ["networking.gke.io/load-balancer-type", "cloud.google.com/load-balancer-type"];
 
 /** Warns if GKE would ignore the static IP address that is reserved for the Service. */
-export function unreadAddress({
+export function listGkeAddressWarnings({
   annotations,
   loadBalancerClass,
 }: Pick<ExposeSettings, "annotations" | "loadBalancerClass">): string[] {

@@ -1,5 +1,5 @@
-import { comparable, nearestName } from "../../util";
-import { membersOf, typeAt, type TypeSpec } from "../schema";
+import { normalizeName, findNearestName } from "../../util";
+import { getObjectType, getInputType, type TypeSpec } from "../schema";
 import { helmAndAnsibleKeys } from "./helmAndAnsibleKeys";
 
 /** What to do about an unknown property. It never contains the value, which may be a secret. */
@@ -16,7 +16,7 @@ export interface Suggestion {
  * @param names the valid properties of that object
  */
 export function suggestProperty(parent: string, key: string, names: readonly string[]): Suggestion {
-  const respelled = names.find((name) => comparable(name) === comparable(key));
+  const respelled = names.find((name) => normalizeName(name) === normalizeName(key));
   if (respelled !== undefined) return suggestSibling(respelled);
 
   const path = joinPath(parent, key);
@@ -26,13 +26,14 @@ export function suggestProperty(parent: string, key: string, names: readonly str
   if (key === "enabled" && parent !== "") {
     return { hint: `Remove it. \`${parent}\` takes effect whenever it is set.` };
   }
-  if (typeAt(path) !== undefined) return { hint: "Use nested maps instead of a dotted key." };
+  if (getInputType(path) !== undefined) return { hint: "Use nested maps instead of a dotted key." };
 
   const nested = findNestedInputs(parent, key);
-  const nearest = nested.length === 0 ? nearestName(key, names) : undefined;
+  const nearest = nested.length === 0 ? findNearestName(key, names) : undefined;
   if (nearest !== undefined) return suggestSibling(nearest);
   if (nested.length > 0) return { hint: `Did you mean \`${nested.join("` or `")}\`?` };
-  if (typeAt(key) !== undefined) return { hint: `Did you mean the top-level input \`${key}\`?` };
+  if (getInputType(key) !== undefined)
+    return { hint: `Did you mean the top-level input \`${key}\`?` };
   return { hint: `Valid properties: ${[...names].sort().join(", ")}.` };
 }
 
@@ -47,11 +48,12 @@ function suggestSibling(name: string): Suggestion {
 
 /** Finds the inputs with this name one level further down, in case the user omitted a level. */
 function findNestedInputs(parent: string, key: string): string[] {
-  const getProperties = (type: TypeSpec | undefined) => (type && membersOf(type)?.properties) ?? {};
-  return Object.entries(getProperties(parent === "" ? {} : typeAt(parent))).flatMap(
+  const getProperties = (type: TypeSpec | undefined) =>
+    (type && getObjectType(type)?.properties) ?? {};
+  return Object.entries(getProperties(parent === "" ? {} : getInputType(parent))).flatMap(
     ([name, type]) =>
       Object.keys(getProperties(type))
-        .filter((child) => comparable(child) === comparable(key))
+        .filter((child) => normalizeName(child) === normalizeName(key))
         .map((child) => `${joinPath(parent, name)}.${child}`),
   );
 }

@@ -1,6 +1,12 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import type { InputRule, Rule, Violation } from "../problems";
-import { kindName, networkOf, plainAddress, type SpecialKind, specialKind } from "./cidrRanges";
+import {
+  describeAddressKind,
+  toNetworkCidr,
+  unmapIPv4,
+  type SpecialAddressKind,
+  classifySpecialAddress,
+} from "./cidrRanges";
 import { wholeNumberRule } from "./quantity";
 
 /** Value that lets OpenNebula detect an address. */
@@ -33,23 +39,25 @@ export function withoutFinalDot(name: string): string {
  * Checks the syntax of `HOSTNAME` in oned.conf. scp and rsync use it in `host:path`, so it can't have a port or be
  * IPv6.
  */
-export const hostnameForm: Rule<string> = (value) =>
+export const hostnameSyntaxRule: Rule<string> = (value) =>
   value === auto || isIPv4OrName(value)
     ? undefined
-    : isIPv4OrName(bareAddress(value) ?? "")
-      ? `must be only a name or address. Use ${JSON.stringify(bareAddress(value))}.`
+    : isIPv4OrName(extractHost(value) ?? "")
+      ? `must be only a name or address. Use ${JSON.stringify(extractHost(value))}.`
       : 'is not a DNS name or IPv4 address. Use one that hypervisors can reach on port 22, without a port, or "auto".';
 
 /** Checks the `hostname` input. */
 export const hostnameRule: Rule<string> = (value) =>
-  hostnameForm(value) ?? checkAutoSpelling(value) ?? checkReachable(value, frontEndUnreachable);
+  hostnameSyntaxRule(value) ??
+  checkAutoSpelling(value) ??
+  checkReachable(value, frontEndUnreachable);
 
 /** Checks the `monitorAddress` input. */
 export const monitorAddressRule: Rule<string> = (value) =>
   value === auto || isIPOrName(value)
     ? (checkAutoSpelling(value) ?? checkReachable(value, frontEndUnreachable))
-    : bareAddress(value) !== undefined
-      ? `must be only a name or address. Use ${JSON.stringify(bareAddress(value))}.`
+    : extractHost(value) !== undefined
+      ? `must be only a name or address. Use ${JSON.stringify(extractHost(value))}.`
       : 'is not a DNS name or IP address. Use one that hypervisors can reach, without a port, or "auto".';
 
 /** Checks the address at which the transparent proxy reaches OneGate. The proxy's nftables rules support only IPv4. */
@@ -63,7 +71,7 @@ export const proxiedAddressRule: Rule<string> = (value) =>
 
 /** Checks the SSH address of a hypervisor. */
 export const hypervisorAddressRule: Rule<string> = (value) => {
-  const bare = bareAddress(value);
+  const bare = extractHost(value);
   if (bare === undefined) {
     return serverSyntaxRule(value) ?? checkReachable(value, hypervisorUnreachable);
   }
@@ -87,7 +95,7 @@ export function ldapHostRule(hostNetwork: boolean): Rule<string> {
   return serverRule("an LDAP server", hostNetwork ? ["loopback", "localhost"] : []);
 }
 
-function serverRule(server: string, allowed: readonly SpecialKind[]): Rule<string> {
+function serverRule(server: string, allowed: readonly SpecialAddressKind[]): Rule<string> {
   const consequence = `so the front-end pod can't reach ${server} there. Use the server's address or DNS name.`;
   return (value) => serverSyntaxRule(value) ?? checkReachable(value, consequence, allowed);
 }
@@ -99,7 +107,7 @@ export const externalIPRule: Rule<string> = (value) =>
     : checkReachable(value, notRoutable);
 
 /** Checks an external IP and converts an IPv4-mapped IPv6 address to IPv4, as Kubernetes 1.36 requires. */
-export const externalIP: InputRule = { rule: externalIPRule, written: plainAddress };
+export const externalIP: InputRule = { rule: externalIPRule, normalize: unmapIPv4 };
 
 /** Checks the host in the OneGate URL. A link-local address is allowed, because the hypervisor may proxy it. */
 export const onegateHostRule: Rule<string> = (value) =>
@@ -149,10 +157,10 @@ export const cidrRule: Rule<string> = (value) => {
 };
 
 /** Checks a CIDR range and clears its host bits, which Kubernetes 1.36 and later reject. */
-export const cidrRange: InputRule = { rule: cidrRule, written: networkOf };
+export const cidrRange: InputRule = { rule: cidrRule, normalize: toNetworkCidr };
 
 /** Returns true for a range in CIDR notation. */
-export function isRange(text: string): boolean {
+export function isCidr(text: string): boolean {
   return cidrRule(text) === undefined;
 }
 
@@ -170,13 +178,13 @@ const onegateUnreachable =
 function checkReachable(
   value: string,
   consequence: string,
-  allowed: readonly SpecialKind[] = [],
+  allowed: readonly SpecialAddressKind[] = [],
   verb = "is",
 ): Violation | undefined {
-  const kind = specialKind(value);
+  const kind = classifySpecialAddress(value);
   return kind === undefined || allowed.includes(kind)
     ? undefined
-    : `${verb} ${kindName(kind)}, ${consequence}`;
+    : `${verb} ${describeAddressKind(kind)}, ${consequence}`;
 }
 
 // Only the exact string "auto" enables detection. A variant such as "Auto" is unlikely to be a real host name.
@@ -188,7 +196,7 @@ function checkAutoSpelling(value: string): Violation | undefined {
 
 const serverSyntaxRule: Rule<string> = (value) => {
   if (isIPOrName(value)) return undefined;
-  const bare = bareAddress(value);
+  const bare = extractHost(value);
   return bare === undefined
     ? "is not a DNS name or IP address. Use one without a scheme or port."
     : `must be only a name or address. Use ${JSON.stringify(bare)}.`;
@@ -197,7 +205,7 @@ const serverSyntaxRule: Rule<string> = (value) => {
 /**
  * Extracts the host from a value such as "ssh://admin@192.0.2.1:22". Returns undefined if there is nothing to strip.
  */
-export function bareAddress(value: string): string | undefined {
+export function extractHost(value: string): string | undefined {
   const [, bracketed, plain] =
     /^(?:(?:jdbc:)?[a-z][a-z\d+.-]*:\/\/)?(?:[^@\s/]*@)?(?:\[([^\]]+)\]|([^:/\s]+))(?::\d+)?(?:\/.*)?$/i.exec(
       value,

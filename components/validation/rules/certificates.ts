@@ -24,18 +24,18 @@ export const certificateRule: Rule<string> = (value) => {
 export const certificateInput: InputRule = {
   rule: certificateRule,
   isSecret: true,
-  written: (value) =>
+  normalize: (value) =>
     findPemBlocks(value).every(isCertificate) && findPemBlocks(value).length > 0
       ? value
       : parseCertificates(value).join(""),
 };
 
 function parseCertificates(value: string): string[] {
-  const blocks = findPemBlocks(value).map(pemText);
+  const blocks = findPemBlocks(value).map(normalizePem);
   // SAML metadata and Kubernetes files contain only the Base64 data, without the PEM delimiters.
   const isBare = /^[A-Za-z\d+/\s]{200,}={0,2}\s*$/.test(value);
   return isBare
-    ? [pemText(`-----BEGIN CERTIFICATE-----${value}-----END CERTIFICATE-----`)]
+    ? [normalizePem(`-----BEGIN CERTIFICATE-----${value}-----END CERTIFICATE-----`)]
     : blocks;
 }
 
@@ -44,7 +44,7 @@ function findPemBlocks(value: string): string[] {
 }
 
 /** Restores the line breaks of a PEM block, which YAML folds into spaces unless the value is a `|` block. */
-export function pemText(text: string): string {
+export function normalizePem(text: string): string {
   const [, label = "", content = ""] =
     /^\s*-----BEGIN ([A-Z ]+)-----(.+)-----END \1-----\s*$/s.exec(text) ?? [];
   const base64 = content.replaceAll(/\s/g, "");

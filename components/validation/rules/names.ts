@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { distance } from "fastest-levenshtein";
-import { comparable } from "../../util";
+import { normalizeName } from "../../util";
 import type { Rule } from "../problems";
-import { bareAddress, isDnsName } from "./addresses";
-import { kindName, specialKind } from "./cidrRanges";
+import { extractHost, isDnsName } from "./addresses";
+import { describeAddressKind, classifySpecialAddress } from "./cidrRanges";
 
 const dnsLabel = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 const qualifiedName = /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$/;
@@ -50,7 +50,7 @@ export const componentNameRule: Rule<string> = (value) =>
 /**
  * Builds an object name such as "one-backup". A name over the length limit is truncated, with a hash to keep it unique.
  */
-export function nameOfAtMost(length: number, frontEnd: string, part: string): string {
+export function buildTruncatedName(length: number, frontEnd: string, part: string): string {
   const fullName = `${frontEnd}-${part}`;
   if (fullName.length <= length) return fullName;
   const digest = createHash("sha256").update(frontEnd).digest("hex").slice(0, 6);
@@ -73,7 +73,7 @@ function suggestLabelKey(value: string): string {
 export const annotationKeyRule: Rule<string> = (value) => labelKeyRule(value.toLowerCase());
 
 /** Checks the `loadBalancerClass` of a Service. */
-export const classRule: Rule<string> = (value) =>
+export const loadBalancerClassRule: Rule<string> = (value) =>
   isQualified(value)
     ? undefined
     : 'is not a valid load balancer class. Use the name that your controller documents, such as "service.k8s.aws/nlb".';
@@ -117,17 +117,17 @@ export function isOpenNebulaName(text: string): boolean {
 /** Checks the name of an OpenNebula host, which oned restricts more than other object names. */
 export const hostNameRule: Rule<string> = (value) => {
   if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,61}[A-Za-z0-9]$/.test(value)) {
-    const kind = specialKind(value);
+    const kind = classifySpecialAddress(value);
     // Other hypervisors and VM consoles also connect to the name, so setting `address` doesn't help.
     return (
       kind &&
-      `is ${kindName(kind)}, but the front-end and other hypervisors connect to a host by its name. Use a name or address that they can reach.`
+      `is ${describeAddressKind(kind)}, but the front-end and other hypervisors connect to a host by its name. Use a name or address that they can reach.`
     );
   }
   if (/[[{]\d+(-|:|\.\.)\d+[\]}]/.test(value)) {
     return "is a range of hosts. Add a separate entry for each host.";
   }
-  const bare = bareAddress(value);
+  const bare = extractHost(value);
   return bare !== undefined
     ? `must be only a host name. Use ${JSON.stringify(bare)}.`
     : `is not a valid OpenNebula host name. Use ${suggestName(value)}2 to 63 letters, digits, dots, hyphens and underscores, starting and ending with a letter or digit.`;
@@ -138,7 +138,7 @@ export const clusterNameRule: Rule<string> = (value) =>
     ? undefined
     : `is not a valid OpenNebula cluster name. Use at most ${maxNameBytes} bytes, without any of & | : \\ " ; / ' # { } $ < >.`;
 
-export const networkRule: Rule<string> = (value) =>
+export const virtualNetworkRule: Rule<string> = (value) =>
   isOpenNebulaName(value) && value === value.trim()
     ? undefined
     : `is not a valid virtual network. Use its ID, or a name of at most ${maxNameBytes} bytes without any of & | : \\ " ; / ' # { } $ < >.`;
@@ -168,17 +168,17 @@ const zoneAbbreviations: Readonly<Record<string, string>> = {
 /** Suggests the time zone for an abbreviation, a UTC offset, a city or a mistyped name. */
 function suggestTimeZone(value: string): string | undefined {
   const zones = Intl.supportedValuesOf("timeZone");
-  const normalized = comparable(value);
+  const normalized = normalizeName(value);
   const short = zoneAbbreviations[normalized];
   if (short !== undefined) return short;
   const [, sign, hours] = /^(?:UTC|GMT)([+-])0?(\d{1,2})(?::?00)?$/i.exec(value) ?? [];
   // The Etc/GMT zones have an inverted sign.
   if (hours !== undefined) return `Etc/GMT${sign === "+" ? "-" : "+"}${hours}`;
-  const city = (zone: string): string => comparable(zone.split("/").at(-1) ?? "");
+  const city = (zone: string): string => normalizeName(zone.split("/").at(-1) ?? "");
   return (
-    zones.find((zone) => comparable(zone) === normalized || city(zone) === normalized) ??
+    zones.find((zone) => normalizeName(zone) === normalized || city(zone) === normalized) ??
     zones.find(
-      (zone) => distance(comparable(zone), normalized) <= 2 && city(zone)[0] === city(value)[0],
+      (zone) => distance(normalizeName(zone), normalized) <= 2 && city(zone)[0] === city(value)[0],
     )
   );
 }

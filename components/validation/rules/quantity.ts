@@ -23,7 +23,7 @@ const factors: Readonly<Record<string, number>> = {
 };
 
 /** Parses a Kubernetes quantity into a number, such as bytes or cores. Returns NaN if the string isn't a quantity. */
-export function amountOf(quantity: string): number {
+export function parseQuantity(quantity: string): number {
   const [, sign, digits = "NaN", suffix = ""] = quantityPattern.exec(quantity) ?? [];
   const factor = /^[eE][+-]?[0-9]/.test(suffix) ? Number(`1${suffix}`) : (factors[suffix] ?? 1);
   return Number(digits) * factor * (sign === "-" ? -1 : 1);
@@ -40,17 +40,17 @@ function suggestSize(value: string): string {
 
 /** Checks a volume size. */
 export const sizeRule: Rule<string> = (value) => {
-  const bytes = amountOf(value);
+  const bytes = parseQuantity(value);
   if (Number.isNaN(bytes) || bytes <= 0) {
     const corrected = suggestSize(value);
-    return amountOf(corrected) > 0
+    return parseQuantity(corrected) > 0
       ? `is not a Kubernetes quantity. Use "${corrected}".`
       : 'is not a valid size. Use a Kubernetes quantity such as "20Gi".';
   }
   if (bytes < 1) {
     return 'is less than one byte, because "m" means milli. Use "M" or "Mi" for megabytes.';
   }
-  if (bytes >= amountOf(minVolumeSize)) return undefined;
+  if (bytes >= parseQuantity(minVolumeSize)) return undefined;
   const suggestion = /^\d+$/.test(value) && bytes < 100_000 ? `${value}Gi` : "20Gi";
   return `is only ${bytes} bytes. Use at least ${minVolumeSize} and include the unit, such as "${suggestion}".`;
 };
@@ -58,11 +58,11 @@ export const sizeRule: Rule<string> = (value) => {
 /** Returns the rule for a container's request or limit of a resource such as "cpu" or "memory". */
 export function resourceRule(resource: string): Rule<string> {
   return (value) => {
-    const amount = amountOf(value);
+    const amount = parseQuantity(value);
     if (Number.isNaN(amount)) {
       const [, cores] = /^([\d.,]+) ?(?:v?cpus?|cores?|kerne?|c[oœ]eurs?)$/i.exec(value) ?? [];
       const corrected = cores?.replace(",", ".") ?? suggestSize(value);
-      if (amountOf(corrected) > 0) return `is not a Kubernetes quantity. Use "${corrected}".`;
+      if (parseQuantity(corrected) > 0) return `is not a Kubernetes quantity. Use "${corrected}".`;
       return 'is not a Kubernetes quantity. Use a value such as "500m" for CPU or "512Mi" for memory.';
     }
     if (amount < 0) return "must not be negative.";

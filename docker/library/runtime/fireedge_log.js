@@ -31,6 +31,8 @@ if (process.send === undefined) {
     replaceFile(createRequire(process.argv[1])("winston"));
   } catch (error) {
     // Sunstone must start all the same.
-    process.stdout.write(`Failed to filter FireEdge's log, so it may contain passwords: ${error.message}\n`);
+    process.stdout.write(
+      `Failed to filter FireEdge's log, so it may contain passwords: ${error.message}\n`,
+    );
   }
 }

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { readerOfBackups } from "../../../cli/commands/twin/backup/readerPod";
-import type { Release } from "../../../cli/commands/twin/context";
-import { attemptFor } from "../../../cli/commands/twin/upgrade";
-import { watchFrontEnds } from "../../../cli/lib/frontend/downtimeMonitor";
-import { findLogin } from "../../../cli/lib/kubernetes/auth/kubeconfig";
-import { Api } from "../../../cli/lib/kubernetes/client";
+import { buildVerificationReader } from "../../../cli/commands/twin/backup/readerPod";
+import type { ImageRelease } from "../../../cli/commands/twin/context";
+import { testUpgrade } from "../../../cli/commands/twin/upgrade";
+import { monitorDowntime } from "../../../cli/lib/frontend/downtimeMonitor";
+import { resolveKubeContext } from "../../../cli/lib/kubernetes/auth/kubeconfig";
+import { KubeApi } from "../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../cli/lib/util/json";
 import { answerOf, type RpcValue } from "../../image/xmlRpc";
 import { chances } from "../../support/chances";
@@ -109,9 +109,9 @@ async function predictDowntime(
   args: object,
 ): Promise<number> {
   const { subject, verification, api, user } = await twinParts(frontEnd, running, args);
-  const readerFor = () => Promise.resolve(readerOfBackups(subject, verification));
-  const means = { api, readerFor, keeps: false };
-  const { forecast } = await attemptFor(subject, means, user);
+  const readerFor = () => Promise.resolve(buildVerificationReader(subject, verification));
+  const means = { api, buildReader: readerFor, keep: false };
+  const { forecast } = await testUpgrade(subject, means, user);
   if ("failure" in forecast) throw new Error(forecast.failure.join(" "));
   return forecast.outage ?? 0;
 }
@@ -122,7 +122,7 @@ async function measureDowntime(frontEnd: FrontEnd): Promise<number> {
   const manifests = await frontEnd.manifests();
   const objects = JSON.parse(JSON.stringify(manifests)) as readonly JsonObject[];
   const resources = objects.map((inputs) => ({ inputs }));
-  const end = await watchFrontEnds(api, resources);
+  const end = await monitorDowntime(api, resources);
   await frontEnd.update();
   const [absence] = await end();
   return absence?.seconds ?? 0;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { isObject, type JsonObject, objectsAt, textAt } from "../../../cli/lib/util/json";
+import { isObject, type JsonObject, getObjects, getString } from "../../../cli/lib/util/json";
 import { eventually } from "../../support/docker";
 import type { FrontEnd } from "../../support/frontEnd";
 import { kubectl } from "../../support/kubectl";

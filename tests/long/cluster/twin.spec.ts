@@ -1,12 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
-import { readerOfBackups } from "../../../cli/commands/twin/backup/readerPod";
-import { type BackupSource, openSource } from "../../../cli/commands/twin/backup/source";
-import { formerArgs } from "../../../cli/commands/twin/clone/args";
-import { Twin } from "../../../cli/commands/twin/clone/clone";
-import { cutOff, twinObjects } from "../../../cli/commands/twin/clone/manifests";
-import { attemptFor } from "../../../cli/commands/twin/upgrade";
-import { newKeys, simulatedObjects } from "../../../cli/lib/simulation/manifests";
+import { buildVerificationReader } from "../../../cli/commands/twin/backup/readerPod";
+import { type BackupSource, openBackupSource } from "../../../cli/commands/twin/backup/source";
+import { buildCurrentArgs } from "../../../cli/commands/twin/clone/args";
+import { FrontEndClone } from "../../../cli/commands/twin/clone/clone";
+import {
+  buildIsolationContainer,
+  buildCloneManifests,
+} from "../../../cli/commands/twin/clone/manifests";
+import { testUpgrade } from "../../../cli/commands/twin/upgrade";
+import { generateSshKeys, renderSimulation } from "../../../cli/lib/simulation/manifests";
 import { FrontEnd } from "../../support/frontEnd";
 import { evaluating } from "../../support/inProcess";
 import { kubectl, read, removeNamespace, runIn, startPod } from "../../support/kubectl";
@@ -24,7 +27,7 @@ describe("A clone with only one of its isolation barriers", () => {
   const namespace = `twin-test-${randomBytes(3).toString("hex")}`;
   let frontEnd: FrontEnd;
   let address: string;
-  let twin: Twin;
+  let twin: FrontEndClone;
   let source: BackupSource | undefined;
 
   before(async function () {
@@ -40,14 +43,17 @@ describe("A clone with only one of its isolation barriers", () => {
     twin = new Twin(api, user, "one", namespace);
     // The pod keeps its network, and no network policy applies.
     await kubectl(["create", "namespace", namespace]);
-    const credentials = { oneadminPassword: "a-password-1", ...newKeys() };
-    const args = { ...formerArgs(subject, release, { namespace, credentials }), services: few };
-    const objects = await simulatedObjects("one", args, evaluating());
+    const credentials = { oneadminPassword: "a-password-1", ...generateSshKeys() };
+    const args = {
+      ...buildCurrentArgs(subject, release, { namespace, credentials }),
+      services: few,
+    };
+    const objects = await renderSimulation("one", args, evaluating());
     const shape = { stage: "before", image, isCutOff: false } as const;
-    await twin.apply(twinObjects(objects, shape));
-    source = await openSource(api, user, readerOfBackups(subject, verification));
-    await twin.receive(source, "before");
-    await twin.ready("before");
+    await twin.apply(buildCloneManifests(objects, shape));
+    source = await openBackupSource(api, user, buildVerificationReader(subject, verification));
+    await twin.receiveBackup(source, "before");
+    await twin.waitUntilReady("before");
   });
 
   after(async () => {
@@ -74,7 +80,7 @@ describe("A clone with only one of its isolation barriers", () => {
     const command = ["sleep", "600"];
     const volumeMounts = [{ name: "tmp", mountPath: "/tmp" }];
     const spec = {
-      initContainers: [cutOff({}, { image })],
+      initContainers: [buildIsolationContainer({}, { image })],
       containers: [{ name: "cut", image, command, volumeMounts }],
       volumes: [{ name: "tmp", emptyDir: {} }],
     };

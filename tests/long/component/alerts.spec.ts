@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { alertRules } from "../../../components/metrics/alertRules";
+import { buildAlertRules } from "../../../components/metrics/alertRules";
 import { resolveAlerts } from "../../../components/metrics/metrics";
 import { Problems } from "../../../components/validation";
 import { type CommandResult, runCommand } from "../../support/command";
@@ -10,7 +10,7 @@ import { skipWithout } from "../../support/skip";
 
 const frontEnd = "cloud/one";
 const each4Minutes = { schedule: "*/4 * * * *" };
-const { groups } = alertRules(frontEnd, resolveAlerts(new Problems()), {
+const { groups } = buildAlertRules(frontEnd, resolveAlerts(new Problems()), {
   backup: { ...each4Minutes, copy: { schedule: "@every 1.1h" } },
   vmBackup: each4Minutes,
   monitorPort: 31124,

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { Plugin } from "../../../cli/lib/evaluate/monitor/componentPlugin";
-import { Monitor } from "../../../cli/lib/evaluate/monitor/mockMonitor";
+import { ComponentPlugin } from "../../../cli/lib/evaluate/monitor/componentPlugin";
+import { MockMonitor } from "../../../cli/lib/evaluate/monitor/mockMonitor";
 import { toStruct } from "../../../cli/lib/evaluate/monitor/protoStruct";
-import { serve } from "../../../cli/lib/evaluate/monitor/server";
+import { serveMonitor } from "../../../cli/lib/evaluate/monitor/server";
 import type { JsonObject } from "../../../cli/lib/util/json";
 import { componentType } from "../../../components/util";
 import { pack, writeExecutable } from "../../../scripts/release/pluginExecutable";
@@ -43,9 +43,11 @@ describe("the executable of this platform", function () {
   });
 
   it("makes a front-end with an image that it builds from its own files", async () => {
-    const monitor = new Monitor(siteOf({ folder }));
-    const service = await serve(monitor);
-    const plugin = new Plugin(monitor.site, () => Promise.resolve(service.address), [file]);
+    const monitor = new MockMonitor(siteOf({ cwd: folder }));
+    const service = await serveMonitor(monitor);
+    const plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(service.address), [
+      file,
+    ]);
     const args = { ...minimal, image: { build: { registry: "registry.example.net" } } };
     const inputs = JSON.parse(JSON.stringify(args)) as JsonObject;
     const message = new RegisterResourceRequest().setType(componentType).setName("one");

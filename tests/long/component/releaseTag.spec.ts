@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { outputOf } from "../../support/command";
-import { Forum } from "../../support/forum";
+import { FakePullRequestApi } from "../../support/forum";
 import { pluginSchema } from "../../support/pluginSchema";
 import { projectFolder } from "../../support/projectFiles";
 import { installation, releasedRepository, tag } from "../../support/releaseTag";
@@ -80,7 +80,7 @@ describe("the tag of a release", function () {
   });
 
   describe("has an action for pull requests, which", () => {
-    const forum = new Forum();
+    const forum = new FakePullRequestApi();
 
     before(async () => {
       await forum.start(clone.write("event.json", '{ "pull_request": { "number": 7 } }'));

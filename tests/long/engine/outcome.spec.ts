@@ -1,6 +1,11 @@
 import { expect } from "chai";
-import { planBetween } from "../../../cli/lib/plan/plan";
-import { addressOf, Client, identitiesOf, promised } from "../../support/outcome";
+import { computePlan } from "../../../cli/lib/plan/plan";
+import {
+  readLoadBalancerIp,
+  ApiPoller,
+  readIdentities,
+  listAnnouncedEffects,
+} from "../../support/outcome";
 import {
   claimClass,
   deployableChanges,
@@ -28,7 +33,7 @@ describe("what an update does, beside what the plan in words said", function () 
 
   before(async () => {
     stack = await PlannedStack.deploy(name);
-    address = await addressOf(name);
+    address = await readLoadBalancerIp(name);
   });
 
   after(() => stack.end());
@@ -41,17 +46,17 @@ describe("what an update does, beside what the plan in words said", function () 
   async function expectPromised(change: () => void, now = name, keepsAddress = true) {
     const former = await stack.side();
     change();
-    const plan = planBetween(former, await stack.side());
-    const before = await identitiesOf(name);
-    const client = new Client(address);
+    const plan = computePlan(former, await stack.side());
+    const before = await readIdentities(name);
+    const client = new ApiPoller(address);
     const failure = await stack.project.stack.up().then(() => undefined, String);
     const seconds = await client.stop();
-    const after = await identitiesOf(now, name);
+    const after = await readIdentities(now, name);
     process.stdout.write(`      without an API for ${seconds.toFixed(1)} s at most\n`);
     const done = Object.keys(before).filter((what) => before[what] !== after[what]);
     if (failure !== undefined) done.push("fails");
     if (keepsAddress && seconds > 2) done.push("away");
-    const said = promised(plan).filter((what) => keepsAddress || what !== "away");
+    const said = listAnnouncedEffects(plan).filter((what) => keepsAddress || what !== "away");
     expect(done, failure).to.have.members(said);
     return done;
   }

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { className } from "../../../cli/lib/evaluate/resources/resource";
-import type { Side } from "../../../cli/lib/plan/compare/snapshot";
-import { planBetween } from "../../../cli/lib/plan/plan";
+import { getResourceClass } from "../../../cli/lib/evaluate/resources/resource";
+import type { StackSnapshot } from "../../../cli/lib/plan/compare/snapshot";
+import { computePlan } from "../../../cli/lib/plan/plan";
 import { changesOf } from "../../support/changes";
 import { deployableChanges, PlannedStack } from "../../support/plannedStack";
 import { builtImage } from "../../support/project";
@@ -28,7 +28,7 @@ const previewed = [
 
 describe("the plan in words beside the real engine", () => {
   let stack: PlannedStack;
-  let deployed: Side;
+  let deployed: StackSnapshot;
 
   before(async () => {
     stack = await PlannedStack.deploy("plan-test", await builtImage());
@@ -43,12 +43,12 @@ describe("the plan in words beside the real engine", () => {
       expect(changes).to.have.length(titles.length);
       const args = Object.assign({}, ...changes.map((change) => change.args)) as object;
       stack.configure(args);
-      const { steps } = planBetween(deployed, await stack.side());
+      const { steps } = computePlan(deployed, await stack.side());
       const said = await changesOf((to) => stack.project.stack.preview(to)).finally(() => {
         stack.reset(args);
       });
       const planned = steps.map(
-        ({ operation, type, name }) => `${operation} ${className(type)} ${name}`,
+        ({ operation, type, name }) => `${operation} ${getResourceClass(type)} ${name}`,
       );
       // Providers that nobody declares come and go with their last resource. What is only read changes nothing.
       const changed = said.filter((line) => !/ default_\d|^discard /.test(line));

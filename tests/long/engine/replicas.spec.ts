@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { median, quantile } from "simple-statistics";
 import { eventually } from "../../support/docker";
-import { addressOf } from "../../support/outcome";
+import { readLoadBalancerIp } from "../../support/outcome";
 import { EngineProject } from "../../support/project";
 import { namedRepository } from "../../support/repository";
 import { skipBecause } from "../../support/skip";
@@ -40,7 +40,7 @@ describe("a front-end with several replicas, from its first `up` to its last", f
     }
     await project.configure({ "storage.datastores.accessMode": "ReadWriteMany" });
     await project.stack.up();
-    address = await addressOf(name);
+    address = await readLoadBalancerIp(name);
   });
 
   after(() => project.end(name));
@@ -52,11 +52,11 @@ describe("a front-end with several replicas, from its first `up` to its last", f
     await writers.start();
     const begun = Date.now();
     await work(writers).finally(() => writers.stop());
-    const pauses = writers.pausesSince(begun).map((pause) => pause.toFixed(1));
+    const pauses = writers.listPausesSince(begun).map((pause) => pause.toFixed(1));
     tell(
       `${step}: ${writers.acknowledged.length} writes, none for ${pauses.join(", ") || "at most 1"} s`,
     );
-    expect(await writers.lost()).to.deep.equal([]);
+    expect(await writers.findLost()).to.deep.equal([]);
   }
 
   async function update(step: string): Promise<void> {
@@ -126,8 +126,8 @@ describe("a front-end with several replicas, from its first `up` to its last", f
   it("has everything after it was destroyed and made again", async () => {
     await project.stack.destroy();
     await project.stack.up();
-    address = await addressOf(name);
-    for (const writers of all) expect(await writers.lost(address)).to.deep.equal([]);
+    address = await readLoadBalancerIp(name);
+    for (const writers of all) expect(await writers.findLost(address)).to.deep.equal([]);
   });
 });
 

@@ -154,7 +154,7 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
     await frontEnd.history.advance(5);
     await owners.stop();
     await operator.settle();
-    expect(await frontEnd.history.lost()).to.deep.equal([]);
+    expect(await frontEnd.history.findLost()).to.deep.equal([]);
     expect(await owners.lost(operator.refused)).to.deep.equal([]);
     expect(await cloud.doubles()).to.equal("");
     await expectJudged(cloud, chance);

@@ -39,7 +39,7 @@ for (const [database, options] of Object.entries(databases)) {
         process.stdout.write(`${name}\n`);
         await happen(frontEnd, chance());
         await frontEnd.history.advance(5);
-        expect(await frontEnd.history.lost(), name).to.deep.equal([]);
+        expect(await frontEnd.history.findLost(), name).to.deep.equal([]);
       }
       return { faults: all.length };
     }

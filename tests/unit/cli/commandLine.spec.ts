@@ -1,19 +1,19 @@
 import { expect } from "chai";
 import { UsageError } from "../../../cli/lib/util/errors";
-import { answerTo } from "../../../cli/run";
+import { dispatch } from "../../../cli/run";
 import { expectRejection } from "../../support/errors";
 import { projectFolder } from "../../support/projectFiles";
 import { PulumiStub } from "../../support/pulumiStub";
 
 /** Runs a command line. A command that gets past parsing fails with the name of the stack that it would evaluate. */
-function runCli(line: string): ReturnType<typeof answerTo> {
+function runCli(line: string): ReturnType<typeof dispatch> {
   const pulumi = new PulumiStub();
   pulumi.selected = "dev";
-  return answerTo(line.match(/\S+/g) ?? [], {
-    place: { folder: projectFolder, env: { HOME: "/nowhere" } },
+  return dispatch(line.match(/\S+/g) ?? [], {
+    execOptions: { cwd: projectFolder, env: { HOME: "/nowhere" } },
     pulumi,
-    rehearse: ({ stack }) => Promise.reject(new Error(`evaluates ${stack}`)),
-    say: () => undefined,
+    evaluate: ({ stack }) => Promise.reject(new Error(`evaluates ${stack}`)),
+    log: () => undefined,
   });
 }
 

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { componentType, packageRoot } from "../../../components/util";
 import {
-  argsSpec,
+  getArgsSpec,
   type ObjectSpec,
-  referredType,
+  resolveTypeRef,
   type TypeSpec,
 } from "../../../components/validation/schema";
 
@@ -43,7 +43,7 @@ function listInputPaths({ properties = {} }: ObjectSpec, parent: string, seen: s
     if (!reference?.includes(componentType.split(":")[0] ?? "") || seen.includes(reference)) {
       return [path];
     }
-    return [path, ...listInputPaths(referredType(reference) ?? {}, path, [...seen, reference])];
+    return [path, ...listInputPaths(resolveTypeRef(reference) ?? {}, path, [...seen, reference])];
   });
 }
 
@@ -54,7 +54,7 @@ function findTypeRef(spec: TypeSpec | undefined): string | undefined {
 
 it("every input is read by the component or the image", () => {
   const read = collectUsedIdentifiers();
-  const paths = listInputPaths(argsSpec(), "", []).filter(
+  const paths = listInputPaths(getArgsSpec(), "", []).filter(
     (path) => !path.startsWith("scheduling.affinity"),
   );
   const unread = paths.filter((path) => {

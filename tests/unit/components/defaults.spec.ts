@@ -1,7 +1,7 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
-import { literal, splitDefault } from "../../../components/validation";
+import { parseDefaultLiteral, splitDefault } from "../../../components/validation";
 import { valueAt } from "../../../components/validation/resourceHooks";
 import { type OpenNebulaArgs, ServiceType } from "../../../index";
 import { exportedDocstrings } from "../../../scripts/docs/docComments";
@@ -86,7 +86,9 @@ function listDocumentedDefaults(): DocumentedDefault[] {
   const { inputs, types } = readSchema();
   const packageTypes = exportedDocstrings();
   const collect = (path: string, spec: PropertySpec): DocumentedDefault[] => {
-    const value = literal(splitDefault((spec.description ?? "").replace(/\s+/g, " ")).value);
+    const value = parseDefaultLiteral(
+      splitDefault((spec.description ?? "").replace(/\s+/g, " ")).value,
+    );
     const inner = spec.items ?? spec;
     const type = shortName(inner.$ref ?? "");
     const elementPath = spec.items === undefined ? path : `${path}[]`;

@@ -1,9 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
-import { secretArgs } from "../../../components/secretArgs";
-import { isDeferred, secretArguments } from "../../../components/validation";
-import { argsSpec, type ObjectSpec, referredType } from "../../../components/validation/schema";
+import { markSecretArgs } from "../../../components/secretArgs";
+import { isDeferred, secretInputPaths } from "../../../components/validation";
+import {
+  getArgsSpec,
+  type ObjectSpec,
+  resolveTypeRef,
+} from "../../../components/validation/schema";
 import type { OpenNebulaArgs } from "../../../index";
 import { sampleKeys } from "../../support/sampleKeys";
 import { minimal, scenarios } from "../../support/scenarios";
@@ -29,17 +33,17 @@ async function listPlainStrings(value: unknown): Promise<string[]> {
 function listPaths({ properties = {} }: ObjectSpec = {}, parent = ""): string[] {
   return Object.entries(properties).flatMap(([name, { $ref }]) => [
     `${parent}${name}`,
-    ...($ref === undefined ? [] : listPaths(referredType($ref), `${parent}${name}.`)),
+    ...($ref === undefined ? [] : listPaths(resolveTypeRef($ref), `${parent}${name}.`)),
   ]);
 }
 
 describe("inputs in the Pulumi state", () => {
   it("are secret if they are named like a password, key or token, except public keys", () => {
-    const secret = listPaths(argsSpec()).filter((path) =>
+    const secret = listPaths(getArgsSpec()).filter((path) =>
       /(password|key|keyId|token)$/i.test(path),
     );
     const isKnown = (path: string): boolean =>
-      secretArguments.includes(path) || /\.(hostKey|packageKey)$/.test(path);
+      secretInputPaths.includes(path) || /\.(hostKey|packageKey)$/.test(path);
     expect(secret).not.to.be.empty;
     expect(secret.filter((path) => !isKnown(path))).to.deep.equal([]);
   });
@@ -63,7 +67,7 @@ describe("inputs in the Pulumi state", () => {
           restore: { password, repository: restore },
           login: { ldap: [{ hosts: ["h"], base: "dc=a", user: "u", password }] },
         };
-        for (const marked of [secretArgs(args), resolveSettings("one", args)]) {
+        for (const marked of [markSecretArgs(args), resolveSettings("one", args)]) {
           const texts = (await listPlainStrings(marked)).join();
           expect(texts)
             .to.contain("bucket")
@@ -74,7 +78,7 @@ describe("inputs in the Pulumi state", () => {
   });
 
   it("have the value of a setting marked only if the setting is secret", async () => {
-    const { settings = [] } = secretArgs(scenarios["everything"] ?? minimal);
+    const { settings = [] } = markSecretArgs(scenarios["everything"] ?? minimal);
     expect(await Promise.all(settings.map(({ value }) => isSecret(value)))).to.deep.equal([
       false,
       true,
@@ -82,8 +86,8 @@ describe("inputs in the Pulumi state", () => {
   });
 
   it("are otherwise unchanged", () => {
-    expect(secretArgs(minimal)).to.deep.equal(minimal);
+    expect(markSecretArgs(minimal)).to.deep.equal(minimal);
     const removal = { file: "/etc/one/oned.conf", path: "A", action: "rm", secret: true } as const;
-    expect(secretArgs({ ...minimal, settings: [removal] }).settings).to.deep.equal([removal]);
+    expect(markSecretArgs({ ...minimal, settings: [removal] }).settings).to.deep.equal([removal]);
   });
 });

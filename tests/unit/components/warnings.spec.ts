@@ -1,7 +1,7 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
 import { resolveSettings } from "../../../components/resolve";
-import { warningsFor } from "../../../components/warnings";
+import { collectWarnings } from "../../../components/warnings";
 import type { OpenNebulaArgs } from "../../../index";
 import { minimal, scenarios } from "../../support/scenarios";
 import { unknownUntilUpdate } from "../../support/settle";
@@ -16,7 +16,7 @@ interface Case {
 }
 
 const warnings = (args: Args): string[] =>
-  warningsFor(resolveSettings("one", { ...minimal, ...args }));
+  collectWarnings(resolveSettings("one", { ...minimal, ...args }));
 
 const loadBalancer: Args = { expose: { type: "LoadBalancer" } };
 const withLoadBalancerAt = (hostname: Args["hostname"]): Args => ({ ...loadBalancer, hostname });

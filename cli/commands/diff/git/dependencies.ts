@@ -1,18 +1,24 @@
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { programEnvironment } from "../../../lib/evaluate/runtime/environment";
+import { buildProgramEnvironment } from "../../../lib/evaluate/runtime/environment";
 import { warn } from "../../../lib/terminal/output";
 import { UsageError } from "../../../lib/util/errors";
-import { withoutGit } from "../../../lib/util/git";
-import { dependencies, finds, linkModules, type OwnPackage, ownPackages } from "./workspaces";
+import { omitGitVariables } from "../../../lib/util/git";
+import {
+  parseDependencies,
+  canResolvePackage,
+  linkModules,
+  type WorkspacePackage,
+  listWorkspacePackages,
+} from "./workspaces";
 
 /** A checkout of another commit, and the working tree that it is compared with. */
-export interface Commit {
+export interface CommitCheckout {
   /** The root of the working tree. */
   readonly root: string;
   /** The root of the checkout. */
-  readonly place: string;
+  readonly checkoutDir: string;
   /** The ref that the user specified. */
   readonly ref: string;
   /** Returns true if the commit differs from the working tree at a path of the repository. */
@@ -25,7 +31,7 @@ type Command = readonly [string, ...string[]];
 interface PackageEcosystem {
   /** The first file that exists is used. */
   readonly locks: readonly string[];
-  readonly folders: readonly [string, ...string[]];
+  readonly directories: readonly [string, ...string[]];
   readonly install: (lock: string, text: string) => readonly Command[];
 }
 
@@ -45,7 +51,7 @@ const python = isWindows ? "venv\\Scripts\\python.exe" : "venv/bin/python";
 const ecosystems: readonly PackageEcosystem[] = [
   {
     locks: [...Object.keys(nodeInstallers), "package.json"],
-    folders: ["node_modules"],
+    directories: ["node_modules"],
     install: (lock, text) => {
       const command = /^__metadata:/m.test(text) ? newerYarn : nodeInstallers[lock];
       return command === undefined ? [] : [command];
@@ -53,7 +59,7 @@ const ecosystems: readonly PackageEcosystem[] = [
   },
   {
     locks: ["requirements.txt"],
-    folders: ["venv", ".venv"],
+    directories: ["venv", ".venv"],
     install: () => [
       [isWindows ? "python" : "python3", "-m", "venv", "venv"],
       [python, "-m", "pip", "install", "-q", "-r", "requirements.txt"],
@@ -65,10 +71,10 @@ const ecosystems: readonly PackageEcosystem[] = [
  * Provides the dependencies of each directory from the repository root down to `projectDir`. Links the working tree's
  * dependencies if they are the same, and installs the commit's otherwise. Workspace packages always match the commit.
  */
-export function bringPackages(commit: Commit, projectDir: string): void {
+export function provideDependencies(commit: CommitCheckout, projectDir: string): void {
   const parts = projectDir === "" ? [] : projectDir.split(path.sep);
   const directories = ["", ...parts.map((_, i) => path.join(...parts.slice(0, i + 1)))];
-  const needed = ownPackages(commit.root, projectDir);
+  const needed = listWorkspacePackages(commit.root, projectDir);
   const changed = listChangedPackages(commit, needed);
   for (const ecosystem of ecosystems) {
     const installed = directories.filter((directory) =>
@@ -76,8 +82,8 @@ export function bringPackages(commit: Commit, projectDir: string): void {
     );
     // An install at the root also covers the workspace packages below it.
     if (installed.length > 0) continue;
-    for (const { folder: directory } of changed) {
-      link(commit, path.join(directory, ecosystem.folders[0]), changed);
+    for (const { directory } of changed) {
+      link(commit, path.join(directory, ecosystem.directories[0]), changed);
     }
   }
   // The SDKs that `pulumi package add` generates are rarely committed.
@@ -86,25 +92,28 @@ export function bringPackages(commit: Commit, projectDir: string): void {
 }
 
 /** Lists the workspace packages that differ, or that depend on a package that differs. */
-function listChangedPackages(commit: Commit, needed: readonly OwnPackage[]): OwnPackage[] {
+function listChangedPackages(
+  commit: CommitCheckout,
+  needed: readonly WorkspacePackage[],
+): WorkspacePackage[] {
   const directories = new Set<string>();
-  for (const { folder: directory } of needed) {
+  for (const { directory } of needed) {
     const isChanged =
       commit.differs(directory) ||
-      needed.some((other) => other.neededBy === directory && directories.has(other.folder));
+      needed.some((other) => other.neededBy === directory && directories.has(other.directory));
     if (isChanged) directories.add(directory);
   }
-  return needed.filter(({ folder: directory }) => directories.has(directory));
+  return needed.filter(({ directory }) => directories.has(directory));
 }
 
 /** Links or installs one directory's dependencies. Returns true if they had to be installed. */
 function linkOrInstall(
-  commit: Commit,
-  { locks, folders: directories, install }: PackageEcosystem,
+  commit: CommitCheckout,
+  { locks, directories, install }: PackageEcosystem,
   directory: string,
-  changed: readonly OwnPackage[],
+  changed: readonly WorkspacePackage[],
 ): boolean {
-  const cwd = path.join(commit.place, directory);
+  const cwd = path.join(commit.checkoutDir, directory);
   const lock = locks.find((name) => fs.existsSync(path.join(cwd, name)));
   if (lock === undefined) return false;
   const isSame = [lock, "package.json"].every((name) =>
@@ -122,17 +131,26 @@ function linkOrInstall(
   return commands.length > 0;
 }
 
-function link(commit: Commit, directory: string, changed: readonly OwnPackage[] = []): boolean {
-  const [from, to] = [path.join(commit.root, directory), path.join(commit.place, directory)];
+function link(
+  commit: CommitCheckout,
+  directory: string,
+  changed: readonly WorkspacePackage[] = [],
+): boolean {
+  const [from, to] = [path.join(commit.root, directory), path.join(commit.checkoutDir, directory)];
   if (!fs.existsSync(from) || fs.existsSync(to)) return false;
   const overrides = changed
     .filter(({ linkedIn }) => path.join(linkedIn, "node_modules") === directory)
-    .map((workspace) => [workspace.name, path.join(commit.place, workspace.folder)] as const);
+    .map(
+      (workspace) => [workspace.name, path.join(commit.checkoutDir, workspace.directory)] as const,
+    );
   linkModules(from, to, new Map(overrides));
   return true;
 }
 
-function hasSameDependencies({ root, place: checkoutDir, differs }: Commit, file: string): boolean {
+function hasSameDependencies(
+  { root, checkoutDir, differs }: CommitCheckout,
+  file: string,
+): boolean {
   const [current, committed] = [path.join(root, file), path.join(checkoutDir, file)];
   if (!fs.existsSync(current) || !fs.existsSync(committed)) {
     return fs.existsSync(current) === fs.existsSync(committed);
@@ -144,18 +162,18 @@ function hasSameDependencies({ root, place: checkoutDir, differs }: Commit, file
     return a === b && ![...local].some(([, to = ""]) => differs(path.join(file, "..", to)));
   }
   if (path.basename(file) !== "package.json" || a === b) return a === b;
-  return JSON.stringify(dependencies(a)) === JSON.stringify(dependencies(b));
+  return JSON.stringify(parseDependencies(a)) === JSON.stringify(parseDependencies(b));
 }
 
 // Build output is rarely committed.
-function build({ root, place: checkoutDir, ref }: Commit, workspace: OwnPackage): void {
-  const { name, folder: directory, neededBy, linkedIn } = workspace;
+function build({ root, checkoutDir, ref }: CommitCheckout, workspace: WorkspacePackage): void {
+  const { name, directory, neededBy, linkedIn } = workspace;
   const link = path.join(checkoutDir, linkedIn, "node_modules", name);
   const source = path.join(checkoutDir, directory);
   if (!fs.existsSync(link) || fs.realpathSync(link) !== fs.realpathSync(source)) return;
-  const isMissing = !finds(path.join(checkoutDir, neededBy), name);
-  if (isMissing && finds(path.join(root, neededBy), name)) {
-    const env = programEnvironment(process.env, true);
+  const isMissing = !canResolvePackage(path.join(checkoutDir, neededBy), name);
+  if (isMissing && canResolvePackage(path.join(root, neededBy), name)) {
+    const env = buildProgramEnvironment(process.env, true);
     run(["npm", "run", "build", "--if-present"], source, ref, env);
   }
 }
@@ -164,7 +182,7 @@ function run([command, ...args]: Command, directory: string, ref: string, env = 
   try {
     execFileSync(command, args, {
       cwd: directory,
-      env: withoutGit(env),
+      env: omitGitVariables(env),
       stdio: ["ignore", "ignore", "pipe"],
       // On Windows, npm and similar tools are batch files. None of the arguments need quoting.
       shell: isWindows,

@@ -3,18 +3,18 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 
 /** A package in the same repository, which `node_modules` only links to. */
-export interface OwnPackage {
+export interface WorkspacePackage {
   readonly name: string;
   /** The package's directory, relative to the repository root. */
-  readonly folder: string;
+  readonly directory: string;
   /** The directory whose `node_modules` has the link, and the directory of the dependent package. */
   readonly linkedIn: string;
   readonly neededBy: string;
 }
 
 /** Lists the workspace packages that the package in `directory` needs, with dependencies before dependents. */
-export function ownPackages(root: string, directory: string): OwnPackage[] {
-  const found: OwnPackage[] = [];
+export function listWorkspacePackages(root: string, directory: string): WorkspacePackage[] {
+  const found: WorkspacePackage[] = [];
   const seen = new Set([directory]);
   const visit = (neededBy: string): void => {
     for (const name of readDependencyNames(path.join(root, neededBy))) {
@@ -24,7 +24,7 @@ export function ownPackages(root: string, directory: string): OwnPackage[] {
         seen.add(link.directory);
         visit(link.directory);
       }
-      found.push({ folder: link.directory, linkedIn: link.linkedIn, name, neededBy });
+      found.push({ directory: link.directory, linkedIn: link.linkedIn, name, neededBy });
     }
   };
   visit(directory);
@@ -32,7 +32,7 @@ export function ownPackages(root: string, directory: string): OwnPackage[] {
 }
 
 /** Returns the dependencies of all kinds from the content of a package.json. */
-export function dependencies(text: string): Record<string, unknown> {
+export function parseDependencies(text: string): Record<string, unknown> {
   const content = JSON.parse(text) as Record<string, object | undefined>;
   const kinds = ["dependencies", "devDependencies", "optionalDependencies", "peerDependencies"];
   return Object.assign({}, ...kinds.map((kind) => content[kind])) as Record<string, unknown>;
@@ -40,7 +40,7 @@ export function dependencies(text: string): Record<string, unknown> {
 
 function readDependencyNames(directory: string): string[] {
   const file = path.join(directory, "package.json");
-  return fs.existsSync(file) ? Object.keys(dependencies(fs.readFileSync(file, "utf8"))) : [];
+  return fs.existsSync(file) ? Object.keys(parseDependencies(fs.readFileSync(file, "utf8"))) : [];
 }
 
 function findWorkspaceLink(root: string, from: string, name: string) {
@@ -72,7 +72,7 @@ export function linkModules(from: string, to: string, overrides: Map<string, str
 }
 
 /** Returns true if Node.js can resolve a package from a directory. An unbuilt package has no entry point. */
-export function finds(directory: string, name: string): boolean {
+export function canResolvePackage(directory: string, name: string): boolean {
   try {
     createRequire(path.join(directory, "package.json")).resolve(name);
     return true;

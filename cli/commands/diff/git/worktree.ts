@@ -1,13 +1,18 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { UsageError } from "../../../lib/util/errors";
-import { git } from "../../../lib/util/git";
+import { runGit } from "../../../lib/util/git";
 
 /**
  * Checks out a commit into an empty directory, as a git worktree that isn't registered with the repository. Nothing is
  * written to the repository, so it can be read-only, and a killed process leaves nothing behind in it.
  */
-export function writeTree(root: string, commit: string, directory: string, gitDir: string): void {
+export function createWorktree(
+  root: string,
+  commit: string,
+  directory: string,
+  gitDir: string,
+): void {
   const shared = getGitPath(root, "--git-common-dir");
   fs.mkdirSync(gitDir, { recursive: true });
   fs.writeFileSync(path.join(gitDir, "HEAD"), `${commit}\n`);
@@ -16,7 +21,7 @@ export function writeTree(root: string, commit: string, directory: string, gitDi
   // git-crypt looks for its keys next to HEAD.
   const keys = path.join(shared, "git-crypt");
   if (fs.existsSync(keys)) fs.symlinkSync(keys, path.join(gitDir, "git-crypt"), "junction");
-  git(directory, ...configureSparseCheckout(root, gitDir), "reset", "--hard", "--quiet");
+  runGit(directory, ...configureSparseCheckout(root, gitDir), "reset", "--hard", "--quiet");
   if (fs.existsSync(path.join(shared, "lfs", "objects"))) checkOutLfsFiles(directory);
   for (const [name, submoduleCommit] of listSubmodules(root, commit)) {
     const [from, to] = [path.join(root, name), path.join(directory, name)];
@@ -29,7 +34,7 @@ export function writeTree(root: string, commit: string, directory: string, gitDi
       );
     }
     fs.mkdirSync(to, { recursive: true });
-    writeTree(from, submoduleCommit, to, path.join(gitDir, "modules", name));
+    createWorktree(from, submoduleCommit, to, path.join(gitDir, "modules", name));
   }
 }
 
@@ -38,7 +43,7 @@ export function writeTree(root: string, commit: string, directory: string, gitDi
  */
 function checkOutLfsFiles(directory: string): void {
   try {
-    git(directory, "lfs", "checkout");
+    runGit(directory, "lfs", "checkout");
   } catch {
     return;
   }
@@ -58,16 +63,16 @@ function configureSparseCheckout(root: string, gitDir: string): string[] {
 }
 
 function readBooleanConfig(root: string, key: string): string {
-  return git(root, "config", "--type=bool", "--default=false", "--get", key).trim();
+  return runGit(root, "config", "--type=bool", "--default=false", "--get", key).trim();
 }
 
 function getGitPath(root: string, ...args: readonly string[]): string {
-  return path.resolve(root, git(root, "rev-parse", ...args).trim());
+  return path.resolve(root, runGit(root, "rev-parse", ...args).trim());
 }
 
 /** Lists a commit's submodules, each with the commit that it is pinned to. */
 function listSubmodules(root: string, commit: string): (readonly [name: string, commit: string])[] {
-  const entries = git(root, "ls-tree", "-r", "-z", "--full-tree", commit).split("\0");
+  const entries = runGit(root, "ls-tree", "-r", "-z", "--full-tree", commit).split("\0");
   return entries.flatMap((entry) => {
     const [, submoduleCommit, name] = /^160000 commit (\w+)\t(.*)$/s.exec(entry) ?? [];
     return submoduleCommit === undefined || name === undefined
@@ -78,7 +83,7 @@ function listSubmodules(root: string, commit: string): (readonly [name: string, 
 
 function hasCommit(root: string, commit: string): boolean {
   try {
-    git(root, "cat-file", "-e", `${commit}^{commit}`);
+    runGit(root, "cat-file", "-e", `${commit}^{commit}`);
     return true;
   } catch {
     return false;

@@ -3,24 +3,36 @@ import type { Host } from "./host";
 const rootKeysFile = "/root/.ssh/authorized_keys";
 
 /** Returns true if root's `authorized_keys` has the line. */
-export async function isAdmitted(line: string, host: Host, file = rootKeysFile): Promise<boolean> {
-  const lines = await host.asRoot("bash", "-c", 'cat "$1" 2>/dev/null || true', "bash", file);
+export async function hasAuthorizedKey(
+  line: string,
+  host: Host,
+  file = rootKeysFile,
+): Promise<boolean> {
+  const lines = await host.runAsRoot("bash", "-c", 'cat "$1" 2>/dev/null || true', "bash", file);
   return lines.split("\n").includes(line);
 }
 
 /** Appends a line to root's `authorized_keys`. */
-export async function admit(line: string, host: Host, file = rootKeysFile): Promise<void> {
+export async function addAuthorizedKey(
+  line: string,
+  host: Host,
+  file = rootKeysFile,
+): Promise<void> {
   // The file may lack a final newline.
   const script = `install -d -m 700 "\${1%/*}"; touch "$1"; chmod 600 "$1"
     [[ -z $(tail -c 1 "$1") ]] || echo >>"$1"; echo "$2" >>"$1"`;
-  await host.asRoot("bash", "-ec", script, "bash", file, line);
+  await host.runAsRoot("bash", "-ec", script, "bash", file, line);
 }
 
 /** Removes a line from root's `authorized_keys`, and keeps all others. */
-export async function dismiss(line: string, host: Host, file = rootKeysFile): Promise<void> {
+export async function removeAuthorizedKey(
+  line: string,
+  host: Host,
+  file = rootKeysFile,
+): Promise<void> {
   // Replace the file atomically, so that a full disk or a power failure can't lock users out. `cp -p` keeps owner and
   // mode.
   const script = `[[ -e $1 ]] || exit 0; file=$(realpath "$1"); cp -p "$file" "$file.new"
     grep -vxF -- "$2" "$file" >"$file.new" || (( $? == 1 )); sync "$file.new"; mv "$file.new" "$file"`;
-  await host.asRoot("bash", "-ec", script, "bash", file, line);
+  await host.runAsRoot("bash", "-ec", script, "bash", file, line);
 }

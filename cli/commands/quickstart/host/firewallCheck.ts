@@ -2,24 +2,30 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../../components/util";
-import type { Address, Api } from "../../../lib/kubernetes/client";
-import { nodeAddress } from "../../../lib/kubernetes/localNode";
-import { nameOf } from "../../../lib/kubernetes/objectMeta";
-import { problemOf } from "../../../lib/kubernetes/podStatus";
+import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
+import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { getName } from "../../../lib/kubernetes/objectMeta";
+import { diagnosePod } from "../../../lib/kubernetes/podStatus";
 import { UsageError } from "../../../lib/util/errors";
-import { type JsonObject, objectsAt, textAt, textsAt, valueAt } from "../../../lib/util/json";
-import { enumerated } from "../../../lib/util/text";
-import type { OwnCluster } from "../cluster";
+import {
+  type JsonObject,
+  getObjects,
+  getString,
+  getStrings,
+  getValue,
+} from "../../../lib/util/json";
+import { formatList } from "../../../lib/util/text";
+import type { LocalCluster } from "../cluster";
 import type { Host } from "./host";
 
-const probePod: Address = {
+const probePod: ObjectRef = {
   apiVersion: "v1",
   kind: "Pod",
   name: "opennebula-quickstart-ports",
   namespace: "default",
 };
 
-const apiEndpointSlice: Address = {
+const apiEndpointSlice: ObjectRef = {
   ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" },
   ...{ name: "kubernetes", namespace: "default" },
 };
@@ -28,18 +34,22 @@ const apiEndpointSlice: Address = {
  * Returns the ports that pods must reach on this host: SSH, the first VM's console, and the Kubernetes API if it runs
  * here.
  */
-async function listRequiredPorts(api: Api, address: string, sshPort: number): Promise<number[]> {
+async function listRequiredPorts(
+  api: KubeApi,
+  address: string,
+  sshPort: number,
+): Promise<number[]> {
   const found = await api.find(apiEndpointSlice).catch(() => undefined);
-  const isApiLocal = objectsAt(found, "endpoints").some((endpoint) =>
-    textsAt(endpoint, "addresses").includes(address),
+  const isApiLocal = getObjects(found, "endpoints").some((endpoint) =>
+    getStrings(endpoint, "addresses").includes(address),
   );
-  const apiPorts = objectsAt(found, "ports").map((port) => Number(valueAt(port, "port")));
+  const apiPorts = getObjects(found, "ports").map((port) => Number(getValue(port, "port")));
   return [sshPort, 5900, ...(isApiLocal ? apiPorts : [])];
 }
 
 /** Checks from a pod that this host's ports are reachable. The error includes the missing firewall rule. */
-export async function tryPorts(
-  { api, node }: OwnCluster,
+export async function checkFirewall(
+  { api, node }: LocalCluster,
   image: string,
   host: Host,
   sshPort: number,
@@ -47,16 +57,16 @@ export async function tryPorts(
   const consoleStub = await listenOn(5900);
   try {
     await deleteProbePod(api);
-    const address = nodeAddress(node) ?? "";
+    const address = getNodeAddress(node) ?? "";
     const ports = await listRequiredPorts(api, address, sshPort);
-    await api.create(buildProbePod(address, ports, nameOf(node) ?? "", image));
+    await api.create(buildProbePod(address, ports, getName(node) ?? "", image));
     const closed = await waitForBlockedPorts(api);
     if (closed === "") return;
-    const podAddress = textAt(await api.find(probePod), "status", "podIP") ?? "";
-    const range = textAt(node, "spec", "podCIDR") ?? `${podAddress}/16`;
+    const podAddress = getString(await api.find(probePod), "status", "podIP") ?? "";
+    const range = getString(node, "spec", "podCIDR") ?? `${podAddress}/16`;
     throw new UsageError(
       "PortsBlocked",
-      `Pods can't reach port ${enumerated(closed.split(" "))} of this host. Add this firewall rule as root, then try again:\n` +
+      `Pods can't reach port ${formatList(closed.split(" "))} of this host. Add this firewall rule as root, then try again:\n` +
         `  ${await suggestFirewallRule(range, [String(sshPort), "5900:5999", ...ports.slice(2).map(String)], host)}`,
     );
   } finally {
@@ -98,21 +108,21 @@ function buildProbePod(
 }
 
 /** Waits for the probe pod, and returns the ports that it couldn't reach, separated by spaces. */
-async function waitForBlockedPorts(api: Api): Promise<string> {
+async function waitForBlockedPorts(api: KubeApi): Promise<string> {
   let stuckPolls = 0;
   for (;;) {
     const found = await api.find(probePod);
-    const phase = textAt(found, "status", "phase");
+    const phase = getString(found, "status", "phase");
     const [, closed] = /^closed:(.*)$/m.exec(await api.log(probePod)) ?? [];
     if (closed !== undefined) return closed;
-    stuckPolls = problemOf(found)?.state === "stuck" ? stuckPolls + 1 : 0;
+    stuckPolls = diagnosePod(found)?.state === "stuck" ? stuckPolls + 1 : 0;
     // If the pod can't start, skip the check, because `up` reports that better. Allow 30 s for a registry to recover.
     if (phase === undefined || /Failed|Succeeded/.test(phase) || stuckPolls === 100) return "";
     await sleep(300);
   }
 }
 
-async function deleteProbePod(api: Api): Promise<void> {
+async function deleteProbePod(api: KubeApi): Promise<void> {
   await api.remove(probePod);
   while ((await api.find(probePod)) !== undefined) await sleep(300);
 }
@@ -125,7 +135,7 @@ async function suggestFirewallRule(
   host: Host,
 ): Promise<string> {
   const query = async (command: string, ...args: string[]): Promise<string> =>
-    host.has(command) ? host.asRoot(command, ...args).catch(() => "") : "";
+    host.hasCommand(command) ? host.runAsRoot(command, ...args).catch(() => "") : "";
   if ((await query("ufw", "status")).includes("Status: active")) {
     return shell`ufw allow proto tcp from ${range} to any port ${ports.join(",")}`;
   }

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync, type StatsFs, statfsSync } from "node:fs";
 import { connect } from "node:net";
 import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
-import { ownAddress } from "../../../lib/kubernetes/localNode";
-import type { Place } from "../../../lib/pulumi/cli/runner";
-import { Shell } from "../../../lib/pulumi/cli/subprocess";
-import { errorText, UsageError } from "../../../lib/util/errors";
+import { getLocalAddress } from "../../../lib/kubernetes/localNode";
+import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
+import { ProcessRunner } from "../../../lib/pulumi/cli/subprocess";
+import { getErrorMessage, UsageError } from "../../../lib/util/errors";
 import { findExecutable } from "../../../lib/util/pulumiBinaries";
 
 /** CPU architectures for which OpenNebula has packages, as `uname -m` names them. */
@@ -14,17 +14,20 @@ export type Architecture = "x86_64" | "aarch64";
 const adminDirectories = ["/usr/sbin", "/usr/local/bin"];
 
 /** Returns the local host, with a complete PATH and the user's proxy. */
-export function createHost({ folder, env }: Place): Host {
-  const proxy = normalizeProxyVariables(env, ["localhost", "127.0.0.1", ownAddress() ?? []].flat());
+export function createHost({ cwd, env }: ExecOptions): Host {
+  const proxy = normalizeProxyVariables(
+    env,
+    ["localhost", "127.0.0.1", getLocalAddress() ?? []].flat(),
+  );
   const PATH = [env["PATH"] ?? [], adminDirectories].flat().join(":");
-  return new Host(new Shell({ folder, env: { ...env, ...proxy, PATH } }), Object.keys(proxy));
+  return new Host(new ProcessRunner({ cwd, env: { ...env, ...proxy, PATH } }), Object.keys(proxy));
 }
 
 /** The host that `quickstart` runs on. */
 export class Host {
   /** `proxyVariables` are the names of the shell's variables that commands need under sudo as well. */
   constructor(
-    readonly shell: Shell,
+    readonly shell: ProcessRunner,
     private readonly proxyVariables: readonly string[] = [],
     private readonly isRoot = process.getuid?.() === 0,
   ) {}
@@ -34,7 +37,7 @@ export class Host {
   }
 
   /** Runs a command as root, with `sudo` if necessary, and returns its output. */
-  asRoot(command: string, ...args: readonly string[]): Promise<string> {
+  runAsRoot(command: string, ...args: readonly string[]): Promise<string> {
     if (this.isRoot) return this.shell.output(command, ...args);
     // Unlike `sudo env NAME=VALUE`, this keeps a proxy's password out of the process list.
     const keep = this.usesProxy ? [`--preserve-env=${this.proxyVariables.join(",")}`] : [];
@@ -43,10 +46,10 @@ export class Host {
 
   /** Rejects unless commands can run as root. sudo asks for the password here, before the first change. */
   async checkRootAccess(): Promise<void> {
-    await this.asRoot("true").catch((error: unknown) => {
+    await this.runAsRoot("true").catch((error: unknown) => {
       throw new UsageError(
         "RootRequired",
-        `\`quickstart\` needs root privileges (${errorText(error)}). Run it in a terminal as a user who may use sudo, or as root.`,
+        `\`quickstart\` needs root privileges (${getErrorMessage(error)}). Run it in a terminal as a user who may use sudo, or as root.`,
       );
     });
   }
@@ -61,8 +64,8 @@ export class Host {
   }
 
   /** Returns true if a program listens on a TCP port of the loopback interface. */
-  listens(port: number): Promise<boolean> {
-    return listens(port);
+  isListening(port: number): Promise<boolean> {
+    return isListening(port);
   }
 
   /** Returns true if an SSH server sends its banner at a port. */
@@ -85,12 +88,12 @@ export class Host {
   }
 
   /** Returns the network interfaces that are attached to a bridge, such as those of VMs. */
-  linksIn(bridge: string): string[] {
+  listBridgePorts(bridge: string): string[] {
     const directory = `/sys/class/net/${bridge}/brif`;
     return existsSync(directory) ? readdirSync(directory) : [];
   }
 
-  has(command: string): boolean {
+  hasCommand(command: string): boolean {
     return (
       findExecutable(command) !== undefined ||
       adminDirectories.some((directory) => existsSync(`${directory}/${command}`))
@@ -99,7 +102,7 @@ export class Host {
 }
 
 /** Returns the distribution in an os-release file, such as "Debian 12", or undefined if OpenNebula has no apt packages for it. */
-export function knownSystem(release: string): string | undefined {
+export function parseSupportedDistribution(release: string): string | undefined {
   const readField = (name: string): string =>
     new RegExp(`^${name}=["']?([^"'\\n]*)`, "m").exec(release)?.[1] ?? "";
   const [id, version] = [readField("ID"), readField("VERSION_ID")];
@@ -117,7 +120,7 @@ export function hasKvm(host: Pick<Host, "exists" | "read">, architecture: Archit
  * Returns how many more GiB the images, packages and first VM need. The result is 0 or less if there is enough free
  * space.
  */
-export function missingRoom(
+export function getMissingDiskGiB(
   directory = "/var/lib",
   read: (path: string) => Pick<StatsFs, "bavail" | "blocks" | "bsize"> = statfsSync,
 ): number {
@@ -127,7 +130,7 @@ export function missingRoom(
 }
 
 /** Returns true if a TCP port accepts connections. */
-export function listens(port: number, host = "127.0.0.1"): Promise<boolean> {
+export function isListening(port: number, host = "127.0.0.1"): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ port, host, timeout: 5000 });
     const finish = (found: boolean) => () => {

@@ -3,7 +3,7 @@ import type { Host } from "./host";
 const unitName = "opennebula-quickstart-forward.service";
 const unitFile = `/etc/systemd/system/${unitName}`;
 
-type FirewallHost = Pick<Host, "asRoot" | "has" | "exists">;
+type FirewallHost = Pick<Host, "runAsRoot" | "hasCommand" | "exists">;
 
 /** Returns a warning if Docker's FORWARD policy will block VMs on bridge networks that the user creates later. */
 export async function findForwardingWarning(host: FirewallHost): Promise<string | undefined> {
@@ -37,19 +37,19 @@ export async function allowForwarding(host: FirewallHost, bridge: string): Promi
     "[Install]",
     "WantedBy=multi-user.target",
   ];
-  await host.asRoot("bash", "-c", 'printf "%s\\n" "${@:2}" >"$1"', "bash", unitFile, ...unit);
-  await host.asRoot("systemctl", "enable", "--now", unitName);
+  await host.runAsRoot("bash", "-c", 'printf "%s\\n" "${@:2}" >"$1"', "bash", unitFile, ...unit);
+  await host.runAsRoot("systemctl", "enable", "--now", unitName);
 }
 
 /** Removes the rules of `allowForwarding`, if there are any. */
 export async function removeForwarding(host: FirewallHost): Promise<void> {
   if (!host.exists(unitFile)) return;
-  await host.asRoot("systemctl", "disable", "--now", unitName);
-  await host.asRoot("rm", "-f", unitFile);
+  await host.runAsRoot("systemctl", "disable", "--now", unitName);
+  await host.runAsRoot("rm", "-f", unitFile);
 }
 
 function listForwardRules(host: FirewallHost): Promise<string> {
-  return host.has("iptables")
-    ? host.asRoot("iptables", "-w", "-S", "FORWARD")
+  return host.hasCommand("iptables")
+    ? host.runAsRoot("iptables", "-w", "-S", "FORWARD")
     : Promise.resolve("");
 }

@@ -1,10 +1,10 @@
-import { isLabelled } from "../../../lib/kubernetes/objectMeta";
-import { errorText } from "../../../lib/util/errors";
+import { hasLabels } from "../../../lib/kubernetes/objectMeta";
+import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
 import type { JsonObject } from "../../../lib/util/json";
 import type { Host } from "./host";
 
 /** Path of the kubeconfig that k3s writes. */
-export const k3sLogin = "/etc/rancher/k3s/k3s.yaml";
+export const k3sKubeconfig = "/etc/rancher/k3s/k3s.yaml";
 
 /** The URL of the k3s installation script. */
 export const k3sInstaller = "https://get.k3s.io";
@@ -28,9 +28,8 @@ export async function installK3s(host: Host): Promise<void> {
   ];
   const script = 'curl --fail --silent --show-error --location "$1" | sh -s - "${@:2}"';
   const args = ["-o", "pipefail", "-c", script, "bash", k3sInstaller, ...options];
-  await host.asRoot("bash", ...args).catch((error: unknown) => {
-    const reason = errorText(error).replace(/^\S+ \S+ fails: /, "");
-    throw new Error(`Failed to install k3s: ${reason}`, { cause: error });
+  await host.runAsRoot("bash", ...args).catch((error: unknown) => {
+    throw new Error(`Failed to install k3s: ${getFailureReason(error)}`, { cause: error });
   });
 }
 
@@ -38,27 +37,27 @@ export async function installK3s(host: Host): Promise<void> {
  * Returns true if `quickstart` installed this host's k3s, and `cluster` is that k3s. Omit `cluster` if k3s hasn't
  * started yet.
  */
-export async function isOwnK3s(
-  host: Pick<Host, "asRoot" | "exists">,
+export async function isManagedK3s(
+  host: Pick<Host, "runAsRoot" | "exists">,
   cluster?: { readonly node: JsonObject },
 ): Promise<boolean> {
   const isManagedNode =
-    cluster === undefined || isLabelled(cluster.node, { [labelKey]: labelValue });
+    cluster === undefined || hasLabels(cluster.node, { [labelKey]: labelValue });
   return (
     isManagedNode &&
     host.exists(serviceFile) &&
-    (await host.asRoot("cat", serviceFile)).includes(ownerLabel)
+    (await host.runAsRoot("cat", serviceFile)).includes(ownerLabel)
   );
 }
 
 /** Returns true if this host is a node of another cluster. Installing k3s would break that cluster's iptables rules. */
 export async function isForeignNode(
-  host: Pick<Host, "asRoot" | "exists" | "listens">,
+  host: Pick<Host, "runAsRoot" | "exists" | "isListening">,
   kubeletPort = 10_250,
 ): Promise<boolean> {
-  return (await host.listens(kubeletPort)) && !(await isOwnK3s(host));
+  return (await host.isListening(kubeletPort)) && !(await isManagedK3s(host));
 }
 
 export async function removeK3s(host: Host): Promise<void> {
-  await host.asRoot(uninstallScript);
+  await host.runAsRoot(uninstallScript);
 }

@@ -9,13 +9,13 @@ export interface LibvirtNetwork {
 }
 
 /** The libvirt network that the stack configuration file records. */
-export interface ChosenNetwork {
+export interface NetworkRecord {
   readonly name: string;
   /** Whether `quickstart` started the network, and so must stop it again. */
   readonly isStarted: boolean;
 }
 
-type SaveRecord = (chosen: ChosenNetwork) => Promise<void>;
+type SaveRecord = (chosen: NetworkRecord) => Promise<void>;
 
 const dedicatedName = "opennebula";
 // libvirt redefines a network only if the UUID is the same.
@@ -30,18 +30,18 @@ const defaultName = "default";
  */
 export async function startNetwork(
   host: Host,
-  previous: ChosenNetwork | undefined,
+  previous: NetworkRecord | undefined,
   saveRecord: SaveRecord,
 ): Promise<LibvirtNetwork> {
   const name = await chooseNetwork(host, previous, saveRecord);
   // A network that was running already may not start after a reboot.
-  await host.asRoot("virsh", "net-autostart", name);
+  await host.runAsRoot("virsh", "net-autostart", name);
   return describeNetwork(host, name);
 }
 
 async function chooseNetwork(
   host: Host,
-  previous: ChosenNetwork | undefined,
+  previous: NetworkRecord | undefined,
   saveRecord: SaveRecord,
 ): Promise<string> {
   const active = await listActiveNetworks(host);
@@ -58,39 +58,39 @@ async function chooseNetwork(
     );
   }
   const { bridge } = await describeNetwork(host, defaultName);
-  if (host.linksIn(bridge).length > 0) return startDedicatedNetwork(host, saveRecord);
+  if (host.listBridgePorts(bridge).length > 0) return startDedicatedNetwork(host, saveRecord);
   await saveRecord({ name: defaultName, isStarted: false });
   return defaultName;
 }
 
 /** Stops a network that `quickstart` started, unless other VMs use it. */
-export async function endNetwork(host: Host, { name, isStarted }: ChosenNetwork): Promise<void> {
+export async function stopNetwork(host: Host, { name, isStarted }: NetworkRecord): Promise<void> {
   if (!isStarted) return;
   if ((await listActiveNetworks(host)).includes(name)) {
     const { bridge } = await describeNetwork(host, name);
-    if (host.linksIn(bridge).length > 0) return;
-    await host.asRoot("virsh", "net-destroy", name);
+    if (host.listBridgePorts(bridge).length > 0) return;
+    await host.runAsRoot("virsh", "net-destroy", name);
   }
   const args = name === dedicatedName ? ["net-undefine"] : ["net-autostart", "--disable"];
-  await host.asRoot("virsh", ...args, name);
+  await host.runAsRoot("virsh", ...args, name);
 }
 
 async function listActiveNetworks(host: Host): Promise<string[]> {
-  return (await host.asRoot("virsh", "net-list", "--name")).split(/\s+/);
+  return (await host.runAsRoot("virsh", "net-list", "--name")).split(/\s+/);
 }
 
 async function startByName(host: Host, name: string, saveRecord: SaveRecord): Promise<string> {
-  await host.asRoot("virsh", "net-info", name);
+  await host.runAsRoot("virsh", "net-info", name);
   await saveRecord({ name, isStarted: true });
-  await host.asRoot("virsh", "net-start", name);
+  await host.runAsRoot("virsh", "net-start", name);
   return name;
 }
 
 async function startDedicatedNetwork(host: Host, saveRecord: SaveRecord): Promise<string> {
-  const base = freeRange(await host.shell.output("ip", "-4", "route"));
+  const base = findFreeSubnet(await host.shell.output("ip", "-4", "route"));
   const define = (dns: string): Promise<string> => {
     const xml = `<network><name>${dedicatedName}</name><uuid>${dedicatedUuid}</uuid><forward mode='nat'/><dns enable='${dns}'/><ip address='${base}.1' prefix='24'/></network>`;
-    return host.asRoot("bash", "-ec", 'virsh net-define /dev/stdin <<<"$1"', "bash", xml);
+    return host.runAsRoot("bash", "-ec", 'virsh net-define /dev/stdin <<<"$1"', "bash", xml);
   };
   await define("yes");
   return startByName(host, dedicatedName, saveRecord).catch(async () => {
@@ -101,17 +101,17 @@ async function startDedicatedNetwork(host: Host, saveRecord: SaveRecord): Promis
 }
 
 /** Returns the first three octets of a /24 subnet that isn't in this host's routing table. */
-export function freeRange(routes: string): string {
+export function findFreeSubnet(routes: string): string {
   const all = Array.from({ length: 100 }, (_, index) => `192.168.${123 + index}`);
   return all.find((base) => !routes.includes(`${base}.`)) ?? "10.122.122";
 }
 
 async function describeNetwork(host: Host, name: string): Promise<LibvirtNetwork> {
-  return readNetwork(await host.asRoot("virsh", "net-dumpxml", name), name);
+  return parseNetworkXml(await host.runAsRoot("virsh", "net-dumpxml", name), name);
 }
 
 /** Parses the output of `virsh net-dumpxml`. */
-export function readNetwork(xml: string, name = defaultName): LibvirtNetwork {
+export function parseNetworkXml(xml: string, name = defaultName): LibvirtNetwork {
   const [, bridge] = /<bridge name=['"]([^'"]+)/.exec(xml) ?? [];
   const [, gateway] = /<ip address=['"]([0-9.]+)/.exec(xml) ?? [];
   if (bridge !== undefined && gateway !== undefined) return { bridge, gateway };

@@ -1,24 +1,24 @@
 import { isIP } from "node:net";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
-import { nodeAddress } from "../../../lib/kubernetes/localNode";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import { textAt } from "../../../lib/util/json";
-import { type OwnCluster, startedCluster } from "../cluster";
+import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import { getString } from "../../../lib/util/json";
+import { type LocalCluster, waitForCluster } from "../cluster";
 import type { StackSettings } from "../settings";
 import type { Host } from "./host";
-import { isOwnK3s } from "./k3s";
+import { isManagedK3s } from "./k3s";
 import { describeStaleAddress } from "./preflight";
 
 /** Restarts k3s if its node has an address that this host no longer has. Returns the cluster with the current address. */
 export async function refreshNodeAddress(
-  cluster: OwnCluster,
+  cluster: LocalCluster,
   host: Host,
-  place: Tools["place"],
-): Promise<OwnCluster> {
-  if (isLocalAddress(nodeAddress(cluster.node))) return cluster;
-  if (!(await isOwnK3s(host, cluster))) throw new Error(describeStaleAddress(cluster.node));
-  await host.asRoot("systemctl", "restart", "k3s");
-  return startedCluster(place);
+  place: CommandContext["execOptions"],
+): Promise<LocalCluster> {
+  if (isLocalAddress(getNodeAddress(cluster.node))) return cluster;
+  if (!(await isManagedK3s(host, cluster))) throw new Error(describeStaleAddress(cluster.node));
+  await host.runAsRoot("systemctl", "restart", "k3s");
+  return waitForCluster(place);
 }
 
 /**
@@ -32,7 +32,7 @@ export function planHypervisorUpdate(
 ): Record<string, string> {
   if (settings.localHypervisor === undefined) return {};
   const { path, entry } = settings.localHypervisor;
-  const current = textAt(entry, "address") ?? "";
+  const current = getString(entry, "address") ?? "";
   const [port] = sshPorts;
   const hasMoved = isIP(current) !== 0 && !isLocalAddress(current);
   const hasNewPort = port !== undefined && !sshPorts.includes(Number(entry["sshPort"] ?? 22));

@@ -1,4 +1,4 @@
-import { packagesScript } from "../../../../components/hypervisors";
+import { buildPackageInstallScript } from "../../../../components/hypervisors";
 import { officialPackages } from "../../../../components/image";
 import type { StackSettings } from "../settings";
 import type { Host } from "./host";
@@ -20,9 +20,9 @@ export async function installPackages(
   settings: Pick<StackSettings, "packages">,
 ): Promise<void> {
   if (await hasPackages(host)) return;
-  const script = packagesScript({ ...officialPackages, ...settings.packages });
+  const script = buildPackageInstallScript({ ...officialPackages, ...settings.packages });
   // setsid lets apt finish if this command is interrupted, so that no package is left half installed.
-  await host.asRoot("setsid", "--wait", "sh", "-c", script);
+  await host.runAsRoot("setsid", "--wait", "sh", "-c", script);
 }
 
 /**
@@ -30,7 +30,7 @@ export async function installPackages(
  * variables are missing.
  */
 export async function configureAptProxy(
-  host: Pick<Host, "asRoot" | "usesProxy">,
+  host: Pick<Host, "runAsRoot" | "usesProxy">,
   settings: Pick<StackSettings, "packages">,
   usesProxyFor: (url: string) => boolean,
 ): Promise<void> {
@@ -40,7 +40,7 @@ export async function configureAptProxy(
     const { protocol, hostname } = new URL(url);
     return `Acquire::${protocol.slice(0, -1)}::Proxy::${hostname}`;
   });
-  const current = await host.asRoot("apt-config", "dump");
+  const current = await host.runAsRoot("apt-config", "dump");
   if (keys.length === 0 || /^Acquire::https?::Proxy(-Auto-Detect)? "[^"]/im.test(current)) return;
   // The URL may hold a password, so it comes from the environment, and the file is then private.
   const script = `file=$1; shift; : >"$file"; chmod 644 "$file"
@@ -49,10 +49,10 @@ export async function configureAptProxy(
       [[ $url != *@* ]] || chmod 600 "$file"
       printf '%s "%s";\\n' "$key" "$url" >>"$file"
     done`;
-  await host.asRoot("bash", "-ec", script, "bash", aptProxyFile, ...new Set(keys));
+  await host.runAsRoot("bash", "-ec", script, "bash", aptProxyFile, ...new Set(keys));
 }
 
 /** Removes the setting of `configureAptProxy`. */
-export async function removeAptProxy(host: Pick<Host, "asRoot" | "exists">): Promise<void> {
-  if (host.exists(aptProxyFile)) await host.asRoot("rm", "-f", aptProxyFile);
+export async function removeAptProxy(host: Pick<Host, "runAsRoot" | "exists">): Promise<void> {
+  if (host.exists(aptProxyFile)) await host.runAsRoot("rm", "-f", aptProxyFile);
 }

@@ -3,14 +3,15 @@ import { isIPv6 } from "node:net";
 import { Address4 } from "ip-address";
 import { imageReferenceRule } from "../../../../components/image";
 import { componentNameRule } from "../../../../components/validation";
-import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
+import { formatKubeContext } from "../../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
-import { nodeAddress } from "../../../lib/kubernetes/localNode";
-import { classOf } from "../../../lib/preflight/context";
-import { errorText } from "../../../lib/util/errors";
-import { jsonIn, type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
-import type { OwnCluster } from "../cluster";
-import type { Wishes } from "../options";
+import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { findClass } from "../../../lib/preflight/context";
+import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
+import { getErrorMessage } from "../../../lib/util/errors";
+import { tryParseJson, type JsonObject, getObjects, getString } from "../../../lib/util/json";
+import type { LocalCluster } from "../cluster";
+import type { QuickstartOptions } from "../options";
 import type { Host } from "./host";
 import { k3sInstaller, k3sRanges } from "./k3s";
 
@@ -28,21 +29,21 @@ export interface HostNetwork {
 /** Reads the addresses and routes of this host. */
 export async function readHostNetwork({ shell }: Pick<Host, "shell">): Promise<HostNetwork> {
   const read = async (object: string): Promise<JsonObject[]> =>
-    objectsAt(jsonIn(await shell.output("ip", "-json", "-4", object, "show")));
+    getObjects(tryParseJson(await shell.output("ip", "-json", "-4", object, "show")));
   const [links, routes] = [await read("address"), await read("route")];
   const device = routes.find((route) => route["dst"] === "default")?.["dev"];
-  const [primary] = objectsAt(
+  const [primary] = getObjects(
     links.find((link) => link["ifname"] === device),
     "addr_info",
   );
   const dynamicAddresses = links
-    .flatMap((link) => objectsAt(link, "addr_info"))
-    .flatMap((entry) => (entry["dynamic"] === true ? (textAt(entry, "local") ?? []) : []));
-  return { address: textAt(primary, "local"), dynamicAddresses, routes };
+    .flatMap((link) => getObjects(link, "addr_info"))
+    .flatMap((entry) => (entry["dynamic"] === true ? (getString(entry, "local") ?? []) : []));
+  return { address: getString(primary, "local"), dynamicAddresses, routes };
 }
 
 /** Checks the command's options. `name` is the name of the front-end. */
-export function checkOptions({ image, disk }: Wishes, name: string): string[] {
+export function checkOptions({ image, disk }: QuickstartOptions, name: string): string[] {
   const problems = [
     [`The name "${name}" (--stack)`, componentNameRule(name)],
     [`--image ${image ?? ""}`, image === undefined ? undefined : imageReferenceRule(image)],
@@ -58,7 +59,7 @@ function findDiskProblem(path: string): string | undefined {
     if (stats.isFile() && stats.size > 0) return undefined;
     return "is empty or not a regular file. Pass a raw or qcow2 disk image.";
   } catch (error) {
-    return `can't be read (${errorText(error)}). Pass a raw or qcow2 disk image.`;
+    return `can't be read (${getErrorMessage(error)}). Pass a raw or qcow2 disk image.`;
   }
 }
 
@@ -80,28 +81,28 @@ export function isWsl(host: Pick<Host, "read">): boolean {
 export async function checkK3sRequirements(host: Host, network: HostNetwork): Promise<string[]> {
   const controllers = host.read("/sys/fs/cgroup/cgroup.controllers");
   const overlap = network.routes.find(overlapsK3s);
-  const download = host.has("curl") ? await tryDownload(host, k3sInstaller) : undefined;
+  const download = host.hasCommand("curl") ? await tryDownload(host, k3sInstaller) : undefined;
   return [
-    !host.has("curl") && "curl isn't installed. Run `sudo apt install curl`.",
+    !host.hasCommand("curl") && "curl isn't installed. Run `sudo apt install curl`.",
     download !== undefined &&
       `The k3s installer can't be downloaded (${download}). Check the internet connection. Behind a proxy, set HTTPS_PROXY.`,
     network.address === undefined &&
       "This host has no default IPv4 route, which k3s needs. Connect it to a network.",
     overlap !== undefined &&
-      `The route to ${textAt(overlap, "dst") ?? ""} overlaps the ranges of k3s (${k3sRanges.join(" and ")}). Install k3s yourself with ` +
+      `The route to ${getString(overlap, "dst") ?? ""} overlaps the ranges of k3s (${k3sRanges.join(" and ")}). Install k3s yourself with ` +
         "--cluster-cidr, --service-cidr and --disable=servicelb, then run this again.",
     controllers !== "" &&
       !controllers.includes("memory") &&
       "The memory cgroup is disabled, and k3s needs it. Add `cgroup_enable=memory cgroup_memory=1` to the kernel command line, then reboot.",
-    (await host.listens(6443)) &&
+    (await host.isListening(6443)) &&
       "Port 6443 is in use, and k3s needs it. `sudo ss -ltnp sport = :6443` shows which program to stop.",
   ].filter((problem) => problem !== false);
 }
 
 // A wider route, such as 10.0.0.0/8 of a VPN, doesn't break k3s: its own routes are more specific.
 function overlapsK3s(route: JsonObject): boolean {
-  const destination = textAt(route, "dst") ?? "";
-  if (!Address4.isValid(destination) || /^(cni0|flannel)/.test(textAt(route, "dev") ?? "")) {
+  const destination = getString(route, "dst") ?? "";
+  if (!Address4.isValid(destination) || /^(cni0|flannel)/.test(getString(route, "dev") ?? "")) {
     return false;
   }
   return k3sRanges.some((range) => new Address4(destination).isInSubnet(new Address4(range)));
@@ -109,25 +110,25 @@ function overlapsK3s(route: JsonObject): boolean {
 
 /** Checks that an existing cluster can run the front-end. */
 export async function checkCluster(
-  { api, login, node }: OwnCluster,
+  { api, login, node }: LocalCluster,
   { isOwnK3s, needsDefaultStorage }: { isOwnK3s: boolean; needsDefaultStorage: boolean },
 ): Promise<string[]> {
-  const address = nodeAddress(node) ?? "";
-  const { chosen } = await classOf(api, ["storage.k8s.io/v1", "StorageClass"], undefined);
+  const address = getNodeAddress(node) ?? "";
+  const { chosen } = await findClass(api, ["storage.k8s.io/v1", "StorageClass"], undefined);
   // A new k3s creates its StorageClass some seconds after it starts.
   const lacksStorage = needsDefaultStorage && !isOwnK3s && chosen === undefined;
   return [
     isIPv6(address) &&
-      `${loginName(login)} has IPv6 addresses, but OpenNebula copies images only to a name or an IPv4 address. To create a cluster on this host, run this with KUBECONFIG=none.`,
+      `${formatKubeContext(login)} has IPv6 addresses, but OpenNebula copies images only to a name or an IPv4 address. To create a cluster on this host, run this with KUBECONFIG=none.`,
     !isOwnK3s && !isLocalAddress(address) && describeStaleAddress(node),
     lacksStorage &&
-      `${loginName(login)} has no default StorageClass. Mark one as the default, or set \`storage.storageClass\` in the stack configuration file.`,
+      `${formatKubeContext(login)} has no default StorageClass. Mark one as the default, or set \`storage.storageClass\` in the stack configuration file.`,
   ].filter((problem) => problem !== false);
 }
 
 /** Explains that a node still has an address that this host no longer has. */
 export function describeStaleAddress(node: JsonObject): string {
-  return `The node of this host has the address ${nodeAddress(node) ?? ""}, which the host no longer has. Restore that address, or restart the kubelet (\`sudo systemctl restart k3s\` for k3s).`;
+  return `The node of this host has the address ${getNodeAddress(node) ?? ""}, which the host no longer has. Restore that address, or restart the kubelet (\`sudo systemctl restart k3s\` for k3s).`;
 }
 
 /** Returns why a URL can't be downloaded, or undefined if it can. It uses curl, which knows the proxy and the system's CAs. */
@@ -136,8 +137,7 @@ export function tryDownload(
   url: string,
 ): Promise<string | undefined> {
   const options = ["--fail", "--silent", "--show-error", "--location", "--max-time", "20"];
-  return shell.output("curl", ...options, "--output", "/dev/null", url).then(
-    () => undefined,
-    (error: unknown) => errorText(error).replace(/^curl \S+ fails: /, ""),
-  );
+  return shell
+    .output("curl", ...options, "--output", "/dev/null", url)
+    .then(() => undefined, getFailureReason);
 }

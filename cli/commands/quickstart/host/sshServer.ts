@@ -1,4 +1,4 @@
-import { errorText } from "../../../lib/util/errors";
+import { getErrorMessage } from "../../../lib/util/errors";
 import type { Host } from "./host";
 
 /** The SSH server through which the front-end logs in to this host. */
@@ -20,22 +20,22 @@ export interface SshLogin {
 }
 
 type SshdConfig = ReadonlyMap<string, readonly string[]>;
-type SshHost = Pick<Host, "asRoot" | "has" | "answersSsh">;
+type SshHost = Pick<Host, "runAsRoot" | "hasCommand" | "answersSsh">;
 
 /** Finds the ports of this host's SSH server, and checks that its configuration admits the front-end. */
 export async function inspectSshServer(host: SshHost, login: SshLogin): Promise<SshServer> {
-  const config = host.has("sshd") ? await readConfig(host, login.user, login) : new Map();
+  const config = host.hasCommand("sshd") ? await readConfig(host, login.user, login) : new Map();
   const ports: number[] = [];
   for (const port of await listCandidatePorts(host, config)) {
     if (await host.answersSsh(login.address, port)) ports.push(port);
   }
   if (ports.length === 0) {
-    const problem = host.has("sshd")
+    const problem = host.hasCommand("sshd")
       ? `No SSH server answers at ${login.address}. Run \`sudo systemctl enable --now ssh\`, and check ListenAddress in /etc/ssh/sshd_config.`
       : "No SSH server is installed. Run `sudo apt install openssh-server`.";
     return { ports, problems: [problem] };
   }
-  if (!host.has("sshd")) return { ports, problems: [] };
+  if (!host.hasCommand("sshd")) return { ports, problems: [] };
   const problems = [
     ...findLoginProblems(config, login.user, login),
     ...findLoginProblems(await readConfig(host, "oneadmin", login), "oneadmin", login),
@@ -49,9 +49,9 @@ async function readConfig(host: SshHost, user: string, login: SshLogin): Promise
   const connection = `user=${user},host=${source},addr=${source},laddr=${login.address}`;
   // -T needs /run/sshd, which a socket-activated server lacks until the first connection. -G doesn't, but needs OpenSSH 9.3.
   // -C is only accepted together with -T.
-  const output = await host.asRoot("sshd", "-T", "-C", connection).catch((error: unknown) =>
-    host.asRoot("sshd", "-G", "-T", "-C", connection).catch(() => {
-      const message = `The SSH server's configuration can't be read (${errorText(error)}).`;
+  const output = await host.runAsRoot("sshd", "-T", "-C", connection).catch((error: unknown) =>
+    host.runAsRoot("sshd", "-G", "-T", "-C", connection).catch(() => {
+      const message = `The SSH server's configuration can't be read (${getErrorMessage(error)}).`;
       throw new Error(`${message} Fix it, then run \`sudo systemctl restart ssh\`.`);
     }),
   );
@@ -65,7 +65,7 @@ async function readConfig(host: SshHost, user: string, login: SshLogin): Promise
 async function listCandidatePorts(host: SshHost, config: SshdConfig): Promise<number[]> {
   // With socket activation, the socket unit can have other ports than sshd_config. Without systemd, there is no such unit.
   const socket = await host
-    .asRoot("systemctl", "show", "--property=Listen", "--value", "ssh.socket")
+    .runAsRoot("systemctl", "show", "--property=Listen", "--value", "ssh.socket")
     .catch(() => "");
   const addresses = [...(config.get("listenaddress") ?? []), ...socket.split(/\s+/)];
   const ports = addresses.flatMap((address) => /:(\d+)$/.exec(address)?.[1] ?? []);

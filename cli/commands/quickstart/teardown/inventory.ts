@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasOwnLabels, podName } from "../../../../components/kubernetes";
+import { hasOwnerLabels, getPodName } from "../../../../components/kubernetes";
 import { packageName, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { foreignIn } from "../../../lib/frontend/foreignWorkloads";
-import { type Address, addressOf, type Api } from "../../../lib/kubernetes/client";
-import { nameOf } from "../../../lib/kubernetes/objectMeta";
-import { errorText } from "../../../lib/util/errors";
-import { type JsonObject, textAt, valueAt } from "../../../lib/util/json";
-import { enumeratedBriefly } from "../../../lib/util/text";
+import { listUnrelatedWorkloads } from "../../../lib/frontend/foreignWorkloads";
+import { type ObjectRef, toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
+import { getName } from "../../../lib/kubernetes/objectMeta";
+import { getErrorMessage } from "../../../lib/util/errors";
+import { type JsonObject, getString, getValue } from "../../../lib/util/json";
+import { formatShortList } from "../../../lib/util/text";
 import type { StackSettings } from "../settings";
 import { imageNames } from "../vm/diskImage";
 import { vmName } from "../vm/firstVm";
@@ -15,15 +15,20 @@ import { OneClient, selectOwned } from "../vm/oneClient";
 import { InvalidXml, type XmlElement } from "../vm/xml";
 
 /** The stack that `quickstart` created. */
-type ManagedStack = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "resources">;
+type ManagedStack = Pick<StackSettings, "name" | "namespace" | "hypervisor" | "listResources">;
 
-type InventoryApi = Pick<Api, "find" | "list" | "output">;
+type InventoryApi = Pick<KubeApi, "find" | "list" | "output">;
 
 /** Describes the objects in OpenNebula and in its namespace that `quickstart` didn't create. */
-export async function othersIn(api: InventoryApi, settings: ManagedStack): Promise<string[]> {
-  const isOwned = (await ownNamespace(api, settings)) !== undefined;
+export async function listForeignObjects(
+  api: InventoryApi,
+  settings: ManagedStack,
+): Promise<string[]> {
+  const isOwned = (await findManagedNamespace(api, settings)) !== undefined;
   // Deleting the namespace would delete these too.
-  const inNamespace = isOwned ? await foreignIn(api, settings.namespace, [settings.name]) : [];
+  const inNamespace = isOwned
+    ? await listUnrelatedWorkloads(api, settings.namespace, [settings.name])
+    : [];
   return [...(await listForeignCloudObjects(api, settings)), ...inNamespace];
 }
 
@@ -39,7 +44,7 @@ async function listForeignCloudObjects(
     // If the first `up` failed before it enrolled the host, oned may never have started.
     if (!(await isEnrolled(api, settings))) return [];
     throw new Error(
-      `OpenNebula doesn't list its VMs (${errorText(error)}), so nothing was deleted. Wait until \`${commandName} status\` shows it running, then try again.`,
+      `OpenNebula doesn't list its VMs (${getErrorMessage(error)}), so nothing was deleted. Wait until \`${commandName} status\` shows it running, then try again.`,
       { cause: error },
     );
   }
@@ -87,9 +92,7 @@ export async function emptyCloud(api: InventoryApi, settings: ManagedStack): Pro
   const one = connect(api, settings);
   const { vm, host, foreign } = await readInventory(one, settings);
   if (foreign.length > 0) {
-    throw new Error(
-      `The cloud now also has ${enumeratedBriefly(foreign)}, so nothing was deleted.`,
-    );
+    throw new Error(`The cloud now also has ${formatShortList(foreign)}, so nothing was deleted.`);
   }
   if (vm !== undefined) await terminateVm(one, vm.text("ID"));
   // OpenNebula stops a host's monitoring agent only some time after deleting the host, when the front-end may be gone.
@@ -105,7 +108,7 @@ async function terminateVm(one: OneClient, id: string): Promise<void> {
     // oned rejects this while the VM boots or is already shutting down.
     await one
       .run("onevm", "terminate", "--hard", id)
-      .catch((error: unknown) => (reason = errorText(error)));
+      .catch((error: unknown) => (reason = getErrorMessage(error)));
     return undefined;
   });
   if (isDone) return;
@@ -116,54 +119,57 @@ async function terminateVm(one: OneClient, id: string): Promise<void> {
 
 /** Returns the cloud's namespace, unless it is missing or terminating. */
 async function findNamespace(
-  api: Pick<Api, "find">,
+  api: Pick<KubeApi, "find">,
   { namespace: name }: Pick<ManagedStack, "namespace">,
 ): Promise<JsonObject | undefined> {
   const found = await api.find({ apiVersion: "v1", kind: "Namespace", name });
-  return textAt(found, "status", "phase") === "Terminating" ? undefined : found;
+  return getString(found, "status", "phase") === "Terminating" ? undefined : found;
 }
 
 /**
  * Returns the namespace if it was created for this cloud. The state alone can't tell, because it also lists an adopted
  * namespace.
  */
-export async function ownNamespace(
-  api: Pick<Api, "find">,
+export async function findManagedNamespace(
+  api: Pick<KubeApi, "find">,
   settings: ManagedStack,
-): Promise<Address | undefined> {
+): Promise<ObjectRef | undefined> {
   const found = await findNamespace(api, settings);
-  if (!hasOwnLabels(valueAt(found, "metadata", "labels"), settings.name)) return undefined;
-  const uid = textAt(found, "metadata", "uid");
-  const isKnown = (await settings.resources()).some(
+  if (!hasOwnerLabels(getValue(found, "metadata", "labels"), settings.name)) return undefined;
+  const uid = getString(found, "metadata", "uid");
+  const isKnown = (await settings.listResources()).some(
     (resource) =>
       resource["type"] === "kubernetes:core/v1:Namespace" &&
-      textAt(resource, "outputs", "metadata", "uid") === uid,
+      getString(resource, "outputs", "metadata", "uid") === uid,
   );
-  return found && isKnown ? addressOf(found) : undefined;
+  return found && isKnown ? toObjectRef(found) : undefined;
 }
 
 /** Returns true if the namespace existed before the cloud, so that only the cloud's objects may be deleted. */
-export async function isShared(api: Pick<Api, "find">, settings: ManagedStack): Promise<boolean> {
+export async function isNamespaceShared(
+  api: Pick<KubeApi, "find">,
+  settings: ManagedStack,
+): Promise<boolean> {
   const isThere = (await findNamespace(api, settings)) !== undefined;
-  return isThere && (await ownNamespace(api, settings)) === undefined;
+  return isThere && (await findManagedNamespace(api, settings)) === undefined;
 }
 
 /** Returns the volumes of the cloud's PVCs that the component, and not the user, has given the reclaim policy Retain. */
 export async function listRetainedVolumes(
-  api: Pick<Api, "list">,
+  api: Pick<KubeApi, "list">,
   { name, namespace }: ManagedStack,
 ): Promise<JsonObject[]> {
   const names = (await api.list("v1", "PersistentVolumeClaim", namespace))
-    .filter((claim) => hasOwnLabels(valueAt(claim, "metadata", "labels"), name))
-    .map((claim) => textAt(claim, "spec", "volumeName"));
+    .filter((claim) => hasOwnerLabels(getValue(claim, "metadata", "labels"), name))
+    .map((claim) => getString(claim, "spec", "volumeName"));
   return (await api.list("v1", "PersistentVolume")).filter(
-    (volume) => names.includes(nameOf(volume)) && readPreviousPolicy(volume) !== undefined,
+    (volume) => names.includes(getName(volume)) && readPreviousPolicy(volume) !== undefined,
   );
 }
 
 /** Restores the reclaim policy of those volumes, so that their data is deleted with their PVCs. */
 export async function releaseVolumes(
-  api: Pick<Api, "list" | "apply">,
+  api: Pick<KubeApi, "list" | "apply">,
   settings: ManagedStack,
 ): Promise<void> {
   for (const volume of await listRetainedVolumes(api, settings)) {
@@ -171,37 +177,37 @@ export async function releaseVolumes(
     await api.apply({
       apiVersion: "v1",
       kind: "PersistentVolume",
-      metadata: { name: nameOf(volume) ?? "" },
+      metadata: { name: getName(volume) ?? "" },
       spec,
     });
   }
 }
 
 function readPreviousPolicy(volume: JsonObject): string | undefined {
-  return textAt(volume, "metadata", "annotations", `${packageName}/previous-reclaim-policy`);
+  return getString(volume, "metadata", "annotations", `${packageName}/previous-reclaim-policy`);
 }
 
 /** Deletes the cloud's PVCs, which `destroy` retains. */
 export async function removeVolumes(
-  api: Pick<Api, "list" | "remove">,
+  api: Pick<KubeApi, "list" | "remove">,
   { name, namespace }: ManagedStack,
 ): Promise<void> {
   const claims = await api.list("v1", "PersistentVolumeClaim", namespace);
   const cloudClaims = claims.filter((claim) =>
-    hasOwnLabels(valueAt(claim, "metadata", "labels"), name),
+    hasOwnerLabels(getValue(claim, "metadata", "labels"), name),
   );
-  for (const claim of cloudClaims) await api.remove(addressOf(claim));
+  for (const claim of cloudClaims) await api.remove(toObjectRef(claim));
 }
 
 /** Waits until the namespace has terminated, so that the next `quickstart` can create it again. */
-export async function untilGone(
-  api: Api,
+export async function waitForNamespaceDeletion(
+  api: KubeApi,
   { namespace }: Pick<StackSettings, "namespace">,
   seconds = 600,
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
   const address = { apiVersion: "v1", kind: "Namespace", name: namespace };
-  while (textAt(await api.find(address), "status", "phase") === "Terminating") {
+  while (getString(await api.find(address), "status", "phase") === "Terminating") {
     if (Date.now() > deadline) {
       throw new Error(
         `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,
@@ -212,12 +218,17 @@ export async function untilGone(
 }
 
 /** Returns true if `up` has enrolled the hypervisor, and the cloud's namespace isn't being deleted. */
-export async function isEnrolled(api: Pick<Api, "find">, settings: ManagedStack): Promise<boolean> {
+export async function isEnrolled(
+  api: Pick<KubeApi, "find">,
+  settings: ManagedStack,
+): Promise<boolean> {
   if ((await findNamespace(api, settings)) === undefined) return false;
   const suffix = `::${settings.name}-hypervisors`;
-  return (await settings.resources()).some((resource) => textAt(resource, "urn")?.endsWith(suffix));
+  return (await settings.listResources()).some((resource) =>
+    getString(resource, "urn")?.endsWith(suffix),
+  );
 }
 
-function connect(api: Pick<Api, "output">, { name, namespace }: ManagedStack): OneClient {
-  return new OneClient(api, { apiVersion: "v1", kind: "Pod", name: podName(name), namespace });
+function connect(api: Pick<KubeApi, "output">, { name, namespace }: ManagedStack): OneClient {
+  return new OneClient(api, { apiVersion: "v1", kind: "Pod", name: getPodName(name), namespace });
 }

@@ -1,46 +1,46 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { otherTenants } from "../../../lib/frontend/foreignWorkloads";
-import { loginName } from "../../../lib/kubernetes/auth/kubeconfig";
-import type { Api } from "../../../lib/kubernetes/client";
-import { nodeAddress } from "../../../lib/kubernetes/localNode";
-import { nameOf } from "../../../lib/kubernetes/objectMeta";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import { errorText, UsageError } from "../../../lib/util/errors";
-import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
-import { findCluster, type OwnCluster } from "../cluster";
-import { dismiss } from "../host/authorizedKeys";
+import { listWorkloadNamespaces } from "../../../lib/frontend/foreignWorkloads";
+import { formatKubeContext } from "../../../lib/kubernetes/auth/kubeconfig";
+import type { KubeApi } from "../../../lib/kubernetes/client";
+import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { getName } from "../../../lib/kubernetes/objectMeta";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import { getErrorMessage, UsageError } from "../../../lib/util/errors";
+import { formatList, formatShortList } from "../../../lib/util/text";
+import { findCluster, type LocalCluster } from "../cluster";
+import { removeAuthorizedKey } from "../host/authorizedKeys";
 import type { Host } from "../host/host";
 import { removeForwarding } from "../host/ipForwarding";
-import { isOwnK3s, removeK3s } from "../host/k3s";
-import { endNetwork } from "../host/libvirtNetwork";
+import { isManagedK3s, removeK3s } from "../host/k3s";
+import { stopNetwork } from "../host/libvirtNetwork";
 import { planHypervisorUpdate, refreshNodeAddress } from "../host/nodeAddress";
 import { removeAptProxy } from "../host/packages";
-import { runVerb } from "../runSubcommand";
+import { runSubcommand } from "../runSubcommand";
 import { StackSettings } from "../settings";
 import { waitForLock } from "../waitForStackLock";
 import {
   emptyCloud,
   isEnrolled,
-  isShared,
+  isNamespaceShared,
   listRetainedVolumes,
-  othersIn,
-  ownNamespace,
+  listForeignObjects,
+  findManagedNamespace,
   releaseVolumes,
   removeVolumes,
-  untilGone,
+  waitForNamespaceDeletion,
 } from "./inventory";
 
 /** Deletes what `quickstart` created, and nothing that was added since. Returns the summary to print. */
-export async function removeAll(
+export async function tearDown(
   stack: string,
   host: Host,
   confirm: (plan: string) => Promise<void>,
-  tools: Tools,
+  tools: CommandContext,
 ): Promise<string> {
-  const cluster = await findCluster(tools.place);
-  const settings = cluster && (await StackSettings.made(stack, cluster, tools));
-  const hasK3s = await isOwnK3s(host, cluster);
+  const cluster = await findCluster(tools.execOptions);
+  const settings = cluster && (await StackSettings.find(stack, cluster, tools));
+  const hasK3s = await isManagedK3s(host, cluster);
   const workloads = await listOtherWorkloads(cluster, settings);
   if (settings === undefined && (!hasK3s || workloads.length > 0)) {
     return `Nothing to delete: \`quickstart\` hasn't created a stack "${stack}" for this host's cluster.\n`;
@@ -51,18 +51,18 @@ export async function removeAll(
     ...(settings ? [`OpenNebula in namespace ${settings.namespace}, with its VM and images`] : []),
     ...(removesK3s ? ["k3s"] : []),
   ];
-  const from = cluster ? ` (${loginName(cluster.login)})` : "";
+  const from = cluster ? ` (${formatKubeContext(cluster.login)})` : "";
   const kept =
     hasK3s && !removesK3s
-      ? ` k3s is kept, because other workloads use it: ${enumerated(workloads)}.`
+      ? ` k3s is kept, because other workloads use it: ${formatList(workloads)}.`
       : "";
   await host.checkRootAccess();
-  await confirm(`This deletes ${enumerated(parts)}${from}.${kept} libvirt is kept.`);
+  await confirm(`This deletes ${formatList(parts)}${from}.${kept} libvirt is kept.`);
   const note = cluster && settings ? await removeCloud(cluster, settings, host, tools) : "";
   // Another workload may have been deployed during the teardown.
   const newWorkloads = removesK3s ? await listOtherWorkloads(cluster) : [];
   if (newWorkloads.length > 0) {
-    return `Deleted the cloud.${note} k3s is kept, because other workloads now use it: ${enumerated(newWorkloads)}.\n`;
+    return `Deleted the cloud.${note} k3s is kept, because other workloads now use it: ${formatList(newWorkloads)}.\n`;
   }
   if (removesK3s) await removeK3s(host);
   return `Deleted the cloud.${note}\n`;
@@ -70,38 +70,38 @@ export async function removeAll(
 
 /** Lists the cluster's other workloads. In a namespace that predates the cloud, every workload counts as foreign. */
 async function listOtherWorkloads(
-  cluster?: OwnCluster,
+  cluster?: LocalCluster,
   settings?: StackSettings,
 ): Promise<string[]> {
   if (cluster === undefined) return [];
   const { api } = cluster;
-  const ownsNamespace = settings !== undefined && !(await isShared(api, settings));
+  const ownsNamespace = settings !== undefined && !(await isNamespaceShared(api, settings));
   // These volumes are deleted with the cloud, so they are no reason to keep k3s.
-  const cloudVolumes = (settings ? await listRetainedVolumes(api, settings) : []).map(nameOf);
-  const list: Api["list"] = async (version, kind) =>
+  const cloudVolumes = (settings ? await listRetainedVolumes(api, settings) : []).map(getName);
+  const list: KubeApi["list"] = async (version, kind) =>
     (await api.list(version, kind)).filter(
-      (object) => kind !== "PersistentVolume" || !cloudVolumes.includes(nameOf(object)),
+      (object) => kind !== "PersistentVolume" || !cloudVolumes.includes(getName(object)),
     );
-  return otherTenants({ list }, ownsNamespace ? settings.namespace : "");
+  return listWorkloadNamespaces({ list }, ownsNamespace ? settings.namespace : "");
 }
 
 /** Rejects the teardown if users have added objects to the cloud. Only `destroy` may delete such a cloud. */
-async function rejectForeignObjects({ api }: OwnCluster, settings: StackSettings): Promise<void> {
-  const others = await othersIn(api, settings);
+async function rejectForeignObjects({ api }: LocalCluster, settings: StackSettings): Promise<void> {
+  const others = await listForeignObjects(api, settings);
   if (others.length === 0) return;
   throw new UsageError(
     "CloudHasForeignObjects",
-    `The cloud also has ${enumeratedBriefly(others)}, which \`quickstart\` didn't create. Delete that first, or delete the whole cloud ` +
+    `The cloud also has ${formatShortList(others)}, which \`quickstart\` didn't create. Delete that first, or delete the whole cloud ` +
       `with ${commandName} ${shell`destroy --stack ${settings.stack}`}.`,
   );
 }
 
 /** Deletes the cloud in idempotent steps, so that an interrupted run can resume. Returns a note about what was kept. */
 async function removeCloud(
-  cluster: OwnCluster,
+  cluster: LocalCluster,
   settings: StackSettings,
   host: Host,
-  tools: Tools,
+  tools: CommandContext,
 ): Promise<string> {
   const { api } = cluster;
   // Check again, because the confirmation prompt may have been open for hours.
@@ -109,39 +109,39 @@ async function removeCloud(
   await reconnectHypervisor(cluster, settings, host, tools);
   await emptyCloud(api, settings);
   await releaseVolumes(api, settings);
-  const namespace = await ownNamespace(api, settings);
+  const namespace = await findManagedNamespace(api, settings);
   if (namespace !== undefined) await api.remove(namespace);
   await waitForLock(settings.stack, tools, () => settings.unlock());
-  await runVerb(host, "destroy", "--stack", settings.stack, "--yes");
+  await runSubcommand(host, "destroy", "--stack", settings.stack, "--yes");
   await removeVolumes(api, settings);
-  await untilGone(api, settings);
-  await forgetProbes(host);
+  await waitForNamespaceDeletion(api, settings);
+  await removeMonitoringProbes(host);
   await removeForwarding(host);
   await removeAptProxy(host);
-  if (settings.network !== undefined) await endNetwork(host, settings.network);
-  const line = await settings.loginLine();
-  if (line !== undefined) await dismiss(line, host);
+  if (settings.network !== undefined) await stopNetwork(host, settings.network);
+  const line = await settings.readAuthorizedKey();
+  if (line !== undefined) await removeAuthorizedKey(line, host);
   return settings.remove();
 }
 
 /** Gives the front-end the host's new address, if DHCP has changed it. Otherwise the VM would keep running. */
 async function reconnectHypervisor(
-  cluster: OwnCluster,
+  cluster: LocalCluster,
   settings: StackSettings,
   host: Host,
-  tools: Tools,
+  tools: CommandContext,
 ): Promise<void> {
   if (!(await isEnrolled(cluster.api, settings))) return;
-  const { node } = await refreshNodeAddress(cluster, host, tools.place);
-  const changes = planHypervisorUpdate(settings, nodeAddress(node) ?? "", []);
+  const { node } = await refreshNodeAddress(cluster, host, tools.execOptions);
+  const changes = planHypervisorUpdate(settings, getNodeAddress(node) ?? "", []);
   if (Object.keys(changes).length > 0) await settings.writePending(changes);
   if (!settings.isPending) return;
   await waitForLock(settings.stack, tools, () => settings.unlock());
   // A stack that can't be updated must still be deletable. The next step fails if it can't reach the host.
-  await runVerb(host, "up", "--stack", settings.stack, "--local-state", "--yes").then(
+  await runSubcommand(host, "up", "--stack", settings.stack, "--local-state", "--yes").then(
     () => settings.clearPending(),
     (error: unknown) => {
-      tools.say(`Warning: the front-end may not reach this host. ${errorText(error)}`);
+      tools.log(`Warning: the front-end may not reach this host. ${getErrorMessage(error)}`);
     },
   );
 }
@@ -149,7 +149,7 @@ async function reconnectHypervisor(
 /**
  * Deletes the monitoring probes that the front-end copied to this host, unless another front-end's agent still runs.
  */
-export async function forgetProbes(host: Host, directory = "/var/tmp"): Promise<void> {
+export async function removeMonitoringProbes(host: Host, directory = "/var/tmp"): Promise<void> {
   const script = `pgrep -f '[m]onitord-client.rb' >/dev/null; (( $? != 1 )) || rm -rf "$1/one" "$1/one_db"`;
-  await host.asRoot("bash", "-c", script, "bash", directory);
+  await host.runAsRoot("bash", "-c", script, "bash", directory);
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { errorText } from "../../../lib/util/errors";
+import { getErrorMessage } from "../../../lib/util/errors";
 import type { Architecture } from "../host/host";
 import type { LibvirtNetwork } from "../host/libvirtNetwork";
 import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from "./diskImage";
@@ -211,7 +211,9 @@ async function waitUntilRunning(one: OneClient, id: string): Promise<XmlElement>
     if (command === undefined) return undefined;
     if (++attempts > 2) fail();
     // The autostart hook may resume the VM first, and then this command fails. The next poll shows whether that matters.
-    await one.run("onevm", ...command, id).catch((error: unknown) => (reason = errorText(error)));
+    await one
+      .run("onevm", ...command, id)
+      .catch((error: unknown) => (reason = getErrorMessage(error)));
     return undefined;
   });
   return running ?? fail();

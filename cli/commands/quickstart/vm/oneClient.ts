@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Address, Api } from "../../../lib/kubernetes/client";
+import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
 import { parseXml, type XmlElement } from "./xml";
 
 // The XML element of each kind of object, by the name of its command without "one".
@@ -26,8 +26,8 @@ export const oneadminId = "0";
 /** Runs OpenNebula's commands as oneadmin in the front-end's pod. It reads XML only, because tables truncate names. */
 export class OneClient {
   constructor(
-    private readonly api: Pick<Api, "output">,
-    private readonly pod: Address,
+    private readonly api: Pick<KubeApi, "output">,
+    private readonly pod: ObjectRef,
     private readonly pollMilliseconds = 1000,
   ) {}
 

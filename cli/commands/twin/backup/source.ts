@@ -6,16 +6,20 @@ import {
   parseResultLine,
   unknownCommandExitCode,
 } from "../../../lib/frontend/imageOutput";
-import { addressOf, type Api } from "../../../lib/kubernetes/client";
-import { Text } from "../../../lib/kubernetes/execStreams";
-import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
-import { awaitedPod } from "../clone/waitForPod";
-import type { User } from "../interrupt";
-import type { Reader } from "./readerPod";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
+import { TextSink } from "../../../lib/kubernetes/execStreams";
+import {
+  getStartBlocker,
+  diagnosePod,
+  isContainerRunning,
+} from "../../../lib/kubernetes/podStatus";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
+import { waitForPod } from "../clone/waitForPod";
+import type { InterruptibleSession } from "../interrupt";
+import type { BackupReader } from "./readerPod";
 
 /** The backup from which a clone is restored. */
-export interface Backup {
+export interface CloneBackup {
   /** Time of the backup (ISO 8601, UTC). */
   readonly time: string;
   /** OpenNebula version in the backup. */
@@ -27,17 +31,17 @@ export interface Backup {
 /** A running pod that streams the backup. */
 export interface BackupSource {
   /** Streams the newest backup in the format that the `twin-receive` entrypoint command expects. */
-  readonly send: (output: Writable) => Promise<Backup>;
+  readonly send: (output: Writable) => Promise<CloneBackup>;
   readonly close: () => Promise<void>;
 }
 
-export async function openSource(
-  api: Api,
-  session: User,
-  { pod, secrets }: Reader,
+export async function openBackupSource(
+  api: KubeApi,
+  session: InterruptibleSession,
+  { pod, secrets }: BackupReader,
 ): Promise<BackupSource> {
   const created = await api.create(pod);
-  const close = (): Promise<void> => api.remove(addressOf(pod));
+  const close = (): Promise<void> => api.remove(toObjectRef(pod));
   try {
     // The pod owns its Secrets so that they are garbage-collected with it. It doesn't start until they exist.
     for (const secret of secrets) await api.apply(withOwner(created, secret));
@@ -49,21 +53,21 @@ export async function openSource(
 }
 
 async function sendBackup(
-  api: Api,
-  session: User,
+  api: KubeApi,
+  session: InterruptibleSession,
   reader: JsonObject,
   output: Writable,
-): Promise<Backup> {
-  const ref = addressOf(reader);
-  const container = textAt(objectsAt(reader, "spec", "containers")[0], "name") ?? "";
-  await awaitedPod(session, async () => {
+): Promise<CloneBackup> {
+  const ref = toObjectRef(reader);
+  const container = getString(getObjects(reader, "spec", "containers")[0], "name") ?? "";
+  await waitForPod(session, async () => {
     const pod = (await api.find(ref)) ?? {};
-    if (runs(pod, container)) return pod;
-    const problem = problemOf(pod);
-    if (problem?.state !== "failed") return obstacleOf(problem);
+    if (isContainerRunning(pod, container)) return pod;
+    const problem = diagnosePod(pod);
+    if (problem?.state !== "failed") return getStartBlocker(problem);
     throw new CodedError("BackupUnreadable", `The reader pod ${ref.name} failed: ${problem.text}`);
   });
-  const stderr = new Text();
+  const stderr = new TextSink();
   const code = await api.run(ref, container, [entrypoint, "twin-send"], { stdout: output, stderr });
   if (code === unknownCommandExitCode) {
     throw new CodedError(
@@ -76,13 +80,13 @@ async function sendBackup(
     throw new CodedError("BackupUnreadable", `The backup can't be read: ${reason}`);
   }
   const result = parseResultLine(stderr.text);
-  const [time = "", version = ""] = [textAt(result, "time"), textAt(result, "version")];
+  const [time = "", version = ""] = [getString(result, "time"), getString(result, "version")];
   return { time, version, seconds: Number(result["seconds"] ?? 0) };
 }
 
 function withOwner(pod: JsonObject, secret: JsonObject): JsonObject {
-  const { apiVersion, kind, name } = addressOf(pod);
-  const owner = { apiVersion, kind, name, uid: textAt(pod, "metadata", "uid") ?? "" };
-  const metadata = { ...objectAt(secret, "metadata"), ownerReferences: [owner] };
+  const { apiVersion, kind, name } = toObjectRef(pod);
+  const owner = { apiVersion, kind, name, uid: getString(pod, "metadata", "uid") ?? "" };
+  const metadata = { ...getObject(secret, "metadata"), ownerReferences: [owner] };
   return { ...secret, metadata };
 }

@@ -1,8 +1,8 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
-import type { Release, Subject } from "../context";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
+import type { ImageRelease, UpgradeTarget } from "../context";
 
 /** The namespace of a clone, and credentials generated only for that clone. */
-export interface Home {
+export interface CloneIdentity {
   readonly namespace: string;
   readonly credentials: JsonObject;
 }
@@ -14,30 +14,42 @@ const inheritedKeys = ["scheduling", "containerLimits", "timeZone"];
 const disabled = { hem: { enabled: false }, guacd: { enabled: false } };
 
 /** Builds the component arguments for a clone of the running release. */
-export function formerArgs({ args }: Subject, running: Release, identity: Home): JsonObject {
+export function buildCurrentArgs(
+  { args }: UpgradeTarget,
+  running: ImageRelease,
+  identity: CloneIdentity,
+): JsonObject {
   // Older releases don't support these two services.
-  const { oneform: _form, oneks: _ks, ...services } = objectAt(args, "services");
+  const { oneform: _form, oneks: _ks, ...services } = getObject(args, "services");
   return { ...buildCommonArgs(args, running, identity), services: { ...services, ...disabled } };
 }
 
 /** Builds the component arguments for a clone with the desired release, settings and drivers. */
-export function nextArgs(target: Subject, identity: Home, drivers: JsonObject[]): JsonObject {
+export function buildUpgradedArgs(
+  target: UpgradeTarget,
+  identity: CloneIdentity,
+  drivers: JsonObject[],
+): JsonObject {
   const { args, declared } = target;
-  const settings = objectsAt(args, "settings").map(({ secret: _, ...setting }) => setting);
+  const settings = getObjects(args, "settings").map(({ secret: _, ...setting }) => setting);
   return {
     ...buildCommonArgs(args, declared, identity),
-    services: { ...objectAt(args, "services"), ...disabled },
+    services: { ...getObject(args, "services"), ...disabled },
     ...(settings.length === 0 ? {} : { settings }),
     ...(drivers.length === 0 ? {} : { remotes: drivers }),
   };
 }
 
-function buildCommonArgs(args: JsonObject, release: Release, identity: Home): JsonObject {
+function buildCommonArgs(
+  args: JsonObject,
+  release: ImageRelease,
+  identity: CloneIdentity,
+): JsonObject {
   const { version, image, pullSecrets = [] } = release;
   const inherited = Object.entries(args).filter(([key]) => inheritedKeys.includes(key));
-  const { storageClass } = objectAt(args, "storage");
-  const pullPolicy = textAt(args, "image", "pullPolicy");
-  const bundled = objectAt(args, "database", "bundled");
+  const { storageClass } = getObject(args, "storage");
+  const pullPolicy = getString(args, "image", "pullPolicy");
+  const bundled = getObject(args, "database", "bundled");
   return {
     ...Object.fromEntries(inherited),
     version,

@@ -1,17 +1,20 @@
 import { createHash } from "node:crypto";
-import type { Api } from "../../../lib/kubernetes/client";
-import { type JsonObject, objectsAt, textAt } from "../../../lib/util/json";
-import type { Subject } from "../context";
+import type { KubeApi } from "../../../lib/kubernetes/client";
+import { type JsonObject, getObjects, getString } from "../../../lib/util/json";
+import type { UpgradeTarget } from "../context";
 
 /** SHA-256 digests of the driver files that an OpenNebula version ships, by path. */
-export interface Packaged {
+export interface PackagedDrivers {
   readonly version: string;
   readonly digests: ReadonlyMap<string, string>;
 }
 
 /** Returns the `remotes` argument for the clone. Secret files are replaced with an empty script. */
-export async function ownDrivers(api: Api, { args, namespace }: Subject): Promise<JsonObject[]> {
-  const files = objectsAt(args, "remotes").map(async (file) => {
+export async function readCustomDrivers(
+  api: KubeApi,
+  { args, namespace }: UpgradeTarget,
+): Promise<JsonObject[]> {
+  const files = getObjects(args, "remotes").map(async (file) => {
     const { path = "", executable = false } = file;
     const content = file["secret"] === true ? undefined : await readContent(api, namespace, file);
     return { path, executable, content: content ?? "#!/bin/sh\n" };
@@ -19,24 +22,24 @@ export async function ownDrivers(api: Api, { args, namespace }: Subject): Promis
   return Promise.all(files);
 }
 
-async function readContent(api: Api, namespace: string, file: JsonObject) {
-  const name = textAt(file, "existingConfigMap");
-  if (name === undefined) return textAt(file, "content");
+async function readContent(api: KubeApi, namespace: string, file: JsonObject) {
+  const name = getString(file, "existingConfigMap");
+  if (name === undefined) return getString(file, "content");
   const configMap = await api.find({ apiVersion: "v1", kind: "ConfigMap", name, namespace });
-  const key = textAt(file, "key") ?? textAt(file, "path")?.split("/").at(-1) ?? "";
-  return textAt(configMap, "data", key);
+  const key = getString(file, "key") ?? getString(file, "path")?.split("/").at(-1) ?? "";
+  return getString(configMap, "data", key);
 }
 
 const remotesDirectory = "/usr/share/opennebula-kubernetes/remotes";
 
 /** Builds a command that prints the OpenNebula version and the digests of the packaged files. */
-export function digestCommand(paths: readonly string[]): string[] {
+export function buildDigestCommand(paths: readonly string[]): string[] {
   const script = `cd ${remotesDirectory} && cat VERSION && { sha256sum -- "$@" 2>/dev/null || true; }`;
   return ["bash", "-c", script, "bash", ...(paths.length === 0 ? ["VERSION"] : paths)];
 }
 
 /** Parses the output of the command from `buildDigestCommand`. */
-export function packagedIn(output: string): Packaged {
+export function parseDriverDigests(output: string): PackagedDrivers {
   const [version = "", ...lines] = output.trim().split("\n");
   const digests = lines.map((line) => {
     const [digest = "", path = ""] = line.split(/ [ *]/);
@@ -46,13 +49,13 @@ export function packagedIn(output: string): Packaged {
 }
 
 /** Returns a message for each custom driver file that differs from the file in the new package. */
-export function driverSentences(
+export function describeDriverChanges(
   files: readonly JsonObject[],
-  before: Packaged,
-  after: Packaged,
+  before: PackagedDrivers,
+  after: PackagedDrivers,
 ): string[] {
   return files.flatMap((file) => {
-    const [path = "", content = ""] = [textAt(file, "path"), textAt(file, "content")];
+    const [path = "", content = ""] = [getString(file, "path"), getString(file, "content")];
     const custom = createHash("sha256").update(content).digest("hex");
     const [previous, next] = [before.digests.get(path), after.digests.get(path)];
     if (next === undefined && previous !== undefined) {

@@ -1,23 +1,29 @@
-import { startStatements } from "../../../../components/database";
+import { buildDatabaseInitSql } from "../../../../components/database";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { getLabel, kindOf } from "../../../lib/kubernetes/objectMeta";
-import { withPod } from "../../../lib/simulation/manifests";
-import { type JsonObject, objectAt, objectsAt, replaceIn, textAt } from "../../../lib/util/json";
+import { getLabel, getKind } from "../../../lib/kubernetes/objectMeta";
+import { withPodSpec } from "../../../lib/simulation/manifests";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  replaceDeep,
+  getString,
+} from "../../../lib/util/json";
 
 /** Label on a clone's namespace. Its value is the namespace of the original front-end. */
-export const twinLabel = "opennebula-kubernetes/twin-of";
+export const cloneLabel = "opennebula-kubernetes/twin-of";
 
 /** Label on the pod that reads the backup. */
-export const readerLabel = "opennebula-kubernetes/reads-backup";
+export const backupReaderLabel = "opennebula-kubernetes/reads-backup";
 
 /** Annotation that holds the stage of a clone's pod. */
 export const stageAnnotation = "opennebula-kubernetes/twin-stage";
 
 /** Stage of an upgrade test: before the upgrade, after the upgrade, or rolled back. */
-export type Stage = "before" | "after" | "back";
+export type CloneStage = "before" | "after" | "back";
 
-export interface Shape {
-  readonly stage: Stage;
+export interface ClonePodOptions {
+  readonly stage: CloneStage;
   /** Image of the init container that receives the backup. It is the new image in every stage. */
   readonly image: string;
   /** True if the cluster allows the pod to disable its network interfaces. */
@@ -26,10 +32,10 @@ export interface Shape {
 
 /** Replaces the placeholder that offline evaluation leaves in the database Secrets with a real password. */
 export function withDatabasePassword(object: JsonObject, password: string): JsonObject {
-  const data = objectAt(object, "stringData");
+  const data = getObject(object, "stringData");
   if (!isDatabaseObject(object) || !("password" in data)) return object;
   // Also create the user for localhost: an anonymous localhost account would take precedence over 'user'@'%'.
-  const start = startStatements([password]);
+  const start = buildDatabaseInitSql([password]);
   const statements = { "start.sql": start + start.replaceAll("'@'%'", "'@'localhost'") };
   const stringData = { ...data, password, ...("start.sql" in data ? statements : {}) };
   return { ...object, stringData };
@@ -40,37 +46,44 @@ function isDatabaseObject(object: JsonObject): boolean {
 }
 
 /** Converts a simulated front-end's manifests for a clone. The database moves into the pod, which has no network. */
-export function twinObjects(objects: readonly JsonObject[], options: Shape): JsonObject[] {
-  const server = objects.find((object) => kindOf(object) === "StatefulSet" && !isFrontEnd(object));
+export function buildCloneManifests(
+  objects: readonly JsonObject[],
+  options: ClonePodOptions,
+): JsonObject[] {
+  const server = objects.find((object) => getKind(object) === "StatefulSet" && !isFrontEnd(object));
   const kinds = ["Secret", "ConfigMap", "Service", "StatefulSet"];
   return objects
-    .filter((object) => kinds.includes(kindOf(object)))
-    .filter((object) => kindOf(object) === "Secret" || !isDatabaseObject(object))
+    .filter((object) => kinds.includes(getKind(object)))
+    .filter((object) => getKind(object) === "Secret" || !isDatabaseObject(object))
     .map((object) =>
       isFrontEnd(object) ? buildStatefulSet(object, server ?? {}, options) : object,
     );
 }
 
 /** `server` is the StatefulSet of the bundled database, or an empty object for SQLite. */
-function buildStatefulSet(statefulSet: JsonObject, server: JsonObject, options: Shape): JsonObject {
-  const pod = objectAt(statefulSet, "spec", "template", "spec");
-  const initContainers = objectsAt(pod, "initContainers");
+function buildStatefulSet(
+  statefulSet: JsonObject,
+  server: JsonObject,
+  options: ClonePodOptions,
+): JsonObject {
+  const pod = getObject(statefulSet, "spec", "template", "spec");
+  const initContainers = getObjects(pod, "initContainers");
   const prepare = initContainers.find((container) => container["name"] === "prepare") ?? {};
-  const serverPod = objectAt(server, "spec", "template", "spec");
+  const serverPod = getObject(server, "spec", "template", "spec");
   const hasServer = "spec" in server;
-  const changed = withPod(statefulSet, {
+  const changed = withPodSpec(statefulSet, {
     ...pod,
     // Disable DNS resolution too.
     dnsPolicy: "None",
     dnsConfig: { nameservers: ["127.0.0.1"] },
     initContainers: [
-      ...(options.isCutOff ? [cutOff(prepare, options)] : []),
+      ...(options.isCutOff ? [buildIsolationContainer(prepare, options)] : []),
       ...(hasServer ? [buildDatabaseSidecar(serverPod)] : []),
       buildSimulationCheck(prepare),
       buildRestoreContainer(prepare, options),
       ...initContainers,
     ],
-    volumes: [...objectsAt(pod, "volumes"), ...buildDatabaseVolumes(serverPod)],
+    volumes: [...getObjects(pod, "volumes"), ...buildDatabaseVolumes(serverPod)],
   });
   const annotated = withStage(withMinimalRequests(changed), options.stage);
   // In "twin" mode, simulated drivers start as slowly as real ones, so that the measured downtime is realistic.
@@ -80,27 +93,27 @@ function buildStatefulSet(statefulSet: JsonObject, server: JsonObject, options: 
 
 /** Minimizes resource requests, so that a clone on a full node can't keep the real front-end from being scheduled. */
 function withMinimalRequests(statefulSet: JsonObject): JsonObject {
-  const changed = replaceIn(statefulSet, (part, path) => {
+  const changed = replaceDeep(statefulSet, (part, path) => {
     if (path.at(-1) !== "resources" || !path.includes("template")) return undefined;
-    return { ...objectAt(part), requests: { cpu: "10m", memory: "32Mi" } };
+    return { ...getObject(part), requests: { cpu: "10m", memory: "32Mi" } };
   });
-  return objectAt(changed);
+  return getObject(changed);
 }
 
-function withStage(statefulSet: JsonObject, stage: Stage): JsonObject {
-  const changed = replaceIn(statefulSet, (part, path) => {
+function withStage(statefulSet: JsonObject, stage: CloneStage): JsonObject {
+  const changed = replaceDeep(statefulSet, (part, path) => {
     if (path.join(".") !== "spec.template.metadata") return undefined;
-    const annotations = { ...objectAt(part, "annotations"), [stageAnnotation]: stage };
-    return { ...objectAt(part), annotations };
+    const annotations = { ...getObject(part, "annotations"), [stageAnnotation]: stage };
+    return { ...getObject(part), annotations };
   });
-  return objectAt(changed);
+  return getObject(changed);
 }
 
 /** Builds the init container that restores the backup: once at the start, and again for the rollback. */
-function buildRestoreContainer(prepare: JsonObject, { image, stage }: Shape): JsonObject {
+function buildRestoreContainer(prepare: JsonObject, { image, stage }: ClonePodOptions): JsonObject {
   const request = stage === "back" ? "back" : "begin";
   const env = [
-    ...objectsAt(prepare, "env"),
+    ...getObjects(prepare, "env"),
     { name: "OPENNEBULA_RESTORE_REQUEST", value: request },
     // Allow for a large backup over a slow connection.
     { name: "OPENNEBULA_WAIT_SECONDS", value: "10800" },
@@ -120,9 +133,9 @@ function buildSimulationCheck(prepare: JsonObject): JsonObject {
 }
 
 /** Builds the init container that disables the pod's network. It needs root and NET_ADMIN. */
-export function cutOff(
+export function buildIsolationContainer(
   { imagePullPolicy }: JsonObject,
-  { image }: Pick<Shape, "image">,
+  { image }: Pick<ClonePodOptions, "image">,
 ): JsonObject {
   return {
     name: "cut-off",
@@ -145,41 +158,41 @@ export function cutOff(
 const prefix = "server-";
 
 function buildDatabaseSidecar(pod: JsonObject): JsonObject {
-  const [container = {}] = objectsAt(pod, "containers");
-  const { runAsUser = 999, runAsGroup = 999 } = objectAt(pod, "securityContext");
-  const volumeMounts = objectsAt(container, "volumeMounts").map((mount) =>
+  const [container = {}] = getObjects(pod, "containers");
+  const { runAsUser = 999, runAsGroup = 999 } = getObject(pod, "securityContext");
+  const volumeMounts = getObjects(container, "volumeMounts").map((mount) =>
     mount["name"] === "data"
       ? { ...mount, subPath: "server" }
-      : { ...mount, name: `${prefix}${textAt(mount, "name") ?? ""}` },
+      : { ...mount, name: `${prefix}${getString(mount, "name") ?? ""}` },
   );
-  const securityContext = { ...objectAt(container, "securityContext"), runAsUser, runAsGroup };
+  const securityContext = { ...getObject(container, "securityContext"), runAsUser, runAsGroup };
   return { ...container, restartPolicy: "Always", securityContext, volumeMounts };
 }
 
 function buildDatabaseVolumes(pod: JsonObject): JsonObject[] {
-  return objectsAt(pod, "volumes")
+  return getObjects(pod, "volumes")
     .filter((volume) => volume["name"] !== "data")
-    .map((volume) => ({ ...volume, name: `${prefix}${textAt(volume, "name") ?? ""}` }));
+    .map((volume) => ({ ...volume, name: `${prefix}${getString(volume, "name") ?? ""}` }));
 }
 
 /** Overrides an environment variable in every container that already defines it. */
 function withEnvVar(statefulSet: JsonObject, name: string, value: string): JsonObject {
-  const changed = replaceIn(statefulSet, (part) =>
-    textAt(part, "name") === name ? { name, value } : undefined,
+  const changed = replaceDeep(statefulSet, (part) =>
+    getString(part, "name") === name ? { name, value } : undefined,
   );
-  return objectAt(changed);
+  return getObject(changed);
 }
 
 /** Builds a clone's namespace. Disabling the pod's network requires the privileged Pod Security level. */
-export function twinNamespace(name: string, origin: string, isCutOff: boolean): JsonObject {
+export function buildCloneNamespace(name: string, origin: string, isCutOff: boolean): JsonObject {
   const level = isCutOff ? "privileged" : "restricted";
-  const labels = { [twinLabel]: origin, "pod-security.kubernetes.io/enforce": level };
+  const labels = { [cloneLabel]: origin, "pod-security.kubernetes.io/enforce": level };
   return { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
 }
 
 /** Builds NetworkPolicies that deny all traffic in the namespace, except egress from the backup reader pod. */
-export function closedNetwork(namespace: string): JsonObject[] {
-  const podSelector = { matchLabels: { [readerLabel]: "yes" } };
+export function buildDenyAllPolicies(namespace: string): JsonObject[] {
+  const podSelector = { matchLabels: { [backupReaderLabel]: "yes" } };
   return [
     buildPolicy("closed", namespace, { podSelector: {}, policyTypes: ["Ingress", "Egress"] }),
     buildPolicy("backup", namespace, { podSelector, policyTypes: ["Egress"], egress: [{}] }),

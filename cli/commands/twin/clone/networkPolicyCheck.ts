@@ -1,17 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodedError } from "../../../../components/util";
-import { addressOf, type Api } from "../../../lib/kubernetes/client";
-import { Text } from "../../../lib/kubernetes/execStreams";
-import { obstacleOf, problemOf, runs } from "../../../lib/kubernetes/podStatus";
-import { type JsonObject, textAt } from "../../../lib/util/json";
-import type { Release } from "../context";
-import type { User } from "../interrupt";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
+import { TextSink } from "../../../lib/kubernetes/execStreams";
+import {
+  getStartBlocker,
+  diagnosePod,
+  isContainerRunning,
+} from "../../../lib/kubernetes/podStatus";
+import { type JsonObject, getString } from "../../../lib/util/json";
+import type { ImageRelease } from "../context";
+import type { InterruptibleSession } from "../interrupt";
 import { buildPolicy } from "./manifests";
-import { awaitedPod } from "./waitForPod";
+import { waitForPod } from "./waitForPod";
 
 interface ProbeContext {
-  readonly api: Pick<Api, "apply" | "create" | "find" | "remove" | "run">;
-  readonly user: User;
+  readonly api: Pick<KubeApi, "apply" | "create" | "find" | "remove" | "run">;
+  readonly session: InterruptibleSession;
 }
 
 /** Maximum number of probes. Both the server and a new policy can take several seconds to become effective. */
@@ -28,29 +32,29 @@ const commands = {
  * Uses two pods in an empty namespace to verify that the cluster enforces NetworkPolicies, and throws if it doesn't.
  * Returns false if the test is inconclusive because the pods can't connect even without a policy.
  */
-export async function closesNetwork(
-  { api, user }: ProbeContext,
+export async function verifyNetworkPolicies(
+  { api, session }: ProbeContext,
   namespace: string,
-  release: Release,
+  release: ImageRelease,
   intervalMs = 500,
 ): Promise<boolean> {
   const server = buildProbePod("answers", namespace, release);
   const client = buildProbePod("asks", namespace, release);
   const startPod = async (pod: JsonObject): Promise<JsonObject> => {
     await api.create(pod);
-    return awaitedPod(user, async () => {
-      const live = (await api.find(addressOf(pod))) ?? {};
-      return runs(live, "check") ? live : obstacleOf(problemOf(live));
+    return waitForPod(session, async () => {
+      const live = (await api.find(toObjectRef(pod))) ?? {};
+      return isContainerRunning(live, "check") ? live : getStartBlocker(diagnosePod(live));
     });
   };
-  const address = textAt(await startPod(server), "status", "podIP") ?? "";
+  const address = getString(await startPod(server), "status", "podIP") ?? "";
   await startPod(client);
   const command = ["nc", "-z", "-w", "2", address, port];
   const waitForReachability = async (expected: boolean): Promise<boolean> => {
     for (let count = 0; count < maxProbes; count++) {
-      user.signal.throwIfAborted();
-      const streams = { stdout: new Text(), stderr: new Text() };
-      const code = await api.run(addressOf(client), "check", command, streams);
+      session.signal.throwIfAborted();
+      const streams = { stdout: new TextSink(), stderr: new TextSink() };
+      const code = await api.run(toObjectRef(client), "check", command, streams);
       if ((code === 0) === expected) return true;
       await sleep(intervalMs);
     }
@@ -66,7 +70,7 @@ export async function closesNetwork(
       "The clone wasn't created because it can't be isolated: the cluster neither allows it to disable its network nor enforces NetworkPolicies. Allow pods with the NET_ADMIN capability in namespaces labeled opennebula-kubernetes/twin-of.",
     );
   }
-  for (const pod of [server, client]) await api.remove(addressOf(pod));
+  for (const pod of [server, client]) await api.remove(toObjectRef(pod));
   return true;
 }
 
@@ -74,7 +78,7 @@ export async function closesNetwork(
 function buildProbePod(
   name: keyof typeof commands,
   namespace: string,
-  { image, pullSecrets = [] }: Release,
+  { image, pullSecrets = [] }: ImageRelease,
 ): JsonObject {
   return {
     apiVersion: "v1",

@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodedError } from "../../../../components/util";
 import type { JsonObject } from "../../../lib/util/json";
-import type { User } from "../interrupt";
+import type { InterruptibleSession } from "../interrupt";
 
 // Brief delays aren't reported. The timeout leaves time for a cluster to add a node, or for a registry to recover.
 const [quietSeconds, timeoutSeconds] = [5, 300];
 
 /** Tracks how long a pod has been blocked from starting. */
-export class Patience {
+export class BlockedPodTimer {
   private since: number | undefined;
-  private readonly said = new Set<string>();
+  private readonly reported = new Set<string>();
 
-  constructor(private readonly log: User["say"]) {}
+  constructor(private readonly log: InterruptibleSession["log"]) {}
 
   /** Logs each blocker once, and throws if the pod stays blocked for too long. `now` is in milliseconds. */
-  bear(blocker: string | undefined, now = performance.now()): void {
+  update(blocker: string | undefined, now = performance.now()): void {
     if (blocker === undefined) {
       this.since = undefined;
       return;
@@ -24,23 +24,23 @@ export class Patience {
     if (seconds >= timeoutSeconds) {
       throw new CodedError("CloneStartTimeout", `The clone can't start: ${blocker}`);
     }
-    if (seconds < quietSeconds || this.said.has(blocker)) return;
-    this.said.add(blocker);
+    if (seconds < quietSeconds || this.reported.has(blocker)) return;
+    this.reported.add(blocker);
     this.log(`The clone is waiting: ${blocker}`);
   }
 }
 
 /** Calls `poll` until it returns a pod. Until then, `poll` returns what blocks the pod from starting, if anything. */
-export async function awaitedPod(
-  { say: log, signal }: User,
+export async function waitForPod(
+  { log, signal }: InterruptibleSession,
   poll: () => Promise<JsonObject | string | undefined>,
 ): Promise<JsonObject> {
-  const timer = new Patience(log);
+  const timer = new BlockedPodTimer(log);
   for (;;) {
     signal.throwIfAborted();
     const result = await poll();
     if (typeof result === "object") return result;
-    timer.bear(result);
+    timer.update(result);
     await sleep(500);
   }
 }

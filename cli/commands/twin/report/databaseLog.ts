@@ -16,7 +16,7 @@ const noise =
   /^\s*$|^ *>|^Total |^A copy of this output|^(Version read|Shared tables|Local tables)|^>>>|^Database /;
 
 /** Parses a log with timestamps. Returns undefined if the log contains no completed database upgrade. */
-export function databaseUpgrade(log: string): DatabaseUpgrade | undefined {
+export function parseDatabaseUpgrade(log: string): DatabaseUpgrade | undefined {
   const phase = findLogPhase(log, "upgrade");
   return phase && { seconds: phase.seconds, ...parseFsckErrors(phase.lines) };
 }
@@ -34,7 +34,7 @@ function parseFsckErrors(lines: readonly string[]): Pick<DatabaseUpgrade, "repai
 }
 
 /** The location at which an OpenNebula database migrator failed. */
-export interface Migrator {
+export interface MigratorFailure {
   /** Such as "6.10.0_to_7.0.0.rb". */
   readonly file: string;
   readonly line: number;
@@ -43,7 +43,7 @@ export interface Migrator {
 }
 
 /** Finds the failed migration step in a log's Ruby backtrace, if there is one. */
-export function failedMigrator(log: string): Migrator | undefined {
+export function findMigratorFailure(log: string): MigratorFailure | undefined {
   const pattern = /onedb\/(?:local|shared)\/([^/:\s]+):(\d+):in [`'](?:.* in )?([^'\s]+)'/g;
   const frames = [...log.matchAll(pattern)];
   // The backtrace starts with the innermost frame. Migration steps are named after an OpenNebula issue number.
@@ -62,7 +62,7 @@ const knownIssues: Readonly<Record<string, string>> = {
 };
 
 /** Describes where a migration failed, with a hint if the cause is a known bug. */
-export function migratorSentences({ file, line, step }: Migrator): string[] {
+export function describeMigratorFailure({ file, line, step }: MigratorFailure): string[] {
   const location = `The migration failed in ${step} of ${file}, line ${line}.`;
   const hint = knownIssues[step];
   return hint === undefined ? [location] : [location, hint];

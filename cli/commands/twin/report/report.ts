@@ -1,9 +1,9 @@
-import { enumerated, enumeratedBriefly } from "../../../lib/util/text";
-import type { Backup } from "../backup/source";
+import { formatList, formatShortList } from "../../../lib/util/text";
+import type { CloneBackup } from "../backup/source";
 import type { DatabaseUpgrade } from "./databaseLog";
 
 /** Comparison of the OpenNebula objects of one kind before and after an upgrade. */
-export interface Compared {
+export interface ObjectComparison {
   /** Number of unchanged objects. */
   readonly same: number;
   /** The changed objects, each with a description of the change. */
@@ -11,7 +11,7 @@ export interface Compared {
 }
 
 /** How a clone is isolated from the network. */
-export interface Network {
+export interface CloneIsolation {
   /** True if the pod disabled its network interfaces. */
   readonly isCutOff: boolean;
   /** Set if `isCutOff` is false. True if a probe confirmed that the cluster enforces NetworkPolicies. */
@@ -19,14 +19,14 @@ export interface Network {
 }
 
 /** State of the clone before the upgrade. */
-export interface Start extends Network {
+export interface UpgradeBaseline extends CloneIsolation {
   /** The current OpenNebula version. */
   readonly version: string;
-  readonly backup: Backup;
+  readonly backup: CloneBackup;
 }
 
 /** Result of an upgrade test that succeeded. */
-export interface Success extends Start {
+export interface UpgradeSuccess extends UpgradeBaseline {
   readonly next: string;
   /** Expected API downtime in seconds with a single replica. Undefined before the first `up`. */
   readonly outage?: number;
@@ -36,7 +36,7 @@ export interface Success extends Start {
   readonly firstStart?: number;
   /** Undefined if the database needs no upgrade. */
   readonly database: DatabaseUpgrade | undefined;
-  readonly compared: Readonly<Record<string, Compared>>;
+  readonly compared: Readonly<Record<string, ObjectComparison>>;
   /** Messages about custom driver files. */
   readonly drivers: readonly string[];
   /** Duration of the rollback in seconds, or the reason why the rollback failed. */
@@ -44,11 +44,11 @@ export interface Success extends Start {
 }
 
 /** Result of an upgrade test that failed, with messages that explain the failure. */
-export interface Refusal extends Start {
+export interface UpgradeFailure extends UpgradeBaseline {
   readonly failure: readonly string[];
 }
 
-export type Forecast = Success | Refusal;
+export type UpgradeTestResult = UpgradeSuccess | UpgradeFailure;
 
 /** Display names of the kinds whose key isn't their name. */
 const nouns: Readonly<Record<string, string>> = { vm: "VM", vn: "network" };
@@ -57,7 +57,7 @@ const nouns: Readonly<Record<string, string>> = { vm: "VM", vn: "network" };
 const alwaysReported = ["vm", "vn", "user"];
 
 /** Formats the result of an upgrade test as one paragraph. */
-export function forecastText(result: Forecast, now = new Date()): string {
+export function formatUpgradeTest(result: UpgradeTestResult, now = new Date()): string {
   const { version, backup } = result;
   const time = formatTime(backup.time, now);
   if ("failure" in result) {
@@ -79,7 +79,12 @@ export function forecastText(result: Forecast, now = new Date()): string {
   ].join(" ");
 }
 
-function describeDurations({ outage, replicas, firstStart, wayBack: rollback }: Success): string[] {
+function describeDurations({
+  outage,
+  replicas,
+  firstStart,
+  wayBack: rollback,
+}: UpgradeSuccess): string[] {
   const formatSeconds = (time: number): string => `${Math.max(1, Math.round(time))} s`;
   const more = replicas === undefined ? "" : `, or up to a minute longer with ${replicas} replicas`;
   return [
@@ -101,27 +106,27 @@ function formatDatabase(database: DatabaseUpgrade | undefined): string {
   if (database === undefined) return "no database upgrade needed";
   const { seconds, repaired, left } = database;
   const repairs =
-    repaired.length === 0 ? "nothing repaired" : `repaired: ${enumeratedBriefly(repaired)}`;
-  const rest = left.length === 0 ? "" : `; not repaired: ${enumeratedBriefly(left)}`;
+    repaired.length === 0 ? "nothing repaired" : `repaired: ${formatShortList(repaired)}`;
+  const rest = left.length === 0 ? "" : `; not repaired: ${formatShortList(left)}`;
   return `database ${Math.max(1, Math.round(seconds))} s, ${repairs}${rest}`;
 }
 
-function describeComparison(compared: Success["compared"]): string[] {
+function describeComparison(compared: UpgradeSuccess["compared"]): string[] {
   const counts = alwaysReported.map((kind) => formatCount(compared[kind]?.same ?? 0, kind));
   const changes = Object.entries(compared)
     .filter(([, { others }]) => others.length > 0)
     .map(
       ([kind, { others }]) =>
-        `${formatCount(others.length, kind)} changed: ${enumeratedBriefly(others)}.`,
+        `${formatCount(others.length, kind)} changed: ${formatShortList(others)}.`,
     );
-  return [`${enumerated(counts)} are unchanged.`, ...changes];
+  return [`${formatList(counts)} are unchanged.`, ...changes];
 }
 
 function formatCount(count: number, kind: string): string {
   return `${count} ${nouns[kind] ?? kind}${count === 1 ? "" : "s"}`;
 }
 
-function describeIsolation({ isCutOff, isClosed = false }: Start): string[] {
+function describeIsolation({ isCutOff, isClosed = false }: UpgradeBaseline): string[] {
   if (isCutOff) return [];
   const caveat = isClosed ? "" : ", provided that the cluster enforces NetworkPolicies";
   return [

@@ -1,16 +1,18 @@
 import { findLogPhase } from "../../../lib/frontend/imageOutput";
-import { begunAt } from "../../../lib/kubernetes/podStatus";
+import { getContainerStartTime } from "../../../lib/kubernetes/podStatus";
 import type { JsonObject } from "../../../lib/util/json";
-import type { Stage } from "../clone/manifests";
+import type { CloneStage } from "../clone/manifests";
 
 /**
  * Returns the seconds of startup that only a clone needs: network isolation, the database sidecar, and the setup of
  * simulated drivers. `log` is the log of the `prepare` container, with timestamps.
  */
-export function ownSeconds(pod: JsonObject, stage: Stage, log: string): number {
-  const first = ["cut-off", "server", "check"].map((name) => begunAt(pod, name)).find(Boolean);
+export function getStartupOverhead(pod: JsonObject, stage: CloneStage, log: string): number {
+  const first = ["cut-off", "server", "check"]
+    .map((name) => getContainerStartTime(pod, name))
+    .find(Boolean);
   // A real front-end also restores the backup during a rollback, so that step isn't overhead.
-  const next = begunAt(pod, stage === "back" ? "twin" : "prepare");
+  const next = getContainerStartTime(pod, stage === "back" ? "twin" : "prepare");
   const before = first === undefined || next === undefined ? 0 : next - first;
   // Older images don't log the simulation phase.
   return before / 1000 + (findLogPhase(log, "simulation")?.seconds ?? 0);

@@ -1,8 +1,8 @@
 import { componentType } from "../../../../components/util";
-import type { Api } from "../../../lib/kubernetes/client";
-import { commandingPod, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
-import { enumeratedBriefly } from "../../../lib/util/text";
+import type { KubeApi } from "../../../lib/kubernetes/client";
+import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
+import { formatShortList } from "../../../lib/util/text";
 
 const scheduleCommand = [
   "ruby",
@@ -16,37 +16,37 @@ const cancelCommand = ["rm", "-f", "/run/one/leaving"] as const;
  * Makes each front-end stop OpenNebula's monitoring probes on its hypervisors when its pod terminates. The probes would
  * otherwise keep running. Returns instructions for the hosts that need manual cleanup, or "" if there are none.
  */
-export async function leaveHypervisors(
-  api: Pick<Api, "exec" | "list"> | undefined,
+export async function scheduleMonitoringStop(
+  api: Pick<KubeApi, "exec" | "list"> | undefined,
   stateResources: readonly JsonObject[],
 ): Promise<string> {
   const statefulSets = stateResources
-    .map((resource) => objectAt(resource, "inputs"))
+    .map((resource) => getObject(resource, "inputs"))
     .filter(isFrontEnd);
   const unreachable = await Promise.all(
     statefulSets.map((statefulSet) => requestStop(api, statefulSet)),
   );
   const names = unreachable.flatMap((hosts) => hosts ?? listEnrolledHosts(stateResources));
   if (names.length === 0) return "";
-  return `OpenNebula monitoring may still be running on ${enumeratedBriefly(names)}. To stop it, run \`sudo pkill -f monitord-client\` on each host.\n`;
+  return `OpenNebula monitoring may still be running on ${formatShortList(names)}. To stop it, run \`sudo pkill -f monitord-client\` on each host.\n`;
 }
 
 /**
  * Reverts `scheduleMonitoringStop` after a failed `destroy`. Otherwise the next pod restart would stop monitoring of a
  * live cloud.
  */
-export async function stayOnHypervisors(
-  api: Pick<Api, "exec" | "list"> | undefined,
+export async function cancelMonitoringStop(
+  api: Pick<KubeApi, "exec" | "list"> | undefined,
   stateResources: readonly JsonObject[],
 ): Promise<void> {
   if (api === undefined) return;
   const statefulSets = stateResources
-    .map((resource) => objectAt(resource, "inputs"))
+    .map((resource) => getObject(resource, "inputs"))
     .filter(isFrontEnd);
   // Errors are ignored: the marker file is gone if the pod is.
   await Promise.allSettled(
     statefulSets.map(async (statefulSet) =>
-      api.exec(await commandingPod(api, statefulSet), "sshd", cancelCommand),
+      api.exec(await findCommandPod(api, statefulSet), "sshd", cancelCommand),
     ),
   );
 }
@@ -56,12 +56,12 @@ export async function stayOnHypervisors(
  * unreachable.
  */
 async function requestStop(
-  api: Pick<Api, "exec" | "list"> | undefined,
+  api: Pick<KubeApi, "exec" | "list"> | undefined,
   statefulSet: JsonObject,
 ): Promise<string[] | undefined> {
   try {
     const output =
-      api && (await api.exec(await commandingPod(api, statefulSet), "sshd", scheduleCommand));
+      api && (await api.exec(await findCommandPod(api, statefulSet), "sshd", scheduleCommand));
     const names: unknown = JSON.parse(output?.trim().split("\n").at(-1) ?? "null");
     return Array.isArray(names) ? names.map(String) : undefined;
   } catch {
@@ -73,6 +73,6 @@ async function requestStop(
 function listEnrolledHosts(stateResources: readonly JsonObject[]): string[] {
   return stateResources
     .filter((resource) => resource["type"] === componentType)
-    .flatMap((resource) => objectsAt(resource, "outputs", "hypervisorStates"))
-    .flatMap((host) => textAt(host, "name") ?? []);
+    .flatMap((resource) => getObjects(resource, "outputs", "hypervisorStates"))
+    .flatMap((host) => getString(host, "name") ?? []);
 }

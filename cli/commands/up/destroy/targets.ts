@@ -1,16 +1,16 @@
-import { type JsonObject, objectAt, textAt, textsAt } from "../../../lib/util/json";
-import type { Request } from "../options";
+import { type JsonObject, getObject, getString, getStrings } from "../../../lib/util/json";
+import type { UpOptions } from "../options";
 
 /** Returns the resources that `destroy` deletes, taking --target, --exclude and --exclude-protected into account. */
-export function affectedBy(
-  { options: pulumiArgs }: Pick<Request, "options">,
+export function listDestroyTargets(
+  { options: pulumiArgs }: Pick<UpOptions, "options">,
   resources: readonly JsonObject[],
 ): JsonObject[] {
   const [targets, excluded] = [/^(--target|-t)$/, /^(--exclude|-x)$/].map((name) =>
     getFlagValues(pulumiArgs, name).map(toUrnPattern),
   );
   const matches = (patterns: readonly RegExp[] = [], resource: JsonObject): boolean =>
-    patterns.some((pattern) => pattern.test(textAt(resource, "urn") ?? ""));
+    patterns.some((pattern) => pattern.test(getString(resource, "urn") ?? ""));
   const selected =
     targets === undefined || targets.length === 0
       ? resources
@@ -52,13 +52,13 @@ function withDependents(
   resources: readonly JsonObject[],
 ): JsonObject[] {
   const found = new Set(selected);
-  const urns = new Set(selected.map((resource) => textAt(resource, "urn")));
+  const urns = new Set(selected.map((resource) => getString(resource, "urn")));
   for (let size = -1; size < found.size;) {
     size = found.size;
     for (const resource of resources) {
       if (found.has(resource) || !listDependencies(resource).some((urn) => urns.has(urn))) continue;
       found.add(resource);
-      urns.add(textAt(resource, "urn"));
+      urns.add(getString(resource, "urn"));
     }
   }
   return resources.filter((resource) => found.has(resource));
@@ -76,7 +76,7 @@ function withDependencies(
   for (const resource of found) {
     const dependencies = listDependencies(resource);
     for (const other of resources) {
-      if (dependencies.includes(textAt(other, "urn") ?? "")) found.add(other);
+      if (dependencies.includes(getString(other, "urn") ?? "")) found.add(other);
     }
   }
   return found;
@@ -84,13 +84,13 @@ function withDependencies(
 
 /** Returns the URNs that a resource depends on, including its parent and provider. */
 function listDependencies(resource: JsonObject): string[] {
-  const inputs = objectAt(resource, "propertyDependencies");
-  const provider = textAt(resource, "provider")?.split("::").slice(0, -1).join("::");
+  const inputs = getObject(resource, "propertyDependencies");
+  const provider = getString(resource, "provider")?.split("::").slice(0, -1).join("::");
   return [
-    ...[textAt(resource, "parent"), textAt(resource, "deletedWith"), provider].flatMap(
+    ...[getString(resource, "parent"), getString(resource, "deletedWith"), provider].flatMap(
       (urn) => urn ?? [],
     ),
-    ...textsAt(resource, "dependencies"),
-    ...Object.keys(inputs).flatMap((name) => textsAt(inputs, name)),
+    ...getStrings(resource, "dependencies"),
+    ...Object.keys(inputs).flatMap((name) => getStrings(inputs, name)),
   ];
 }

@@ -1,5 +1,5 @@
-import { type JsonObject, textAt } from "../../../lib/util/json";
-import { enumerated } from "../../../lib/util/text";
+import { type JsonObject, getString } from "../../../lib/util/json";
+import { formatList } from "../../../lib/util/text";
 
 /** A PersistentVolumeClaim in a stack's state. */
 interface Pvc {
@@ -9,25 +9,25 @@ interface Pvc {
 }
 
 /** What `destroy` does to a stack's volumes. */
-export interface Fate {
+export interface VolumeOutcome {
   /** PVCs that are deleted with all their data. */
-  readonly lost: readonly Pvc[];
-  readonly left: readonly Pvc[];
+  readonly deleted: readonly Pvc[];
+  readonly retained: readonly Pvc[];
   /** Namespaces that are deleted with everything in them. */
   readonly namespaces: readonly string[];
 }
 
 /** Determines which volumes `destroy` deletes. It uses the state, because `destroy` doesn't run the program. */
-export function fateOf(resources: readonly JsonObject[]): Fate {
+export function getVolumeOutcome(resources: readonly JsonObject[]): VolumeOutcome {
   // Pulumi never deletes external resources, which the program only reads.
   const managed = resources.filter((resource) => resource["external"] !== true);
   const objects = managed.map((resource) => ({
-    type: (textAt(resource, "type") ?? "").replace(/Patch$/, ""),
-    name: textAt(resource, "inputs", "metadata", "name") ?? "",
-    namespace: textAt(resource, "inputs", "metadata", "namespace") ?? "default",
-    parent: textAt(resource, "parent"),
+    type: (getString(resource, "type") ?? "").replace(/Patch$/, ""),
+    name: getString(resource, "inputs", "metadata", "name") ?? "",
+    namespace: getString(resource, "inputs", "metadata", "namespace") ?? "default",
+    parent: getString(resource, "parent"),
     // Deleting a Patch resource leaves the Kubernetes object in place.
-    isKept: resource["retainOnDelete"] === true || /Patch$/.test(textAt(resource, "type") ?? ""),
+    isKept: resource["retainOnDelete"] === true || /Patch$/.test(getString(resource, "type") ?? ""),
   }));
   const namespaces = objects
     .filter(({ type, isKept }) => type === "kubernetes:core/v1:Namespace" && !isKept)
@@ -36,17 +36,17 @@ export function fateOf(resources: readonly JsonObject[]): Fate {
   const isRetained = ({ isKept, namespace }: (typeof pvcs)[number]): boolean =>
     isKept && !namespaces.includes(namespace);
   return {
-    lost: pvcs.filter((pvc) => !isRetained(pvc)),
-    left: pvcs.filter(isRetained),
+    deleted: pvcs.filter((pvc) => !isRetained(pvc)),
+    retained: pvcs.filter(isRetained),
     namespaces,
   };
 }
 
 /** Lists the volumes that `destroy` deletes and retains. Returns "" if there are none. */
-export function volumesSentence(resources: readonly JsonObject[]): string {
-  const { lost: deleted, left: retained } = fateOf(resources);
+export function describeVolumeOutcome(resources: readonly JsonObject[]): string {
+  const { deleted, retained } = getVolumeOutcome(resources);
   const formatNames = (list: readonly Pvc[]): string =>
-    enumerated(list.map(({ name }) => name).sort());
+    formatList(list.map(({ name }) => name).sort());
   return [
     deleted.length === 0
       ? ""

@@ -1,27 +1,27 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { numberOf } from "../../../lib/kubernetes/clusterId";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import type { Cluster } from "../../../lib/pulumi/openStack";
+import { getClusterId } from "../../../lib/kubernetes/clusterId";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import type { ClusterConnection } from "../../../lib/pulumi/openStack";
 import type { Backend } from "../../../lib/pulumi/state/backend";
 import { readCluster } from "../../../lib/pulumi/state/stackTags";
 import { UsageError } from "../../../lib/util/errors";
-import type { Request } from "../options";
+import type { UpOptions } from "../options";
 
 /**
  * Rejects an operation on a cluster that has none of the stack's objects, if the stack was deployed to another cluster.
  * `up` would create a second cloud, and `destroy` would orphan the first.
  */
-export async function refuseOtherCluster(
+export async function checkClusterIdentity(
   backend: Backend,
-  { api, name }: Cluster,
-  { command, isNewCloud }: Pick<Request, "command" | "isNewCloud">,
-  log: Tools["say"],
+  { api, name }: ClusterConnection,
+  { command, isNewCloud }: Pick<UpOptions, "command" | "isNewCloud">,
+  log: CommandContext["log"],
 ): Promise<void> {
   if (isNewCloud) return;
   const { stack } = backend;
   const lastCluster = await readCluster(backend);
-  const clusterId = await numberOf(api).catch(() => undefined);
+  const clusterId = await getClusterId(api).catch(() => undefined);
   if (lastCluster === undefined || clusterId === undefined) {
     // For `up` and `preview`, later checks report the missing front-end in more detail.
     if (command !== "destroy" && command !== "refresh") return;
@@ -30,7 +30,7 @@ export async function refuseOtherCluster(
     );
     return;
   }
-  if (lastCluster.number === clusterId) return;
+  if (lastCluster.id === clusterId) return;
   const problem = `Stack "${stack}" is deployed to another cluster, ${lastCluster.server}, and has no objects in this cluster.`;
   if (command === "refresh") {
     log(

@@ -1,16 +1,16 @@
 import { readState } from "../../../lib/pulumi/state/checkpoint";
 import type { JsonObject } from "../../../lib/util/json";
-import type { Subject } from "../context";
+import type { UpContext } from "../context";
 
 /**
  * Rereads the state. Returns an updated context if the stack was deployed since the preview, and undefined otherwise.
  */
-export async function deployedSince<Context extends Pick<Subject, "backend" | "recorded">>(
-  upContext: Context,
-): Promise<Context | undefined> {
+export async function detectConcurrentUpdate<
+  Context extends Pick<UpContext, "backend" | "stateResources">,
+>(upContext: Context): Promise<Context | undefined> {
   const { resources: stateResources, isInterrupted } = await readState(upContext.backend);
-  if (getFingerprint(stateResources) === getFingerprint(upContext.recorded)) return undefined;
-  return { ...upContext, recorded: stateResources, isInterrupted };
+  if (getFingerprint(stateResources) === getFingerprint(upContext.stateResources)) return undefined;
+  return { ...upContext, stateResources, isInterrupted };
 }
 
 /**

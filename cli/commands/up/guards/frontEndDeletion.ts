@@ -1,43 +1,43 @@
 import { componentType, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { addressOf } from "../../../lib/kubernetes/client";
+import { toObjectRef } from "../../../lib/kubernetes/client";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { nameOf } from "../../../lib/kubernetes/objectMeta";
-import type { Step } from "../../../lib/plan/compare/step";
-import { objectAt, textAt } from "../../../lib/util/json";
-import { enumerated } from "../../../lib/util/text";
-import type { Subject } from "../context";
-import type { Plan } from "../plan/plan";
+import { getName } from "../../../lib/kubernetes/objectMeta";
+import type { PlanStep } from "../../../lib/plan/compare/step";
+import { getObject, getString } from "../../../lib/util/json";
+import { formatList } from "../../../lib/util/text";
+import type { UpContext } from "../context";
+import type { UpdatePlan } from "../plan/plan";
 
 /**
  * Returns an error message if the plan deletes a running front-end, which only `destroy` may do. The usual cause is an
  * accidental change of the component's name or parent.
  */
-export async function lossIn(
+export async function checkFrontEndDeletion(
   {
     cluster,
-    recorded: stateResources,
+    stateResources,
     backend: { stack },
-  }: Pick<Subject, "backend" | "cluster" | "recorded">,
-  { steps }: Plan,
+  }: Pick<UpContext, "backend" | "cluster" | "stateResources">,
+  { steps }: UpdatePlan,
 ): Promise<string | undefined> {
   const deleted = steps.filter(
     ({ type, operation }) => type === componentType && operation === "delete",
   );
   for (const { name } of deleted) {
     const statefulSet = stateResources
-      .map((resource) => objectAt(resource, "inputs"))
-      .find((object) => isFrontEnd(object) && nameOf(object) === name);
+      .map((resource) => getObject(resource, "inputs"))
+      .find((object) => isFrontEnd(object) && getName(object) === name);
     // If the cluster is unreachable, assume that the front-end is running.
     const isGone =
-      cluster && statefulSet && (await cluster.api.find(addressOf(statefulSet))) === undefined;
+      cluster && statefulSet && (await cluster.api.find(toObjectRef(statefulSet))) === undefined;
     if (statefulSet === undefined || isGone === true) continue;
     const component = stateResources.find(
       (resource) =>
         resource["type"] === componentType &&
-        textAt(resource, "urn")?.endsWith(`::${name}`) === true,
+        getString(resource, "urn")?.endsWith(`::${name}`) === true,
     );
-    const urn = textAt(component, "urn") ?? "";
+    const urn = getString(component, "urn") ?? "";
     const command = shell`destroy --stack ${stack} --target ${urn} --target-dependents`;
     return (
       `\`up\` doesn't delete a running front-end, but ${describeChange(name, steps)} ` +
@@ -47,7 +47,7 @@ export async function lossIn(
   return undefined;
 }
 
-function describeChange(name: string, steps: readonly Step[]): string {
+function describeChange(name: string, steps: readonly PlanStep[]): string {
   const created = steps
     .filter(({ type, operation }) => type === componentType && operation === "create")
     .map((step) => step.name);
@@ -55,6 +55,6 @@ function describeChange(name: string, steps: readonly Step[]): string {
     return `${name} has a different parent in the program. Add an alias for its previous parent.`;
   }
   const verb =
-    created.length === 0 ? "no longer declares" : `declares ${enumerated(created)} instead of`;
+    created.length === 0 ? "no longer declares" : `declares ${formatList(created)} instead of`;
   return `the program ${verb} ${name}. If the rename was a mistake, revert it.`;
 }

@@ -1,10 +1,10 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { kindOf, nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta";
-import { type JsonObject, objectAt, textAt } from "../../../lib/util/json";
-import type { Request } from "../options";
+import { getKind, getName, getNamespace } from "../../../lib/kubernetes/objectMeta";
+import { type JsonObject, getObject, getString } from "../../../lib/util/json";
+import type { UpOptions } from "../options";
 
 /** A Kubernetes object in the state. */
 interface StateObject {
@@ -13,35 +13,35 @@ interface StateObject {
 }
 
 /** How a front-end in the state relates to the front-end of the same name in the cluster. */
-export interface Acquaintance {
+export interface FrontEndIdentity {
   readonly name: string;
   /** True if the UIDs match, false if the cluster has a different front-end, and undefined if unknown. */
-  readonly isOwn: boolean | undefined;
+  readonly isSame: boolean | undefined;
   /** True if the cluster has none of the front-end's objects. */
-  readonly isAway: boolean;
+  readonly isAbsent: boolean;
 }
 
 /** Kinds whose objects keep their UID across most updates. */
 const stableKinds = ["Namespace", "PersistentVolumeClaim", "Service", "StatefulSet"];
 
 /** Compares the front-ends in the state with those in the cluster by UID, because many clusters use the same names. */
-export function acquainted(
-  api: Pick<Api, "find">,
+export function identifyFrontEnds(
+  api: Pick<KubeApi, "find">,
   stateResources: readonly JsonObject[],
-): Promise<Acquaintance[]> {
+): Promise<FrontEndIdentity[]> {
   const objects = stateResources
     .map((resource) => ({
-      object: objectAt(resource, "inputs"),
-      uid: textAt(resource, "outputs", "metadata", "uid"),
+      object: getObject(resource, "inputs"),
+      uid: getString(resource, "outputs", "metadata", "uid"),
     }))
-    .filter(({ object }) => stableKinds.includes(kindOf(object)));
+    .filter(({ object }) => stableKinds.includes(getKind(object)));
   const statefulSets = objects.filter(({ object }) => isFrontEnd(object));
   return Promise.all(
     statefulSets.map(async (statefulSet) => {
-      const name = nameOf(statefulSet.object) ?? "";
+      const name = getName(statefulSet.object) ?? "";
       const match = await compareUid(api, statefulSet);
-      if (match === "unknown") return { name, isOwn: undefined, isAway: false };
-      if (match === "same") return { name, isOwn: true, isAway: false };
+      if (match === "unknown") return { name, isSame: undefined, isAbsent: false };
+      if (match === "same") return { name, isSame: true, isAbsent: false };
       // The StatefulSet alone may have been recreated or deleted, so check the other objects in its namespace.
       const siblings = objects.filter(
         ({ object }) => getOwningNamespace(object) === getOwningNamespace(statefulSet.object),
@@ -49,7 +49,7 @@ export function acquainted(
       const matches = await Promise.all(siblings.map((sibling) => compareUid(api, sibling)));
       const hasMatch = matches.includes("same");
       const isAbsent = match === "missing" && !hasMatch && !matches.includes("unknown");
-      return { name, isOwn: match === "missing" ? undefined : hasMatch, isAway: isAbsent };
+      return { name, isSame: match === "missing" ? undefined : hasMatch, isAbsent: isAbsent };
     }),
   );
 }
@@ -57,9 +57,9 @@ export function acquainted(
 /**
  * Returns the message for a cluster whose front-end isn't the stack's. Pulumi would change or delete that front-end.
  */
-export function otherCloud(
-  { name }: Acquaintance,
-  { command, stack }: Pick<Request, "command"> & { readonly stack: string },
+export function describeIdentityMismatch(
+  { name }: FrontEndIdentity,
+  { command, stack }: Pick<UpOptions, "command"> & { readonly stack: string },
 ): string {
   const problem = `Front-end ${name} in this cluster is not the one that stack "${stack}" created.`;
   const restored = "this whole cluster was restored from a backup";
@@ -70,21 +70,21 @@ export function otherCloud(
 
 /** Returns an object's namespace, or the name of a Namespace. */
 function getOwningNamespace(object: JsonObject): string | undefined {
-  return kindOf(object) === "Namespace" ? nameOf(object) : namespaceOf(object);
+  return getKind(object) === "Namespace" ? getName(object) : getNamespace(object);
 }
 
 /**
  * Compares the UID in the state with the live object's. Returns "unknown" if the state has no UID or the request fails.
  */
 async function compareUid(
-  api: Pick<Api, "find">,
+  api: Pick<KubeApi, "find">,
   { object, uid }: StateObject,
 ): Promise<"missing" | "other" | "same" | "unknown"> {
   if (uid === undefined) return "unknown";
   try {
-    const live = await api.find(addressOf(object));
+    const live = await api.find(toObjectRef(object));
     if (live === undefined) return "missing";
-    return textAt(live, "metadata", "uid") === uid ? "same" : "other";
+    return getString(live, "metadata", "uid") === uid ? "same" : "other";
   } catch {
     return "unknown";
   }

@@ -1,30 +1,33 @@
 import { createInterface } from "node:readline/promises";
 import type { Readable } from "node:stream";
-import { answerTo } from "../../../lib/terminal/prompt";
+import { promptLine } from "../../../lib/terminal/prompt";
 import { UsageError } from "../../../lib/util/errors";
-import { enumeratedBriefly } from "../../../lib/util/text";
-import type { Plan } from "./plan";
+import { formatShortList } from "../../../lib/util/text";
+import type { UpdatePlan } from "./plan";
 
 /** Returns true if the CLI runs in an interactive terminal. */
-export function canAsk(): boolean {
+export function canPrompt(): boolean {
   return process.stdin.isTTY && process.stdout.isTTY;
 }
 
 /** Builds the confirmation prompt. The default is "no" if the plan deletes resources or has a destructive item. */
-export function questionOf({ isGrave: isDestructive, deleted }: Pick<Plan, "deleted" | "isGrave">) {
+export function buildConfirmation({
+  isDestructive,
+  deleted,
+}: Pick<UpdatePlan, "deleted" | "isDestructive">) {
   const defaultsToYes = !isDestructive && deleted.length === 0;
-  const deletion = deleted.length === 0 ? "" : `This deletes ${enumeratedBriefly(deleted)}.\n`;
+  const deletion = deleted.length === 0 ? "" : `This deletes ${formatShortList(deleted)}.\n`;
   const warning = isDestructive ? 'Review the lines marked "!" first. ' : "";
   const text = `${warning}Proceed? (${defaultsToYes ? "Y/n" : "y/N"}, f shows the fields) `;
   return { deletion, text, isYes: defaultsToYes };
 }
 
 /** Prompts until the user accepts or declines the plan. */
-export async function isWanted(plan: Plan, showFields: () => void): Promise<boolean> {
-  const { deletion, text: question, isYes: defaultsToYes } = questionOf(plan);
+export async function confirmPlan(plan: UpdatePlan, showFields: () => void): Promise<boolean> {
+  const { deletion, text: question, isYes: defaultsToYes } = buildConfirmation(plan);
   process.stderr.write(deletion);
   for (;;) {
-    const answer = (await answerTo(question)) ?? "no";
+    const answer = (await promptLine(question)) ?? "no";
     if (/^y(es)?$/i.test(answer) || (answer === "" && defaultsToYes)) return true;
     if (answer === "" || /^no?$/i.test(answer)) return false;
     if (/^f/i.test(answer)) showFields();
@@ -32,12 +35,12 @@ export async function isWanted(plan: Plan, showFields: () => void): Promise<bool
 }
 
 /** Prompts for a secret without echoing it. Returns undefined if the user cancels. */
-export async function hiddenAnswer(question: string): Promise<string | undefined> {
+export async function promptSecret(question: string): Promise<string | undefined> {
   const { stdin, stderr } = process;
   stderr.write(question);
   stdin.setRawMode(true);
   try {
-    return await typed(stdin);
+    return await readRawInput(stdin);
   } finally {
     stdin.setRawMode(false).pause();
     stderr.write("\n");
@@ -45,7 +48,7 @@ export async function hiddenAnswer(question: string): Promise<string | undefined
 }
 
 /** Reads one value from a terminal in raw mode. Returns undefined on Ctrl-C or Ctrl-D. */
-export async function typed(input: Readable): Promise<string | undefined> {
+export async function readRawInput(input: Readable): Promise<string | undefined> {
   let text = "";
   for await (const chunk of input.iterator({ destroyOnReturn: false })) {
     for (const char of String(chunk)) {
@@ -68,15 +71,15 @@ function isIncomplete(text: string): boolean {
 }
 
 /** Prompts for the value of each configuration path. Without a terminal, reads the values from stdin. */
-export async function secretAnswers(paths: readonly string[]): Promise<string[]> {
+export async function promptConfigSecrets(paths: readonly string[]): Promise<string[]> {
   const piped =
     process.stdin.isTTY || paths.length === 0
       ? undefined
-      : await valuesIn(process.stdin, paths.length);
+      : await readValues(process.stdin, paths.length);
   const values: string[] = [];
   for (const [index, path] of paths.entries()) {
     const hint = path.endsWith("kubeconfig") ? " (end with an empty line)" : "";
-    const value = piped === undefined ? await hiddenAnswer(`${path}${hint}: `) : piped[index];
+    const value = piped === undefined ? await promptSecret(`${path}${hint}: `) : piped[index];
     if (value === undefined) {
       throw new UsageError(
         "MissingSecret",
@@ -89,7 +92,7 @@ export async function secretAnswers(paths: readonly string[]): Promise<string[]>
 }
 
 /** Reads up to `count` values from a stream. Each value is one line, except for PEM blocks and kubeconfigs. */
-export async function valuesIn(input: Readable, count: number): Promise<string[]> {
+export async function readValues(input: Readable, count: number): Promise<string[]> {
   const values: string[] = [];
   let partial: string | undefined;
   for await (const line of createInterface({ input })) {

@@ -1,11 +1,13 @@
-import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
-import type { Told } from "../progress/engineEvents";
+import type { DesiredState } from "../../../lib/pulumi/desiredState";
+import type { EngineEventCollector } from "../progress/engineEvents";
 
 /**
  * Derives the desired state from the engine's preview, which saves evaluating the program again. Returns undefined if
  * the program builds images, because the events don't include the build directory.
  */
-export function declaredIn({ steps }: Told): RehearsedStack | undefined {
+export function getDesiredStateFromPreview({
+  steps,
+}: EngineEventCollector): DesiredState | undefined {
   const desired = steps.flatMap(({ op, new: state }) => (state && op !== "read" ? [state] : []));
   if (desired.some(({ type }) => /^docker(-build)?:/.test(type))) return undefined;
   // Deduplicate by URN: a replacement has several steps.

@@ -1,21 +1,21 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
-import { addressOf, type Api } from "../../../lib/kubernetes/client";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
 import { asObject, isObject, type Json } from "../../../lib/util/json";
 
 /**
  * Returns true if the steps would only write values that the cluster already has. Right after a change, the provider
  * sometimes records an object's previous state, and then plans to write the object again.
  */
-export async function isThereAlready(
-  api: Pick<Api, "find">,
+export async function areStepsNoOps(
+  api: Pick<KubeApi, "find">,
   steps: readonly StepEventMetadata[],
 ): Promise<boolean> {
   const changing = steps.filter(({ op }) => op !== "same" && op !== "read");
   if (changing.length === 0 || !changing.every(hasUnchangedInputs)) return false;
   const results = changing.map(async ({ new: state }) => {
     const desired = asObject(state?.inputs);
-    return containsAll(await api.find(addressOf(desired)), desired);
+    return containsAll(await api.find(toObjectRef(desired)), desired);
   });
   return (await Promise.all(results)).every(Boolean);
 }

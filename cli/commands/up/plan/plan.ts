@@ -1,22 +1,22 @@
-import type { Side } from "../../../lib/plan/compare/snapshot";
-import type { Step } from "../../../lib/plan/compare/step";
-import { engineSteps } from "../../../lib/plan/engine/steps";
-import { byFrontEnd, objectName } from "../../../lib/plan/frontEndChange";
-import { type Chapter, chaptersOf } from "../../../lib/plan/plan";
-import { stepTitle } from "../../../lib/plan/render/text";
-import { isKept } from "../../../lib/plan/rules/auxiliaryResources";
-import { changedArguments } from "../../../lib/plan/rules/restartReasons";
-import type { ChangedArguments } from "../../../lib/pulumi/state/stackTags";
-import { inOneLine } from "../../../lib/terminal/output";
-import { enumerated } from "../../../lib/util/text";
-import type { Told } from "../progress/engineEvents";
+import type { StackSnapshot } from "../../../lib/plan/compare/snapshot";
+import type { PlanStep } from "../../../lib/plan/compare/step";
+import { convertEngineSteps } from "../../../lib/plan/engine/steps";
+import { groupByFrontEnd, getObjectName } from "../../../lib/plan/frontEndChange";
+import { type PlanSection, buildPlanSections } from "../../../lib/plan/plan";
+import { formatStepTitle } from "../../../lib/plan/render/text";
+import { isObjectRetained } from "../../../lib/plan/rules/auxiliaryResources";
+import { listChangedInputs } from "../../../lib/plan/rules/restartReasons";
+import type { ChangedInputs } from "../../../lib/pulumi/state/stackTags";
+import { toSingleLine } from "../../../lib/terminal/output";
+import { formatList } from "../../../lib/util/text";
+import type { EngineEventCollector } from "../progress/engineEvents";
 
 /** What an update will do, according to the engine's preview. */
-export interface Plan {
-  readonly chapters: readonly Chapter[];
-  readonly steps: readonly Step[];
+export interface UpdatePlan {
+  readonly sections: readonly PlanSection[];
+  readonly steps: readonly PlanStep[];
   /** True if any plan item is destructive. Such items are marked with "!". */
-  readonly isGrave: boolean;
+  readonly isDestructive: boolean;
   /** Objects to be deleted, such as "Service one". */
   readonly deleted: readonly string[];
   /** True if a refresh changes the state. */
@@ -24,62 +24,64 @@ export interface Plan {
   /** Outputs that change although no resource does. */
   readonly outputs: readonly string[];
   /** Changed input paths by front-end. */
-  readonly changed: ChangedArguments;
+  readonly changed: ChangedInputs;
 }
 
 /**
  * Builds the plan from the engine's preview events. `unfinished` holds the inputs that interrupted updates have
  * changed.
  */
-export function planOf(
+export function buildUpdatePlan(
   project: string,
   stack: string,
-  events: Told,
-  unfinished: ChangedArguments = {},
-  clusterFacts: Pick<Side, "restarts" | "unusedClaims"> = {},
-): Plan {
-  const { before: previous, after, steps } = engineSteps(project, stack, events.steps);
+  events: EngineEventCollector,
+  unfinished: ChangedInputs = {},
+  clusterFacts: Pick<StackSnapshot, "restarts" | "unusedClaims"> = {},
+): UpdatePlan {
+  const { before: previous, after, steps } = convertEngineSteps(project, stack, events.steps);
   const before = { ...previous, ...clusterFacts, open: unfinished };
-  const sections = chaptersOf(before, after, steps);
-  const { frontEnds } = byFrontEnd(before, after, steps);
-  const isDestructive = sections.some(({ sentences: items }) => items.some(({ grave }) => grave));
+  const sections = buildPlanSections(before, after, steps);
+  const { frontEnds } = groupByFrontEnd(before, after, steps);
+  const isDestructive = sections.some(({ items }) => items.some(({ destructive }) => destructive));
   const deleted = steps
-    .filter((step) => step.operation === "delete" && !isKept(step) && !isFinishedWorkload(step))
-    .map((step) => `${step.kind} ${objectName(step)}`);
+    .filter(
+      (step) => step.operation === "delete" && !isObjectRetained(step) && !isFinishedWorkload(step),
+    )
+    .map((step) => `${step.kind} ${getObjectName(step)}`);
   return {
-    chapters: sections,
+    sections,
     steps,
-    isGrave: isDestructive,
+    isDestructive,
     deleted,
     isRefreshed: events.isRefreshed,
     outputs: events.outputs,
     changed: Object.fromEntries(
-      frontEnds.map((frontEnd) => [frontEnd.name, changedArguments(frontEnd)]),
+      frontEnds.map((frontEnd) => [frontEnd.name, listChangedInputs(frontEnd)]),
     ),
   };
 }
 
 /** Returns true for a front-end's Jobs and preflight pods, whose deletion needs no warning. */
-function isFinishedWorkload({ kind, before }: Step): boolean {
+function isFinishedWorkload({ kind, before }: PlanStep): boolean {
   return before?.frontEnd !== undefined && ["Job", "Pod"].includes(kind);
 }
 
 /** Formats the plan for the terminal. */
-export function planText({ chapters: sections, steps, isRefreshed, outputs }: Plan): string {
+export function formatUpdatePlan({ sections, steps, isRefreshed, outputs }: UpdatePlan): string {
   if (steps.length === 0) {
     const names = outputs.map((name) => `the output ${name}`);
     const stateChanges = [...names, ...(isRefreshed ? ["the recorded cluster state"] : [])];
     return stateChanges.length === 0
       ? "No changes."
-      : `No resource changes, only ${enumerated(stateChanges)}.`;
+      : `No resource changes, only ${formatList(stateChanges)}.`;
   }
-  const nonEmpty = sections.filter(({ sentences: items }) => items.length > 0);
+  const nonEmpty = sections.filter(({ items }) => items.length > 0);
   // If no plan item explains the changes, list the raw steps.
-  if (nonEmpty.length === 0) return steps.map((step) => `  - ${stepTitle(step)}`).join("\n");
+  if (nonEmpty.length === 0) return steps.map((step) => `  - ${formatStepTitle(step)}`).join("\n");
   return nonEmpty
-    .flatMap(({ frontEnd, sentences: items }) => [
+    .flatMap(({ frontEnd, items }) => [
       frontEnd === undefined ? "Other resources:" : `Front-end ${frontEnd}:`,
-      ...items.map(({ grave, text }) => `  ${grave ? "!" : "-"} ${inOneLine(text)}`),
+      ...items.map(({ destructive, text }) => `  ${destructive ? "!" : "-"} ${toSingleLine(text)}`),
     ])
     .join("\n");
 }

@@ -1,70 +1,75 @@
-import type { Place } from "../../../lib/pulumi/cli/runner";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import type { RehearsedStack } from "../../../lib/pulumi/desiredState";
-import { readOpen, readRestarts } from "../../../lib/pulumi/state/stackTags";
-import { inTime } from "../../../lib/util/async";
+import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import type { DesiredState } from "../../../lib/pulumi/desiredState";
+import { readUnfinished, readRestarts } from "../../../lib/pulumi/state/stackTags";
+import { withTimeoutFallback } from "../../../lib/util/async";
 import { readProject } from "../../../lib/yaml/projectFile";
-import type { Subject } from "../context";
-import { Told } from "../progress/engineEvents";
-import { asksForPassphrase, observed } from "../progress/runWithProgress";
-import { optionsForPreview } from "../pulumiFlags";
-import { listUnboundClaims } from "../unboundPvcs";
-import { canAsk, hiddenAnswer } from "./confirm";
-import { declaredIn } from "./desiredFromPreview";
-import { isThereAlready } from "./noOpSteps";
-import { type Plan, planOf } from "./plan";
+import type { UpContext } from "../context";
+import { EngineEventCollector } from "../progress/engineEvents";
+import { needsPassphrase, runWithProgress } from "../progress/runWithProgress";
+import { getPreviewArgs } from "../pulumiFlags";
+import { listUnboundPvcs } from "../unboundPvcs";
+import { canPrompt, promptSecret } from "./confirm";
+import { getDesiredStateFromPreview } from "./desiredFromPreview";
+import { areStepsNoOps } from "./noOpSteps";
+import { type UpdatePlan, buildUpdatePlan } from "./plan";
 
-export interface Previewed {
+export interface PreviewResult {
   /** Pulumi's exit code. */
   readonly code: number;
-  readonly plan: Plan;
+  readonly plan: UpdatePlan;
   /** Undefined if the desired state requires an offline evaluation. */
-  readonly declared: RehearsedStack | undefined;
+  readonly desired: DesiredState | undefined;
   /** The options that Pulumi ran with, including the passphrase if the user entered one. */
-  readonly place: Place;
+  readonly execOptions: ExecOptions;
 }
 
 /** Runs `pulumi preview` and builds the plan. Prompts for the passphrase and retries if Pulumi needs one. */
-export async function previewed(
+export async function previewUpdate(
   {
-    request: upOptions,
+    upOptions,
     backend,
-    said: printed,
+    printed,
     cluster,
-  }: Pick<Subject, "request" | "backend" | "said" | "cluster">,
-  context: Tools,
-): Promise<Previewed> {
+  }: Pick<UpContext, "upOptions" | "backend" | "printed" | "cluster">,
+  context: CommandContext,
+): Promise<PreviewResult> {
   const { stack } = backend;
-  const run = async (execOptions: Place): Promise<Previewed & { readonly isLocked: boolean }> => {
-    const events = new Told();
+  const run = async (
+    execOptions: ExecOptions,
+  ): Promise<PreviewResult & { readonly isLocked: boolean }> => {
+    const events = new EngineEventCollector();
     const options =
-      upOptions.command === "preview" ? upOptions.options : optionsForPreview(upOptions.options);
+      upOptions.command === "preview" ? upOptions.options : getPreviewArgs(upOptions.options);
     const args = ["preview", "--stack", stack, ...options];
     const display = upOptions.display === "details" ? "details" : "summary";
     const heading = "Previewing changes";
     const run_ = {
       args,
-      place: execOptions,
+      execOptions: execOptions,
       display,
-      lead: heading,
-      said: printed,
+      heading: heading,
+      printed: printed,
       isUpdate: false,
     } as const;
-    const result = await observed(run_, events, context);
-    const desired = declaredIn(events);
+    const result = await runWithProgress(run_, events, context);
+    const desired = getDesiredStateFromPreview(events);
     const changesState = events.isRefreshed || events.outputs.length > 0;
     const isNoOp =
-      cluster && !changesState && inTime(isThereAlready(cluster.api, events.steps), 5, false);
+      cluster &&
+      !changesState &&
+      withTimeoutFallback(areStepsNoOps(cluster.api, events.steps), 5, false);
     if ((await isNoOp) === true) events.steps.length = 0;
     const isUnchanged = events.steps.every(({ op }) => op === "same" || op === "read");
-    const unlocked = backend.at(execOptions);
+    const unlocked = backend.withExecOptions(execOptions);
     const [unfinished, restarts] = isUnchanged
       ? []
-      : await Promise.all([readOpen(unlocked), readRestarts(unlocked)]);
-    const unbound = cluster && inTime(listUnboundClaims(cluster.api, events.steps), 5, []);
+      : await Promise.all([readUnfinished(unlocked), readRestarts(unlocked)]);
+    const unbound =
+      cluster && withTimeoutFallback(listUnboundPvcs(cluster.api, events.steps), 5, []);
     const clusterFacts = { restarts, unusedClaims: await unbound };
-    const plan = planOf(
-      readProject(execOptions.folder).name,
+    const plan = buildUpdatePlan(
+      readProject(execOptions.cwd).name,
       stack,
       events,
       unfinished,
@@ -73,15 +78,15 @@ export async function previewed(
     return {
       code: result.code,
       plan,
-      declared: desired,
-      place: execOptions,
-      isLocked: asksForPassphrase(result),
+      desired,
+      execOptions,
+      isLocked: needsPassphrase(result),
     };
   };
-  const first = await run(backend.place);
-  if (!first.isLocked || !canAsk()) return first;
-  const passphrase = await hiddenAnswer(`Passphrase for stack "${stack}": `);
+  const first = await run(backend.execOptions);
+  if (!first.isLocked || !canPrompt()) return first;
+  const passphrase = await promptSecret(`Passphrase for stack "${stack}": `);
   if (passphrase === undefined) return first;
-  const { folder: cwd, env } = backend.place;
-  return run({ folder: cwd, env: { ...env, PULUMI_CONFIG_PASSPHRASE: passphrase } });
+  const { cwd, env } = backend.execOptions;
+  return run({ cwd, env: { ...env, PULUMI_CONFIG_PASSPHRASE: passphrase } });
 }

@@ -1,38 +1,38 @@
-import { addressOf, type Api } from "../../../lib/kubernetes/client";
-import { instanceOf, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import { nameOf, namespaceOf } from "../../../lib/kubernetes/objectMeta";
-import { isReady, problemOf } from "../../../lib/kubernetes/podStatus";
-import { inOneLine } from "../../../lib/terminal/output";
-import { type JsonObject, objectAt } from "../../../lib/util/json";
+import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
+import { getInstanceName, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { getName, getNamespace } from "../../../lib/kubernetes/objectMeta";
+import { isReady, diagnosePod } from "../../../lib/kubernetes/podStatus";
+import { toSingleLine } from "../../../lib/terminal/output";
+import { type JsonObject, getObject } from "../../../lib/util/json";
 
 /**
  * Describes each front-end that is already down before the update, because the plan's downtime estimate then means
  * little.
  */
-export async function standstills(
-  api: Pick<Api, "find" | "list">,
+export async function describeUnreadyFrontEnds(
+  api: Pick<KubeApi, "find" | "list">,
   stateResources: readonly JsonObject[],
 ): Promise<string[]> {
   const statefulSets = stateResources
-    .map((resource) => objectAt(resource, "inputs"))
+    .map((resource) => getObject(resource, "inputs"))
     .filter(isFrontEnd);
   const messages = statefulSets.map(async (statefulSet) => {
-    const name = nameOf(statefulSet) ?? "";
-    const namespacePods = await api.list("v1", "Pod", namespaceOf(statefulSet) ?? "default");
+    const name = getName(statefulSet) ?? "";
+    const namespacePods = await api.list("v1", "Pod", getNamespace(statefulSet) ?? "default");
     const podName = new RegExp(`^${name}-\\d+$`);
     const pods = namespacePods.filter(
-      (pod) => instanceOf(pod) === name && podName.test(nameOf(pod) ?? ""),
+      (pod) => getInstanceName(pod) === name && podName.test(getName(pod) ?? ""),
     );
     const [first] = pods;
-    if (first === undefined && (await api.find(addressOf(statefulSet))) === undefined) {
+    if (first === undefined && (await api.find(toObjectRef(statefulSet))) === undefined) {
       return [
         `Front-end ${name} is in the state but not in the cluster. Run \`up --refresh\` to recreate it. If it runs in another cluster, select that cluster.`,
       ];
     }
     if (first === undefined || pods.some(isReady)) return [];
-    const { container = "", text = "" } = problemOf(first) ?? {};
+    const { container = "", text = "" } = diagnosePod(first) ?? {};
     const prefix = container === "" || text.includes(container) ? "" : `${container}: `;
-    return [`Front-end ${name} is not ready: ${prefix}${inOneLine(text)}`];
+    return [`Front-end ${name} is not ready: ${prefix}${toSingleLine(text)}`];
   });
   return (await Promise.all(messages)).flat();
 }

@@ -1,24 +1,24 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { shell } from "../../../../components/util";
-import { readableReason } from "./errorText";
-import { readableRow } from "./nativeOutput";
+import { simplifyError } from "./errorText";
+import { simplifyRow } from "./nativeOutput";
 
 /** Prints diagnostics from the program, the providers and the engine, without duplicates. */
-export class Messages {
+export class DiagnosticPrinter {
   hasError = false;
 
   constructor(
-    private readonly say: (text: string) => void,
+    private readonly log: (text: string) => void,
     /** Messages that were already printed, for example by the preview. */
-    private readonly said: Set<string>,
+    private readonly printed: Set<string>,
   ) {}
 
-  readonly hear = ({ diagnosticEvent, policyEvent }: EngineEvent): void => {
+  readonly onEvent = ({ diagnosticEvent, policyEvent }: EngineEvent): void => {
     if (policyEvent !== undefined) {
       const { policyName, message, resourceUrn, enforcementLevel } = policyEvent;
       const level = enforcementLevel === "mandatory" ? "Error" : "Warning";
       this.hasError ||= level === "Error";
-      this.sayOnce(
+      this.printOnce(
         `${level}: ${formatResourcePrefix(resourceUrn)}${stripColors(message)} (policy ${policyName})`,
       );
     }
@@ -28,16 +28,16 @@ export class Messages {
     const isError = severity === "error";
     if (text === "" || noise.test(text)) return;
     this.hasError ||= isError;
-    if (isError) this.sayOnce(`Error: ${formatResourcePrefix(urn)}${readableReason(text)}`);
+    if (isError) this.printOnce(`Error: ${formatResourcePrefix(urn)}${simplifyError(text)}`);
     else if (severity === "warning") {
-      this.sayOnce(`Warning: ${formatResourcePrefix(urn)}${addPluginHint(text)}`);
-    } else if (severity.startsWith("info")) this.sayOnce(text);
+      this.printOnce(`Warning: ${formatResourcePrefix(urn)}${addPluginHint(text)}`);
+    } else if (severity.startsWith("info")) this.printOnce(text);
   };
 
-  private sayOnce(text: string): void {
-    if (this.said.has(text)) return;
-    this.said.add(text);
-    this.say(text);
+  private printOnce(text: string): void {
+    if (this.printed.has(text)) return;
+    this.printed.add(text);
+    this.log(text);
   }
 }
 
@@ -48,7 +48,7 @@ const noise =
 
 /** Removes Pulumi's color markup. */
 function stripColors(text: string): string {
-  return readableRow(text.replace(/<\{%[^%]*%\}>/g, "")).trim();
+  return simplifyRow(text.replace(/<\{%[^%]*%\}>/g, "")).trim();
 }
 
 /** Returns a prefix such as "StatefulSet one: ", or "" for a diagnostic about the whole stack. */

@@ -6,18 +6,18 @@ import type {
 } from "@pulumi/pulumi/automation";
 import { guardTypePrefix } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
-import { asObject, type Json, textAt, valueAt } from "../../../lib/util/json";
+import { asObject, type Json, getString, getValue } from "../../../lib/util/json";
 
 /** Collects the engine events of a preview or an update. */
-export class Told {
+export class EngineEventCollector {
   /** The steps that the engine planned or started. */
   readonly steps: StepEventMetadata[] = [];
   /** Completed steps by URN. */
-  readonly ended = new Map<string, StepEventMetadata>();
+  readonly completed = new Map<string, StepEventMetadata>();
 
   private hasGuardChanges = false;
 
-  readonly hear = ({ resourcePreEvent, resOutputsEvent }: EngineEvent): void => {
+  readonly onEvent = ({ resourcePreEvent, resOutputsEvent }: EngineEvent): void => {
     // The component's guard resources only record facts about the cluster in the state.
     const step = (resourcePreEvent ?? resOutputsEvent)?.metadata;
     if (step?.type.startsWith(guardTypePrefix) === true) {
@@ -27,7 +27,7 @@ export class Told {
     if (resourcePreEvent !== undefined) this.steps.push(resourcePreEvent.metadata);
     if (resOutputsEvent === undefined) return;
     const { metadata } = resOutputsEvent;
-    this.ended.set(metadata.urn, metadata);
+    this.completed.set(metadata.urn, metadata);
   };
 
   /** True if a refresh or a guard changes what the state records about the cluster. */
@@ -37,13 +37,13 @@ export class Told {
 
   /** Stack and component outputs that change because the program changed, although no resource does. */
   get outputs(): string[] {
-    const changed = [...this.ended.values()].flatMap(listChangedOutputs);
+    const changed = [...this.completed.values()].flatMap(listChangedOutputs);
     // The stack may re-export a volatile output under another name, so compare values.
     const volatile = changed.filter(
       ({ type, name }) => type === componentType && volatileOutputs.has(name),
     );
-    const isVolatile = ({ sides: values }: ChangedOutput): boolean =>
-      volatile.some((output) => isDeepStrictEqual(output.sides, values));
+    const isVolatile = ({ values }: ChangedOutput): boolean =>
+      volatile.some((output) => isDeepStrictEqual(output.values, values));
     return [
       ...new Set(changed.filter((output) => !isVolatile(output)).map(({ name }) => name)),
     ].sort();
@@ -57,15 +57,15 @@ interface ChangedOutput {
   /** Type of the resource that has the output. */
   readonly type: string;
   readonly name: string;
-  readonly sides: readonly [before: Json | undefined, after: Json | undefined];
+  readonly values: readonly [before: Json | undefined, after: Json | undefined];
 }
 
 function listChangedOutputs({ op, type, old, new: state }: StepEventMetadata): ChangedOutput[] {
   if (op !== "same" || !old || !state || state.custom === true) return [];
   const [before, after] = [asObject(old.outputs), asObject(state.outputs)];
   return Object.keys({ ...before, ...after })
-    .map((name) => ({ type, name, sides: [before[name], after[name]] as const }))
-    .filter(({ sides: [previous, next] }) => !isDeepStrictEqual(previous, next));
+    .map((name) => ({ type, name, values: [before[name], after[name]] as const }))
+    .filter(({ values: [previous, next] }) => !isDeepStrictEqual(previous, next));
 }
 
 /** A Job that an update has created and is waiting for. */
@@ -92,7 +92,7 @@ export class AwaitedJobs {
     return this.jobs.has(urn);
   }
 
-  readonly hear = (event: EngineEvent): void => {
+  readonly onEvent = (event: EngineEvent): void => {
     const { resourcePreEvent: started, resOutputsEvent, resOpFailedEvent } = event;
     if (started !== undefined && started.planning !== true && isCreation(started.metadata)) {
       const job = toAwaitedJob(started.metadata.new);
@@ -109,9 +109,9 @@ function isCreation({ type, op }: StepEventMetadata): boolean {
 }
 
 function toAwaitedJob(state: StepEventStateMetadata | undefined): AwaitedJob | undefined {
-  const metadata = valueAt(state?.inputs, "metadata");
-  const name = textAt(metadata, "name");
+  const metadata = getValue(state?.inputs, "metadata");
+  const name = getString(metadata, "name");
   if (!state || name === undefined) return undefined;
   const { urn, parent } = state;
-  return { urn, parent, name, namespace: textAt(metadata, "namespace") ?? "default" };
+  return { urn, parent, name, namespace: getString(metadata, "namespace") ?? "default" };
 }

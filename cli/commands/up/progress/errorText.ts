@@ -1,4 +1,4 @@
-import { readableRow } from "./nativeOutput";
+import { simplifyRow } from "./nativeOutput";
 
 // Boilerplate that the provider puts before the reason for a failure. Our output already names the resource.
 const prefixes: readonly RegExp[] = [
@@ -35,7 +35,7 @@ const dockerUnreachable =
   "Pulumi's Docker provider can't reach Docker, which `image.build` needs even for a preview. Start Docker; with a Docker context (Colima, rootless Docker), also set DOCKER_HOST. Or use `image.reference`.";
 
 /** Reduces a provider error to its distinct reasons, without boilerplate. */
-export function readableReason(text: string): string {
+export function simplifyError(text: string): string {
   const [heading = "", ...items] = text.split(/\n\s*\* /);
   const parts = /\d+ errors? occurred:$/.test(heading.trim()) ? items : [text];
   const stripped = [...new Set(parts.map(stripPrefixes))];
@@ -50,10 +50,10 @@ export function readableReason(text: string): string {
 }
 
 /** Simplifies a provider's status message. Returns "" if it adds nothing to the resource name and elapsed time. */
-export function readableNote(severity: string, message: string): string {
+export function simplifyStatus(severity: string, message: string): string {
   // Kubernetes events, which Pulumi itself shows only with --debug.
   if (severity === "debug") return "";
-  const text = stripPrefixes(readableRow(message));
+  const text = stripPrefixes(simplifyRow(message));
   return /^(Waiting for Job|Found \{)/.test(text) ? "" : text;
 }
 

@@ -1,18 +1,18 @@
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { progressLine, progressVariable } from "../../../../components/progress";
-import type { Place } from "../../../lib/pulumi/cli/runner";
+import { formatProgressLine, progressVariable } from "../../../../components/progress";
+import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import type { Terminal } from "../../../lib/terminal/interactive";
-import type { Tell } from "./jobLogs";
+import type { JobLogListener } from "./jobLogs";
 
 /**
  * Adds Job logs to Pulumi's native output. On a terminal, Pulumi draws over anything that other processes print, so the
  * lines go through a file to the component, which logs them in the Job's row.
  */
-export class Rows {
-  private readonly folder = mkdtempSync(join(tmpdir(), "opennebula-progress-"));
-  private readonly file = join(this.folder, "lines");
+export class NativeProgress {
+  private readonly directory = mkdtempSync(join(tmpdir(), "opennebula-progress-"));
+  private readonly file = join(this.directory, "lines");
   private readonly title: WindowTitle;
 
   constructor(terminal: Terminal = process.stdout) {
@@ -21,18 +21,18 @@ export class Rows {
   }
 
   /** Adds the environment variable through which the component finds the file. */
-  placeFor({ folder: cwd, env }: Place): Place {
-    return { folder: cwd, env: { ...env, [progressVariable]: this.file } };
+  extendExecOptions({ cwd, env }: ExecOptions): ExecOptions {
+    return { cwd, env: { ...env, [progressVariable]: this.file } };
   }
 
-  readonly tell: Tell = (job, text) => {
-    appendFileSync(this.file, progressLine({ ...job, text }));
+  readonly onJobLog: JobLogListener = (job, text) => {
+    appendFileSync(this.file, formatProgressLine({ ...job, text }));
     this.title.show(`${job.urn.split("::").at(-1) ?? job.name}: ${text}`);
   };
 
-  end(): void {
+  close(): void {
     this.title.restore();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 
@@ -63,14 +63,16 @@ class WindowTitle {
 const waitCondition = /(Found )?\{\$\[\?.*\]\}( selected nothing)?/;
 
 /** Replaces the JSONPath wait condition in a line of Pulumi's output with a short description. */
-export function readableRow(row: string): string {
+export function simplifyRow(row: string): string {
   return row.replace(waitCondition, (_, isFound?: string) =>
     isFound === undefined ? "Waiting for the pod to finish" : "The pod has finished",
   );
 }
 
 /** Returns the formatter for Pulumi's output lines, or undefined if --debug or --verbose asks for them unchanged. */
-export function rowsFor(pulumiArgs: readonly string[]): ((row: string) => string) | undefined {
+export function getRowFormatter(
+  pulumiArgs: readonly string[],
+): ((row: string) => string) | undefined {
   const isVerbose = pulumiArgs.some((option) => /^(--debug|-d|--verbose|-v)(=|\d|$)/.test(option));
-  return isVerbose ? undefined : readableRow;
+  return isVerbose ? undefined : simplifyRow;
 }

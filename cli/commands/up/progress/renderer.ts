@@ -1,13 +1,13 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../../components/util";
-import type { Tools } from "../../../lib/pulumi/commandContext";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import type { Terminal } from "../../../lib/terminal/interactive";
-import { inOneLine, shortened, visible } from "../../../lib/terminal/output";
-import { durationText } from "../../../lib/util/duration";
-import { enumerated } from "../../../lib/util/text";
-import { Messages } from "./diagnostics";
-import { readableNote } from "./errorText";
-import type { Tell } from "./jobLogs";
+import { toSingleLine, truncate, escapeControlCharacters } from "../../../lib/terminal/output";
+import { formatDuration } from "../../../lib/util/duration";
+import { formatList } from "../../../lib/util/text";
+import { DiagnosticPrinter } from "./diagnostics";
+import { simplifyStatus } from "./errorText";
+import type { JobLogListener } from "./jobLogs";
 
 /**
  * The verb that is logged when a step completes. Steps of other operations only read or clean up the state, and aren't
@@ -28,13 +28,13 @@ interface RunningStep {
   readonly verb: string;
   readonly kind: string;
   readonly name: string;
-  readonly since: number;
+  readonly startTime: number;
   /** The latest status message. */
   readonly text: string;
 }
 
 interface CompletedStep extends RunningStep {
-  readonly time: number;
+  readonly durationMs: number;
 }
 
 const second = 1000;
@@ -47,61 +47,61 @@ const slowStepMs = 3 * second;
 const batchWindowMs = 15 * second;
 
 /** Renders the progress of an update: as a live display on a terminal, otherwise as a log line per completed step. */
-export class View {
+export class ProgressRenderer {
   private readonly running = new Map<string, RunningStep>();
-  private readonly ended: CompletedStep[] = [];
-  private readonly reminded = new Map<string, number>();
-  private readonly begun: number;
-  private count = 0;
+  private readonly completed: CompletedStep[] = [];
+  private readonly lastHeartbeats = new Map<string, number>();
+  private readonly startTime: number;
+  private completedCount = 0;
   /** Line lengths of the live display. */
-  private drawn: readonly number[] = [];
-  readonly messages: Messages;
+  private drawnLengths: readonly number[] = [];
+  readonly diagnostics: DiagnosticPrinter;
 
   constructor(
-    private readonly say: Tools["say"],
-    private readonly lead: string,
+    private readonly write: CommandContext["log"],
+    private readonly heading: string,
     printed = new Set<string>(),
     private readonly terminal: Terminal = process.stderr,
     private readonly now: () => number = () => performance.now(),
   ) {
-    this.begun = now();
-    this.messages = new Messages(this.print, printed);
+    this.startTime = now();
+    this.diagnostics = new DiagnosticPrinter(this.print, printed);
   }
 
-  readonly hear = (event: EngineEvent): void => {
+  readonly onEvent = (event: EngineEvent): void => {
     const { resourcePreEvent, resOutputsEvent, resOpFailedEvent, diagnosticEvent } = event;
     if (resourcePreEvent !== undefined && resourcePreEvent.planning !== true) {
-      this.begin(resourcePreEvent.metadata);
+      this.startStep(resourcePreEvent.metadata);
     }
-    if (resOutputsEvent !== undefined) this.end(resOutputsEvent.metadata, true);
-    if (resOpFailedEvent !== undefined) this.end(resOpFailedEvent.metadata, false);
+    if (resOutputsEvent !== undefined) this.endStep(resOutputsEvent.metadata, true);
+    if (resOpFailedEvent !== undefined) this.endStep(resOpFailedEvent.metadata, false);
     const { urn = "", ephemeral = false, message = "", severity = "" } = diagnosticEvent ?? {};
-    if (ephemeral) this.note(urn, inOneLine(readableNote(severity, message)));
-    else this.messages.hear(event);
+    if (ephemeral) this.setStatus(urn, toSingleLine(simplifyStatus(severity, message)));
+    else this.diagnostics.onEvent(event);
   };
 
-  readonly tell: Tell = ({ urn }, text) => {
-    this.note(urn, text);
+  readonly onJobLog: JobLogListener = ({ urn }, text) => {
+    this.setStatus(urn, text);
   };
 
   /** Prints a permanent line above the live display. */
   readonly print = (text: string): void => {
     this.clear();
-    this.say(text);
+    this.write(text);
   };
 
-  look(): void {
+  render(): void {
     if (this.terminal.isTTY) this.draw();
     else this.log();
   }
 
   /** Flushes the log and erases the live display. */
   close(): void {
-    if (!this.terminal.isTTY) this.logEnded();
+    if (!this.terminal.isTTY) this.logCompleted();
     this.clear();
   }
 
-  private begin({ op, urn, type, new: state, old }: StepEventMetadata): void {
+  private startStep({ op, urn, type, new: state, old }: StepEventMetadata): void {
     const isRetained = op === "delete" && (old?.retainOnDelete === true || type.endsWith("Patch"));
     const verb = isRetained ? "retained" : verbs[op];
     // The component inspects existing objects through Patch resources. Showing those would suggest a second namespace.
@@ -110,53 +110,56 @@ export class View {
     if (verb === undefined || (state ?? old)?.custom !== true || type.startsWith("pulumi:")) return;
     const kind = (type.split(":").at(-1) ?? type).replace(/(?<=.)Patch$/, "");
     const name = urn.split("::").slice(3).join("::");
-    this.running.set(urn, { verb, kind, name, since: this.now(), text: "" });
+    this.running.set(urn, { verb, kind, name, startTime: this.now(), text: "" });
     // Each step of a replacement restarts the heartbeat interval.
-    this.reminded.delete(urn);
+    this.lastHeartbeats.delete(urn);
   }
 
-  private end({ urn }: StepEventMetadata, succeeded: boolean): void {
+  private endStep({ urn }: StepEventMetadata, succeeded: boolean): void {
     const step = this.running.get(urn);
     this.running.delete(urn);
     if (step === undefined || step.verb === "") return;
-    this.count += 1;
-    this.ended.push({
+    this.completedCount += 1;
+    this.completed.push({
       ...step,
       verb: succeeded ? step.verb : "failed:",
-      time: this.now() - step.since,
+      durationMs: this.now() - step.startTime,
     });
   }
 
-  private note(urn: string, text: string): void {
+  private setStatus(urn: string, text: string): void {
     const step = this.running.get(urn);
     if (step !== undefined && text !== "") this.running.set(urn, { ...step, text });
   }
 
   private draw(): void {
-    const steps = [...this.running.values()].sort((a, b) => a.since - b.since);
-    const done = this.count === 0 ? "" : `, ${this.count} done`;
+    const steps = [...this.running.values()].sort((a, b) => a.startTime - b.startTime);
+    const done = this.completedCount === 0 ? "" : `, ${this.completedCount} done`;
     const lines = [
-      `${this.lead}: ${durationText(this.now() - this.begun)}${done}`,
-      ...steps.slice(0, 5).map((step) => `  ${this.waiting(step)}`),
+      `${this.heading}: ${formatDuration(this.now() - this.startTime)}${done}`,
+      ...steps.slice(0, 5).map((step) => `  ${this.formatRunning(step)}`),
     ];
-    const rows = lines.map((line) => shortened(visible(line), this.columns - 1));
+    const rows = lines.map((line) => truncate(escapeControlCharacters(line), this.columns - 1));
     this.clear();
     this.terminal.write(rows.map((row) => `${row}\n`).join(""));
-    this.drawn = rows.map((row) => row.length);
+    this.drawnLengths = rows.map((row) => row.length);
   }
 
-  private waiting({ verb, kind, name, since, text }: RunningStep): string {
+  private formatRunning({ verb, kind, name, startTime, text }: RunningStep): string {
     const prefix = verb === "" ? "old " : "";
     const status = text === "" ? "" : `: ${text}`;
-    return `${prefix}${kind} ${name}, ${durationText(this.now() - since)}${status}`;
+    return `${prefix}${kind} ${name}, ${formatDuration(this.now() - startTime)}${status}`;
   }
 
   private clear(): void {
     // If the window has become narrower, the lines have wrapped onto more rows.
-    const height = this.drawn.reduce((sum, length) => sum + Math.ceil(length / this.columns), 0);
+    const height = this.drawnLengths.reduce(
+      (sum, length) => sum + Math.ceil(length / this.columns),
+      0,
+    );
     // Start with "\r", because the terminal may have echoed "^C".
     if (height > 0) this.terminal.write(`\r\u001B[${height}A\u001B[J`);
-    this.drawn = [];
+    this.drawnLengths = [];
   }
 
   private get columns(): number {
@@ -167,30 +170,32 @@ export class View {
 
   private log(): void {
     const isDue = (step: CompletedStep): boolean =>
-      step.time >= slowStepMs || this.now() - step.since - step.time >= batchWindowMs;
-    if (this.ended.some(isDue)) this.logEnded();
+      step.durationMs >= slowStepMs ||
+      this.now() - step.startTime - step.durationMs >= batchWindowMs;
+    if (this.completed.some(isDue)) this.logCompleted();
     for (const [urn, step] of this.running) {
       // Print a heartbeat, because CI systems cancel jobs that are silent for long.
-      if (this.now() - (this.reminded.get(urn) ?? step.since) < minute) continue;
-      this.reminded.set(urn, this.now());
-      this.say(`  waiting for ${this.waiting(step)}`);
+      if (this.now() - (this.lastHeartbeats.get(urn) ?? step.startTime) < minute) continue;
+      this.lastHeartbeats.set(urn, this.now());
+      this.write(`  waiting for ${this.formatRunning(step)}`);
     }
   }
 
-  private logEnded(): void {
+  private logCompleted(): void {
     const batches = new Map<string, Map<string, string[]>>();
     const slow: string[] = [];
-    for (const { verb, kind, name, time } of this.ended.splice(0)) {
-      if (time >= slowStepMs) slow.push(`  ${verb} ${kind} ${name}, ${durationText(time)}`);
+    for (const { verb, kind, name, durationMs } of this.completed.splice(0)) {
+      if (durationMs >= slowStepMs)
+        slow.push(`  ${verb} ${kind} ${name}, ${formatDuration(durationMs)}`);
       else {
         const kinds = batches.get(verb) ?? new Map<string, string[]>();
         batches.set(verb, kinds.set(kind, [...(kinds.get(kind) ?? []), name]));
       }
     }
     for (const [verb, kinds] of batches) {
-      const steps = [...kinds].map(([kind, names]) => `${kind} ${enumerated(names)}`);
-      this.say(`  ${verb} ${steps.join("; ")}`);
+      const steps = [...kinds].map(([kind, names]) => `${kind} ${formatList(names)}`);
+      this.write(`  ${verb} ${steps.join("; ")}`);
     }
-    for (const line of slow) this.say(line);
+    for (const line of slow) this.write(line);
   }
 }

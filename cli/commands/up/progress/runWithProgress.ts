@@ -1,31 +1,35 @@
 import { commandName } from "../../../lib/args/parse";
-import type { Api } from "../../../lib/kubernetes/client";
-import type { Observed, Place } from "../../../lib/pulumi/cli/runner";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import { locksIn, lockText } from "../../../lib/pulumi/state/lock";
-import type { Display } from "../pulumiFlags";
-import type { Told } from "./engineEvents";
-import { Progress } from "./jobLogs";
-import { Rows, rowsFor } from "./nativeOutput";
-import { View } from "./renderer";
+import type { KubeApi } from "../../../lib/kubernetes/client";
+import type { ObserveResult, ExecOptions } from "../../../lib/pulumi/cli/runner";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import { parseLocks, describeLocks } from "../../../lib/pulumi/state/lock";
+import type { DisplayMode } from "../pulumiFlags";
+import type { EngineEventCollector } from "./engineEvents";
+import { JobLogPoller } from "./jobLogs";
+import { NativeProgress, getRowFormatter } from "./nativeOutput";
+import { ProgressRenderer } from "./renderer";
 
 /** Describes a run of `pulumi preview` or `pulumi up`. */
-export interface Run {
+export interface EngineRun {
   readonly args: readonly string[];
-  readonly place: Place;
-  readonly display: Exclude<Display, "native">;
+  readonly execOptions: ExecOptions;
+  readonly display: Exclude<DisplayMode, "native">;
   /** First line of the live display. */
-  readonly lead: string;
+  readonly heading: string;
   /** Diagnostics that were already printed. */
-  readonly said: Set<string>;
+  readonly printed: Set<string>;
   /** True for an update, which Pulumi cancels gracefully on the first signal. */
   readonly isUpdate: boolean;
   /** Used to poll Job logs. Undefined for a preview, or if the cluster is unreachable. */
-  readonly api?: Api | undefined;
+  readonly api?: KubeApi | undefined;
 }
 
 /** Runs Pulumi and shows its progress, either summarized or in Pulumi's native output. */
-export function observed(run: Run, events: Told, context: Tools): Promise<Observed> {
+export function runWithProgress(
+  run: EngineRun,
+  events: EngineEventCollector,
+  context: CommandContext,
+): Promise<ObserveResult> {
   return run.display === "details"
     ? runWithDetails(run, events, context)
     : runWithSummary(run, events, context);
@@ -40,15 +44,15 @@ const interruptMessages = {
 };
 
 async function runWithSummary(
-  { args, place: execOptions, lead: heading, said: printed, isUpdate, api }: Run,
-  events: Told,
-  { pulumi, say: log }: Tools,
+  { args, execOptions, heading, printed, isUpdate, api }: EngineRun,
+  events: EngineEventCollector,
+  { pulumi, log }: CommandContext,
 ) {
-  const renderer = new View(log, heading, printed);
-  const poller = api && new Progress(api, renderer.tell);
+  const renderer = new ProgressRenderer(log, heading, printed);
+  const poller = api && new JobLogPoller(api, renderer.onJobLog);
   const timer = setInterval(() => {
-    renderer.look();
-    void poller?.look();
+    renderer.render();
+    void poller?.poll();
   }, 1000);
   // Pulumi also receives the signal, but its response is hidden with the rest of its output.
   let signalCount = 0;
@@ -60,17 +64,17 @@ async function runWithSummary(
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
   try {
     const result = await pulumi.observe(args, execOptions, {
-      hear: (event) => {
-        events.hear(event);
-        renderer.hear(event);
-        poller?.hear(event);
+      onEvent: (event) => {
+        events.onEvent(event);
+        renderer.onEvent(event);
+        poller?.onEvent(event);
       },
-      isHidden: true,
+      captureOutput: true,
     });
     renderer.close();
-    const isExplained = renderer.messages.hasError || asksForPassphrase(result) || signalCount > 0;
+    const isExplained = renderer.diagnostics.hasError || needsPassphrase(result) || signalCount > 0;
     if (result.code !== 0 && !isExplained) {
-      log(lockText(locksIn(result.output)) ?? extractError(result.output));
+      log(describeLocks(parseLocks(result.output)) ?? extractError(result.output));
     }
     return result;
   } finally {
@@ -81,29 +85,29 @@ async function runWithSummary(
 }
 
 async function runWithDetails(
-  { args, place: execOptions, api }: Run,
-  events: Told,
-  { pulumi }: Tools,
+  { args, execOptions, api }: EngineRun,
+  events: EngineEventCollector,
+  { pulumi }: CommandContext,
 ) {
-  const nativeProgress = new Rows();
-  const poller = api && new Progress(api, nativeProgress.tell);
-  const timer = setInterval(() => void poller?.look(), 2000);
+  const nativeProgress = new NativeProgress();
+  const poller = api && new JobLogPoller(api, nativeProgress.onJobLog);
+  const timer = setInterval(() => void poller?.poll(), 2000);
   try {
-    return await pulumi.observe(args, nativeProgress.placeFor(execOptions), {
-      hear: (event) => {
-        events.hear(event);
-        poller?.hear(event);
+    return await pulumi.observe(args, nativeProgress.extendExecOptions(execOptions), {
+      onEvent: (event) => {
+        events.onEvent(event);
+        poller?.onEvent(event);
       },
-      shown: rowsFor(args),
+      formatLine: getRowFormatter(args),
     });
   } finally {
     clearInterval(timer);
-    nativeProgress.end();
+    nativeProgress.close();
   }
 }
 
 /** Returns true if Pulumi failed because it couldn't prompt for a passphrase. */
-export function asksForPassphrase({ code, output }: Observed): boolean {
+export function needsPassphrase({ code, output }: ObserveResult): boolean {
   return code !== 0 && output.includes("passphrase must be set");
 }
 

@@ -1,31 +1,31 @@
-import type { Absence } from "../../../lib/frontend/downtimeMonitor";
-import type { Operation, Step } from "../../../lib/plan/compare/step";
-import { engineSteps } from "../../../lib/plan/engine/steps";
-import { objectName } from "../../../lib/plan/frontEndChange";
-import type { Chapter } from "../../../lib/plan/plan";
-import { getExpectedSteps, type Sentence } from "../../../lib/plan/planItem";
-import { enumerated } from "../../../lib/util/text";
-import type { Plan } from "../plan/plan";
-import type { Told } from "../progress/engineEvents";
+import type { Downtime } from "../../../lib/frontend/downtimeMonitor";
+import type { StepOperation, PlanStep } from "../../../lib/plan/compare/step";
+import { convertEngineSteps } from "../../../lib/plan/engine/steps";
+import { getObjectName } from "../../../lib/plan/frontEndChange";
+import type { PlanSection } from "../../../lib/plan/plan";
+import { getExpectedSteps, type PlanItem } from "../../../lib/plan/planItem";
+import { formatList } from "../../../lib/util/text";
+import type { UpdatePlan } from "../plan/plan";
+import type { EngineEventCollector } from "../progress/engineEvents";
 
 /** How well a plan matched the update. */
-export interface Score {
-  readonly announced: number;
+export interface PlanAccuracy {
+  readonly planned: number;
   /** One message for each wrong plan item and each unplanned change. */
-  readonly wrong: readonly string[];
+  readonly mismatches: readonly string[];
 }
 
 /** Compares each plan item with what the update did. An unplanned change counts as a wrong item. */
-export function scoreOf(
+export function measurePlanAccuracy(
   project: string,
   stack: string,
-  { chapters: sections, steps }: Pick<Plan, "chapters" | "steps">,
-  events: Told,
-  downtimes: readonly Absence[],
-): Score {
-  const actualSteps = engineSteps(project, stack, events.steps).steps;
+  { sections, steps }: Pick<UpdatePlan, "sections" | "steps">,
+  events: EngineEventCollector,
+  downtimes: readonly Downtime[],
+): PlanAccuracy {
+  const actualSteps = convertEngineSteps(project, stack, events.steps).steps;
   const performed = new Map(actualSteps.map((step) => [step.key, step]));
-  const mismatches = sections.flatMap(({ frontEnd, sentences: items }) => {
+  const mismatches = sections.flatMap(({ frontEnd, items }) => {
     const downtime = downtimes.find(({ name }) => name === frontEnd);
     return items.flatMap((item) => findMismatch(item, performed, downtime) ?? []);
   });
@@ -39,12 +39,12 @@ export function scoreOf(
       .map((step) => `Unplanned change: ${formatStep(step)} was ${pastTense[step.operation]}.`),
   ];
   return {
-    announced: sections.reduce((sum, { sentences: items }) => sum + items.length, unplanned.length),
-    wrong: [...mismatches, ...unplanned],
+    planned: sections.reduce((sum, { items }) => sum + items.length, unplanned.length),
+    mismatches: [...mismatches, ...unplanned],
   };
 }
 
-const pastTense: Readonly<Record<Operation, string>> = {
+const pastTense: Readonly<Record<StepOperation, string>> = {
   create: "created",
   update: "changed",
   replace: "replaced",
@@ -52,24 +52,24 @@ const pastTense: Readonly<Record<Operation, string>> = {
   rename: "renamed",
 };
 
-function formatStep(step: Step): string {
-  return `${step.kind} ${objectName(step)}`;
+function formatStep(step: PlanStep): string {
+  return `${step.kind} ${getObjectName(step)}`;
 }
 
 function findMismatch(
-  item: Sentence,
-  performed: ReadonlyMap<string, Step>,
-  downtime: Absence | undefined,
+  item: PlanItem,
+  performed: ReadonlyMap<string, PlanStep>,
+  downtime: Downtime | undefined,
 ): string | undefined {
   const { text, restart } = item;
   const prefix = `Mismatch: "${text.split(/(?<=\.) /)[0] ?? text}"`;
   const expected = getExpectedSteps(item);
-  const differing = item.about.filter((step) => {
+  const differing = item.steps.filter((step) => {
     const operation = performed.get(step.key)?.operation;
     return operation === undefined ? expected.includes(step) : operation !== step.operation;
   });
   if (differing.length > 0) {
-    return `${prefix} The outcome differed for ${enumerated([...new Set(differing.map(formatStep))])}.`;
+    return `${prefix} The outcome differed for ${formatList([...new Set(differing.map(formatStep))])}.`;
   }
   if (downtime === undefined || restart === undefined) return undefined;
   if (!downtime.restarted) return `${prefix} The pod kept running.`;
@@ -78,21 +78,20 @@ function findMismatch(
   return `${prefix} The restart took ${Math.round(downtime.seconds)} s instead of about ${restart.time}.`;
 }
 
-function isRestartPlanned({ name }: Absence, sections: readonly Chapter[]): boolean {
+function isRestartPlanned({ name }: Downtime, sections: readonly PlanSection[]): boolean {
   const section = sections.find(({ frontEnd }) => frontEnd === name);
-  return (section?.sentences ?? []).some(
-    ({ restart, about: steps }) =>
-      restart !== undefined || steps.some((step) => isRecreated(step, name)),
+  return (section?.items ?? []).some(
+    ({ restart, steps }) => restart !== undefined || steps.some((step) => isRecreated(step, name)),
   );
 }
 
 /** Returns true if the step creates, replaces or deletes the front-end's StatefulSet, and with it the pod. */
-function isRecreated(step: Step, frontEnd: string): boolean {
+function isRecreated(step: PlanStep, frontEnd: string): boolean {
   return step.kind === "StatefulSet" && step.name === frontEnd && step.operation !== "update";
 }
 
 /** Formats the totals and the mismatches, one per line. */
-export function scoreLines({ announced: planned, wrong: mismatches }: Score): string[] {
+export function formatPlanAccuracy({ planned, mismatches }: PlanAccuracy): string[] {
   if (planned === 0) return [];
   return [
     `${planned - mismatches.length} of ${planned} planned changes matched the update.`,

@@ -1,24 +1,24 @@
 import { componentType } from "../../../../components/util";
-import { keyOf } from "../../../lib/plan/compare/resourceKey";
-import { objectName } from "../../../lib/plan/frontEndChange";
-import { durationText } from "../../../lib/util/duration";
-import { enumeratedBriefly } from "../../../lib/util/text";
-import type { Plan } from "../plan/plan";
-import type { Told } from "../progress/engineEvents";
+import { getResourceKey } from "../../../lib/plan/compare/resourceKey";
+import { getObjectName } from "../../../lib/plan/frontEndChange";
+import { formatDuration } from "../../../lib/util/duration";
+import { formatShortList } from "../../../lib/util/text";
+import type { UpdatePlan } from "../plan/plan";
+import type { EngineEventCollector } from "../progress/engineEvents";
 
 /** Describes a failed or canceled update, and lists the planned steps that didn't complete. */
-export function openText(
-  plan: Pick<Plan, "steps"> | undefined,
-  { steps: started, ended: completed }: Told,
+export function describeRemainingWork(
+  plan: Pick<UpdatePlan, "steps"> | undefined,
+  { steps: started, completed }: EngineEventCollector,
   elapsedMs: number,
 ): string {
-  const prefix = `Stopped after ${durationText(elapsedMs)}`;
+  const prefix = `Stopped after ${formatDuration(elapsedMs)}`;
   const isUnchanged = started.every(({ op }) => /^(same|read|refresh)$/.test(op));
   if (isUnchanged) return `${prefix}. Nothing was changed.`;
-  const done = new Set([...completed.keys()].map(keyOf));
+  const done = new Set([...completed.keys()].map(getResourceKey));
   const remaining = (plan?.steps ?? [])
     .filter(({ key, type }) => type !== componentType && !done.has(key))
-    .map((step) => `${step.kind} ${objectName(step)}`);
-  const list = remaining.length === 0 ? "" : ` Remaining: ${enumeratedBriefly(remaining)}.`;
+    .map((step) => `${step.kind} ${getObjectName(step)}`);
+  const list = remaining.length === 0 ? "" : ` Remaining: ${formatShortList(remaining)}.`;
   return `${prefix}.${list} Run \`up\` again to resume.`;
 }

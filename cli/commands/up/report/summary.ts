@@ -1,68 +1,68 @@
 import { componentType } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import type { Absence } from "../../../lib/frontend/downtimeMonitor";
-import type { Forecasts } from "../../../lib/pulumi/state/stackTags";
-import { inOneLine } from "../../../lib/terminal/output";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../lib/util/json";
-import { enumeratedBriefly } from "../../../lib/util/text";
-import type { Plan } from "../plan/plan";
-import type { Told } from "../progress/engineEvents";
+import type { Downtime } from "../../../lib/frontend/downtimeMonitor";
+import type { DowntimeSeconds } from "../../../lib/pulumi/state/stackTags";
+import { toSingleLine } from "../../../lib/terminal/output";
+import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
+import { formatShortList } from "../../../lib/util/text";
+import type { UpdatePlan } from "../plan/plan";
+import type { EngineEventCollector } from "../progress/engineEvents";
 
 /**
  * Returns the lines that are printed for each front-end after an update: its Sunstone URL and its pending hypervisors.
  */
-export function frontEndLines({ ended: completed }: Told): string[] {
+export function formatFrontEndSummary({ completed }: EngineEventCollector): string[] {
   const components = [...completed.values()].filter(
     ({ type, op }) => type === componentType && op !== "delete",
   );
   return components.flatMap(({ urn, new: state }) => {
-    const outputs = objectAt((state?.outputs ?? null) as JsonObject | null);
+    const outputs = getObject((state?.outputs ?? null) as JsonObject | null);
     const name = urn.split("::").at(-1) ?? "";
-    const url = textAt(outputs, "endpoints", "fireedge");
+    const url = getString(outputs, "endpoints", "fireedge");
     return [
       url === undefined
         ? undefined
         : `Sunstone of ${name}: ${url} (${commandName} login shows the password)`,
-      formatPendingHosts(name, objectsAt(outputs, "hypervisorStates")),
+      formatPendingHosts(name, getObjects(outputs, "hypervisorStates")),
     ].filter((line) => line !== undefined);
   });
 }
 
 function formatPendingHosts(frontEnd: string, hosts: readonly JsonObject[]): string | undefined {
-  const pending = hosts.filter((host) => !/^(on|dsbl|off)$/.test(textAt(host, "state") ?? ""));
+  const pending = hosts.filter((host) => !/^(on|dsbl|off)$/.test(getString(host, "state") ?? ""));
   if (pending.length === 0) return undefined;
   const descriptions = pending.map((host) => {
     const [name = "", state = "not enrolled", error] = ["name", "state", "error"].map((key) =>
-      textAt(host, key),
+      getString(host, key),
     );
-    return `${name} (${error === undefined ? state : inOneLine(error)})`;
+    return `${name} (${error === undefined ? state : toSingleLine(error)})`;
   });
-  return `Pending hypervisors of ${frontEnd}: ${enumeratedBriefly(descriptions)}. For details, run ${commandName} status.`;
+  return `Pending hypervisors of ${frontEnd}: ${formatShortList(descriptions)}. For details, run ${commandName} status.`;
 }
 
 /** Returns the downtime of plain restarts, which excludes upgrades and changes to the number of replicas. */
-export function plainRestarts(
-  downtimes: readonly Absence[],
-  { chapters: sections }: Pick<Plan, "chapters">,
-): Forecasts {
-  const isPlain = ({ name, restarted }: Absence): boolean =>
+export function getPlainRestartTimes(
+  downtimes: readonly Downtime[],
+  { sections }: Pick<UpdatePlan, "sections">,
+): DowntimeSeconds {
+  const isPlain = ({ name, restarted }: Downtime): boolean =>
     restarted &&
-    (sections.find(({ frontEnd }) => frontEnd === name)?.sentences ?? []).some(
+    (sections.find(({ frontEnd }) => frontEnd === name)?.items ?? []).some(
       ({ code, restart }) => code === "FrontEndRestart" && restart?.work.length === 0,
     );
   return Object.fromEntries(downtimes.filter(isPlain).map(({ name, seconds }) => [name, seconds]));
 }
 
 /** Reports each front-end's measured API downtime next to the predicted downtime. */
-export function absenceLines(
-  downtimes: readonly Absence[],
-  { chapters: sections }: Pick<Plan, "chapters">,
-  forecasts: Forecasts,
+export function formatDowntimeReport(
+  downtimes: readonly Downtime[],
+  { sections }: Pick<UpdatePlan, "sections">,
+  forecasts: DowntimeSeconds,
 ): string[] {
   return downtimes
     .filter(({ restarted }) => restarted)
     .map(({ name, seconds }) => {
-      const items = sections.find(({ frontEnd }) => frontEnd === name)?.sentences ?? [];
+      const items = sections.find(({ frontEnd }) => frontEnd === name)?.items ?? [];
       const time = items.find(({ restart }) => restart !== undefined)?.restart?.time;
       const planned = time === undefined ? "" : `; the plan estimated about ${time}`;
       return `The API of ${name} was unavailable for ${Math.round(seconds)} s${planned}${formatForecastError(seconds, forecasts[name])}.`;

@@ -1,21 +1,21 @@
 import { componentType } from "../../../../components/util";
 import {
-  findLogin,
-  type Login,
-  loginName,
-  type ProviderPlace,
+  resolveKubeContext,
+  type KubeContext,
+  formatKubeContext,
+  type ProviderEnvironment,
   type ProviderSettings,
 } from "../../../lib/kubernetes/auth/kubeconfig";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
-import type { RecordedProvider, State } from "../../../lib/pulumi/state/checkpoint";
-import { errorText } from "../../../lib/util/errors";
-import { objectAt } from "../../../lib/util/json";
-import { enumerated } from "../../../lib/util/text";
-import { affectedBy } from "../destroy/targets";
-import { volumesSentence } from "../destroy/volumes";
-import { creates, type Request } from "../options";
+import type { StateProvider, StackState } from "../../../lib/pulumi/state/checkpoint";
+import { getErrorMessage } from "../../../lib/util/errors";
+import { getObject } from "../../../lib/util/json";
+import { formatList } from "../../../lib/util/text";
+import { listDestroyTargets } from "../destroy/targets";
+import { describeVolumeOutcome } from "../destroy/volumes";
+import { isUpOrPreview, type UpOptions } from "../options";
 
-const actions: Readonly<Record<Request["command"], (clusters: string) => string>> = {
+const actions: Readonly<Record<UpOptions["command"], (clusters: string) => string>> = {
   preview: (clusters) => `previewing against ${clusters}.`,
   refresh: (clusters) => `refreshing from ${clusters}.`,
   up: (clusters) => `deploying to ${clusters}.`,
@@ -23,15 +23,15 @@ const actions: Readonly<Record<Request["command"], (clusters: string) => string>
 };
 
 /** Returns the message that names the stack and the clusters that Pulumi will connect to. */
-export function announcement(
-  upOptions: Request & { readonly stack: string },
+export function describeTarget(
+  upOptions: UpOptions & { readonly stack: string },
   configured: ProviderSettings,
-  { providers, resources }: State,
-  execOptions: ProviderPlace,
+  { providers, resources }: StackState,
+  execOptions: ProviderEnvironment,
 ): string {
   const { command, stack } = upOptions;
-  const resolveLogin = (settings: ProviderSettings): Login | undefined =>
-    settings.isEncrypted === true ? undefined : findLogin(settings, execOptions);
+  const resolveLogin = (settings: ProviderSettings): KubeContext | undefined =>
+    settings.isEncrypted === true ? undefined : resolveKubeContext(settings, execOptions);
   const fromState = usesStateProviders(upOptions, execOptions.env);
   const used = providers.map((provider) => getProviderSettings(provider, configured, fromState));
   const clusters = (used.length > 0 ? used : [configured]).map((settings) => {
@@ -40,13 +40,14 @@ export function announcement(
     } catch (error) {
       if (!fromState || used.length === 0) throw error;
       throw new Error(
-        `The stack was deployed to a cluster that isn't configured here. ${errorText(error)} ` +
+        `The stack was deployed to a cluster that isn't configured here. ${getErrorMessage(error)} ` +
           "Alternatively, add --run-program to use the cluster in the current stack configuration.",
         { cause: error },
       );
     }
   });
-  const volumes = command === "destroy" ? volumesSentence(affectedBy(upOptions, resources)) : "";
+  const volumes =
+    command === "destroy" ? describeVolumeOutcome(listDestroyTargets(upOptions, resources)) : "";
   const message = `Stack "${stack}": ${actions[command](formatClusters(clusters))}${volumes}`;
   const others = providers.flatMap(({ settings }) => {
     try {
@@ -65,16 +66,16 @@ export function announcement(
  * Returns the settings of the front-ends' provider, which may select a different cluster than the stack configuration.
  * Returns undefined if no front-end exists and the command creates none.
  */
-export function providerOfFrontEnds(
-  upOptions: Request,
+export function getFrontEndProvider(
+  upOptions: UpOptions,
   configured: ProviderSettings,
-  { providers, resources }: State,
+  { providers, resources }: StackState,
   env: NodeJS.ProcessEnv,
 ): ProviderSettings | undefined {
-  if (!creates(upOptions) && resources.every(({ type }) => type !== componentType)) {
+  if (!isUpOrPreview(upOptions) && resources.every(({ type }) => type !== componentType)) {
     return undefined;
   }
-  const statefulSet = resources.find((resource) => isFrontEnd(objectAt(resource, "inputs")));
+  const statefulSet = resources.find((resource) => isFrontEnd(getObject(resource, "inputs")));
   const provider = providers.find(({ reference }) => reference === statefulSet?.["provider"]);
   return provider === undefined
     ? configured
@@ -83,7 +84,7 @@ export function providerOfFrontEnds(
 
 /** The default provider follows the stack configuration. Explicit providers keep the settings in the state. */
 function getProviderSettings(
-  { isDefault, settings }: RecordedProvider,
+  { isDefault, settings }: StateProvider,
   configured: ProviderSettings,
   fromState: boolean,
 ): ProviderSettings {
@@ -92,7 +93,7 @@ function getProviderSettings(
 
 // Unless it runs the program, Pulumi knows only the providers in the state.
 function usesStateProviders(
-  { command, options: pulumiArgs }: Request,
+  { command, options: pulumiArgs }: UpOptions,
   env: NodeJS.ProcessEnv,
 ): boolean {
   const runsProgram =
@@ -101,9 +102,11 @@ function usesStateProviders(
   return (command === "destroy" || command === "refresh") && !runsProgram;
 }
 
-function formatClusters(clusters: readonly (Login | undefined)[]): string {
+function formatClusters(clusters: readonly (KubeContext | undefined)[]): string {
   const names = clusters.map((cluster) =>
-    cluster === undefined ? "the cluster in the stack's encrypted kubeconfig" : loginName(cluster),
+    cluster === undefined
+      ? "the cluster in the stack's encrypted kubeconfig"
+      : formatKubeContext(cluster),
   );
-  return enumerated([...new Set(names)]);
+  return formatList([...new Set(names)]);
 }

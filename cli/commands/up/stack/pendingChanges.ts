@@ -1,21 +1,26 @@
-import { numberOf } from "../../../lib/kubernetes/clusterId";
-import { forgetOpen, noteCluster, noteOpen, readOpen } from "../../../lib/pulumi/state/stackTags";
+import { getClusterId } from "../../../lib/kubernetes/clusterId";
+import {
+  clearUnfinished,
+  recordCluster,
+  recordUnfinished,
+  readUnfinished,
+} from "../../../lib/pulumi/state/stackTags";
 import { warn } from "../../../lib/terminal/output";
-import { inTime } from "../../../lib/util/async";
-import { errorText } from "../../../lib/util/errors";
+import { withTimeoutFallback } from "../../../lib/util/async";
+import { getErrorMessage } from "../../../lib/util/errors";
 import { readProject } from "../../../lib/yaml/projectFile";
-import type { Subject } from "../context";
-import { type Plan, planOf } from "../plan/plan";
-import type { Told } from "../progress/engineEvents";
+import type { UpContext } from "../context";
+import { type UpdatePlan, buildUpdatePlan } from "../plan/plan";
+import type { EngineEventCollector } from "../progress/engineEvents";
 
 /**
  * Runs an update, and keeps its changed inputs in a stack tag until an update succeeds. After an interruption, the next
  * plan can then still explain them.
  */
-export async function remembered<T extends { readonly code: number }>(
-  upContext: Pick<Subject, "backend" | "cluster">,
-  plan: Plan | undefined,
-  events: Told,
+export async function trackPendingChanges<T extends { readonly code: number }>(
+  upContext: Pick<UpContext, "backend" | "cluster">,
+  plan: UpdatePlan | undefined,
+  events: EngineEventCollector,
   run: () => Promise<T>,
 ): Promise<T> {
   const { backend } = upContext;
@@ -23,12 +28,12 @@ export async function remembered<T extends { readonly code: number }>(
   await writeTags(upContext, plan).catch(warnTagFailure);
   const result = await run();
   const mayBeTagged = plan === undefined || Object.values(plan.changed).flat().length > 0;
-  if (result.code === 0 && mayBeTagged) await forgetOpen(backend);
+  if (result.code === 0 && mayBeTagged) await clearUnfinished(backend);
   if (result.code !== 0 && plan === undefined) {
-    const { name } = readProject(backend.place.folder);
-    await noteOpen(
+    const { name } = readProject(backend.execOptions.cwd);
+    await recordUnfinished(
       backend,
-      planOf(name, backend.stack, events, await readOpen(backend)).changed,
+      buildUpdatePlan(name, backend.stack, events, await readUnfinished(backend)).changed,
     ).catch(warnTagFailure);
   }
   return result;
@@ -36,21 +41,21 @@ export async function remembered<T extends { readonly code: number }>(
 
 function warnTagFailure(error: unknown): void {
   warn(
-    `Warning: The stack's tags couldn't be updated, so later commands may not notice a wrong cluster or an interrupted update: ${errorText(error)}\n`,
+    `Warning: The stack's tags couldn't be updated, so later commands may not notice a wrong cluster or an interrupted update: ${getErrorMessage(error)}\n`,
   );
 }
 
 /** Writes the tags sequentially, because Pulumi rewrites all of a stack's tags each time. */
 async function writeTags(
-  { backend, cluster }: Pick<Subject, "backend" | "cluster">,
-  plan: Plan | undefined,
+  { backend, cluster }: Pick<UpContext, "backend" | "cluster">,
+  plan: UpdatePlan | undefined,
 ): Promise<void> {
-  if (plan !== undefined) await noteOpen(backend, plan.changed);
+  if (plan !== undefined) await recordUnfinished(backend, plan.changed);
   if (cluster === undefined) return;
   const { api, login } = cluster;
   // A user whose permissions are limited to one namespace can't read the cluster's UID.
-  const clusterId = await inTime(numberOf(api), 5, undefined);
+  const clusterId = await withTimeoutFallback(getClusterId(api), 5, undefined);
   if (clusterId !== undefined) {
-    await noteCluster(backend, { number: clusterId, server: login.server });
+    await recordCluster(backend, { id: clusterId, server: login.server });
   }
 }

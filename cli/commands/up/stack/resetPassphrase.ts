@@ -1,31 +1,39 @@
 import { readFileSync } from "node:fs";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
-import { fileOfStack, isSecure, withoutSalt } from "../../../lib/evaluate/config/stackConfig";
-import { failureOf, type Place, type Result } from "../../../lib/pulumi/cli/runner";
-import type { Tools } from "../../../lib/pulumi/commandContext";
-import { formerName } from "../../../lib/pulumi/state/archivedStack";
+import {
+  findStackFile,
+  isSecure,
+  removeEncryptionSalt,
+} from "../../../lib/evaluate/config/stackConfig";
+import {
+  toPulumiError,
+  type ExecOptions,
+  type ProcessResult,
+} from "../../../lib/pulumi/cli/runner";
+import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import { getArchiveName } from "../../../lib/pulumi/state/archivedStack";
 import { Backend, findBackend } from "../../../lib/pulumi/state/backend";
 import {
   hasPassphrase,
-  isOwnState,
-  makeLocalState,
-  withKeptPassphrase,
+  isLocalBackend,
+  createLocalBackend,
+  withGeneratedPassphrase,
   withPassphrase,
 } from "../../../lib/pulumi/state/localBackend";
-import { isConfirmed } from "../../../lib/terminal/prompt";
-import { writeWhole } from "../../../lib/util/atomicWrite";
+import { confirm } from "../../../lib/terminal/prompt";
+import { writeFileAtomically } from "../../../lib/util/atomicWrite";
 import { UsageError } from "../../../lib/util/errors";
-import { isObject, type Json, type JsonObject, objectAt } from "../../../lib/util/json";
-import { enumerated } from "../../../lib/util/text";
+import { isObject, type Json, type JsonObject, getObject } from "../../../lib/util/json";
+import { formatList } from "../../../lib/util/text";
 import { readProject, readYaml } from "../../../lib/yaml/projectFile";
-import type { Request } from "../options";
-import { canAsk, hiddenAnswer, secretAnswers } from "../plan/confirm";
+import type { UpOptions } from "../options";
+import { canPrompt, promptSecret, promptConfigSecrets } from "../plan/confirm";
 
 interface ResetOptions {
   readonly stack: string;
-  readonly own: Place;
-  readonly request: Pick<Request, "isAgreed" | "localState">;
+  readonly base: ExecOptions;
+  readonly upOptions: Pick<UpOptions, "isApproved" | "localState">;
 }
 
 /**
@@ -33,42 +41,39 @@ interface ResetOptions {
  * first. The old state is kept under another name, because a colleague may still know its passphrase. Returns the
  * options with which Pulumi finds the new passphrase.
  */
-export async function renewPassphrase(
-  { stack, own: base, request: { isAgreed: isApproved, localState } }: ResetOptions,
-  { pulumi, say: log }: Tools,
-  prompt = secretAnswers,
-): Promise<Place> {
+export async function resetPassphrase(
+  { stack, base, upOptions: { isApproved, localState } }: ResetOptions,
+  { pulumi, log }: CommandContext,
+  prompt = promptConfigSecrets,
+): Promise<ExecOptions> {
   const backend = await findBackend(pulumi, stack, base);
   const previous = backend?.configuration && (await checkPassphraseLost(backend));
   if (previous !== undefined && !isApproved) await confirmReset(stack);
-  const file = fileOfStack(readProject(base.folder), stack);
+  const file = findStackFile(readProject(base.cwd), stack);
   const text = file === undefined ? "" : readFileSync(file, "utf8");
-  const paths = file === undefined ? [] : encryptedPaths(objectAt(readYaml(file), "config"));
+  const paths = file === undefined ? [] : listEncryptedPaths(getObject(readYaml(file), "config"));
   if (paths.length > 0) {
     const [were, them] = paths.length === 1 ? ["was", "its value"] : ["were", "their values"];
-    log(`${enumerated(paths)} ${were} encrypted with the lost passphrase. Enter ${them} again.`);
+    log(`${formatList(paths)} ${were} encrypted with the lost passphrase. Enter ${them} again.`);
   }
   const values = await prompt(paths);
   const execOptions = await withNewPassphrase(
     await resolveExecOptions(backend, base, localState),
     text,
   );
-  await replaceState(
-    { stack, former: previous, place: execOptions, file, text },
-    { pulumi, say: log },
-  );
+  await replaceState({ stack, previous, execOptions, file, text }, { pulumi, log });
   const newBackend = new Backend(pulumi, stack, execOptions);
   for (const [index, path] of paths.entries()) {
-    await newBackend.succeed(["config", "set", "--secret", "--path", path], values[index]);
+    await newBackend.queryOrThrow(["config", "set", "--secret", "--path", path], values[index]);
   }
-  return isOwnState(execOptions) ? base : execOptions;
+  return isLocalBackend(execOptions) ? base : execOptions;
 }
 
 interface ReplaceOptions {
   readonly stack: string;
   /** Backend of the old state, if there is one. */
-  readonly former: Backend | undefined;
-  readonly place: Place;
+  readonly previous: Backend | undefined;
+  readonly execOptions: ExecOptions;
   /** Path of the stack configuration file, if there is one. `text` is its content. */
   readonly file: string | undefined;
   readonly text: string;
@@ -76,14 +81,14 @@ interface ReplaceOptions {
 
 /** Renames the old stack and creates an empty one. Rolls back on failure. */
 async function replaceState(
-  { stack, former: previous, place: execOptions, file, text }: ReplaceOptions,
-  { pulumi, say: log }: Pick<Tools, "pulumi" | "say">,
+  { stack, previous, execOptions, file, text }: ReplaceOptions,
+  { pulumi, log }: Pick<CommandContext, "pulumi" | "log">,
 ): Promise<void> {
-  const name = formerName(stack, new Date());
-  await previous?.succeed(["stack", "rename", name]);
+  const name = getArchiveName(stack, new Date());
+  await previous?.queryOrThrow(["stack", "rename", name]);
   try {
     // With the old salt, Pulumi would ask for the old passphrase.
-    if (file !== undefined) writeWhole(file, withoutSalt(text));
+    if (file !== undefined) writeFileAtomically(file, removeEncryptionSalt(text));
     const code = await pulumi.run(["stack", "select", "--create", stack], execOptions);
     if (code !== 0) {
       throw new UsageError(
@@ -93,9 +98,13 @@ async function replaceState(
     }
   } catch (error) {
     if (previous !== undefined) {
-      await new Backend(pulumi, name, previous.place).succeed(["stack", "rename", stack]);
+      await new Backend(pulumi, name, previous.execOptions).queryOrThrow([
+        "stack",
+        "rename",
+        stack,
+      ]);
     }
-    if (file !== undefined) writeWhole(file, text);
+    if (file !== undefined) writeFileAtomically(file, text);
     throw error;
   }
   if (previous === undefined) return;
@@ -106,35 +115,38 @@ async function replaceState(
 }
 
 /** Prompts for the new passphrase, unless the environment provides one or the stack uses none. */
-async function withNewPassphrase(execOptions: Place, stackFileText: string): Promise<Place> {
-  if (hasPassphrase(execOptions.env) || !/^encryptionsalt:/m.test(stackFileText) || !canAsk()) {
+async function withNewPassphrase(
+  execOptions: ExecOptions,
+  stackFileText: string,
+): Promise<ExecOptions> {
+  if (hasPassphrase(execOptions.env) || !/^encryptionsalt:/m.test(stackFileText) || !canPrompt()) {
     return execOptions;
   }
-  const passphrase = await hiddenAnswer("New passphrase: ");
+  const passphrase = await promptSecret("New passphrase: ");
   if (!passphrase) throw new UsageError("Canceled", "No passphrase entered. Nothing was changed.");
   return { ...execOptions, env: { ...execOptions.env, PULUMI_CONFIG_PASSPHRASE: passphrase } };
 }
 
 async function confirmReset(stack: string): Promise<void> {
   const problem = `The secrets of stack "${stack}" can't be decrypted. A colleague may still know the passphrase. `;
-  if (!canAsk()) {
+  if (!canPrompt()) {
     throw new UsageError(
       "ConfirmationRequired",
       `${problem}To create a new state anyway, add --yes.`,
     );
   }
-  if (!(await isConfirmed(`${problem}Create a new state?`))) {
+  if (!(await confirm(`${problem}Create a new state?`))) {
     throw new UsageError("Canceled", "Nothing was changed.");
   }
 }
 
 function resolveExecOptions(
   backend: Backend | undefined,
-  base: Place,
+  base: ExecOptions,
   localState: boolean,
-): Place | Promise<Place> {
-  if (backend === undefined) return makeLocalState(base, localState);
-  return isOwnState(backend.place) ? withPassphrase(base) : backend.place;
+): ExecOptions | Promise<ExecOptions> {
+  if (backend === undefined) return createLocalBackend(base, localState);
+  return isLocalBackend(backend.execOptions) ? withPassphrase(base) : backend.execOptions;
 }
 
 /** Throws unless the stack's secrets can't be decrypted with any known passphrase. Returns `backend`. */
@@ -151,9 +163,12 @@ async function checkPassphraseLost(backend: Backend): Promise<Backend> {
   const unrelated = results.find(
     ({ code, stderr }) => code !== 0 && !/passphrase|decrypt/i.test(stderr),
   );
-  if (unrelated !== undefined) throw failureOf(unrelated);
-  const generated = withKeptPassphrase(backend.place);
-  if (generated && (await tryDecrypt(backend.at(generated))).every(({ code }) => code === 0)) {
+  if (unrelated !== undefined) throw toPulumiError(unrelated);
+  const generated = withGeneratedPassphrase(backend.execOptions);
+  if (
+    generated &&
+    (await tryDecrypt(backend.withExecOptions(generated))).every(({ code }) => code === 0)
+  ) {
     throw new UsageError(
       "PassphraseNotLost",
       `The passphrase isn't lost: it is in ${generated.env["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? ""}. ` +
@@ -164,15 +179,15 @@ async function checkPassphraseLost(backend: Backend): Promise<Backend> {
 }
 
 /** Runs the Pulumi commands that decrypt the stack's configuration and state. */
-async function tryDecrypt(backend: Backend): Promise<Result[]> {
+async function tryDecrypt(backend: Backend): Promise<ProcessResult[]> {
   return [
-    await backend.ask(["config", "--show-secrets"]),
-    await backend.ask(["stack", "export", "--show-secrets"]),
+    await backend.query(["config", "--show-secrets"]),
+    await backend.query(["stack", "export", "--show-secrets"]),
   ];
 }
 
 /** Returns the paths of the encrypted configuration values, in the syntax of `pulumi config set --path`. */
-export function encryptedPaths(config: JsonObject): string[] {
+export function listEncryptedPaths(config: JsonObject): string[] {
   const walk = (value: Json, path: string): string[] => {
     if (isSecure(value)) return [path];
     if (Array.isArray(value)) {

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { fileOfStack, withoutSalt } from "../../../lib/evaluate/config/stackConfig";
-import type { Place } from "../../../lib/pulumi/cli/runner";
-import type { Answer, Tools } from "../../../lib/pulumi/commandContext";
-import { writeWhole } from "../../../lib/util/atomicWrite";
+import { findStackFile, removeEncryptionSalt } from "../../../lib/evaluate/config/stackConfig";
+import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
+import type { CommandResult, CommandContext } from "../../../lib/pulumi/commandContext";
+import { writeFileAtomically } from "../../../lib/util/atomicWrite";
 import { readProject } from "../../../lib/yaml/projectFile";
 
 /**
@@ -11,37 +11,37 @@ import { readProject } from "../../../lib/yaml/projectFile";
  * `onCreated`. The stack is then removed and its configuration file restored, so that the preview leaves nothing
  * behind.
  */
-export async function passingStack(
+export async function withTemporaryStack(
   stack: string,
-  execOptions: Place,
-  { pulumi }: Tools,
-  run: (onCreated: () => void) => Promise<Answer>,
-): Promise<Answer> {
-  const project = readProject(execOptions.folder);
+  execOptions: ExecOptions,
+  { pulumi }: CommandContext,
+  run: (onCreated: () => void) => Promise<CommandResult>,
+): Promise<CommandResult> {
+  const project = readProject(execOptions.cwd);
   const name = stack.slice(stack.lastIndexOf("/") + 1);
-  const file = fileOfStack(project, stack) ?? join(project.stackFolder, `Pulumi.${name}.yaml`);
+  const file = findStackFile(project, stack) ?? join(project.stackConfigDir, `Pulumi.${name}.yaml`);
   const read = () => (existsSync(file) ? readFileSync(file, "utf8") : undefined);
   const before = read();
   let afterCreate = before;
-  const selected = await pulumi.ask(["stack", "--show-name"], execOptions);
+  const selected = await pulumi.query(["stack", "--show-name"], execOptions);
   try {
     return await run(() => {
       afterCreate = read();
     });
   } finally {
     const args = ["stack", "rm", "--yes", "--preserve-config", "--stack", stack];
-    const removed = await pulumi.ask(args, execOptions);
+    const removed = await pulumi.query(args, execOptions);
     const current = read();
     // `stack rm` fails if the stack was deployed in the meantime. That stack still needs its configuration file.
     if (removed.code === 0 && current !== undefined && current !== before) {
       // Keep edits that the user made during the preview.
-      const text = current === afterCreate ? before : withoutSalt(current);
+      const text = current === afterCreate ? before : removeEncryptionSalt(current);
       if (text === undefined) rmSync(file);
-      else writeWhole(file, text);
+      else writeFileAtomically(file, text);
     }
     const previous = selected.stdout.trim().split("\n").at(-1) ?? "";
     if (selected.code === 0 && previous !== "") {
-      await pulumi.ask(["stack", "select", "--stack", previous], execOptions);
+      await pulumi.query(["stack", "select", "--stack", previous], execOptions);
     }
   }
 }

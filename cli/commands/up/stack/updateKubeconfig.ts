@@ -1,28 +1,31 @@
 import { isDeepStrictEqual } from "node:util";
-import { sealed } from "../../../lib/adopt/secretValues";
-import { clusterIn, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
+import { toStateSecret } from "../../../lib/adopt/secretValues";
+import { findClusterEntry, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { Backend } from "../../../lib/pulumi/state/backend";
 import { UsageError } from "../../../lib/util/errors";
 import {
   asObject,
   type Json,
   type JsonObject,
-  objectAt,
-  objectsAt,
-  textAt,
+  getObject,
+  getObjects,
+  getString,
 } from "../../../lib/util/json";
 import { loadKubeconfig } from "../../../lib/yaml/load";
-import type { Request } from "../options";
-import type { Target } from "./resolveTarget";
+import type { UpOptions } from "../options";
+import type { OperationTarget } from "./resolveTarget";
 
 /**
  * Copies the configured kubeconfig into the default provider's state. Otherwise Pulumi would interpret a new address or
  * certificate as a different cluster, and replace every object. Returns true if the state changed.
  */
-export async function renewLogin(
+export async function updateStateKubeconfig(
   backend: Backend,
-  { state: { providers, isInterrupted }, configured }: Pick<Target, "configured" | "state">,
-  { isPreview }: Request,
+  {
+    state: { providers, isInterrupted },
+    configured,
+  }: Pick<OperationTarget, "configured" | "state">,
+  { isPreview }: UpOptions,
 ): Promise<boolean> {
   const current = getActiveCluster(configured);
   const hasChanged = ({ settings }: { settings: ProviderSettings }): boolean => {
@@ -39,8 +42,8 @@ export async function renewLogin(
       "The cluster's address or certificate in the kubeconfig differs from the Pulumi state. `preview` can't update the state. Run `up`, which updates it first.",
     );
   }
-  const state = await backend.state();
-  const resources = objectsAt(state, "deployment", "resources").map((resource) =>
+  const state = await backend.exportState();
+  const resources = getObjects(state, "deployment", "resources").map((resource) =>
     isDefaultProvider(resource) ? withKubeconfig(resource, configured) : resource,
   );
   await backend.importState(state, resources);
@@ -58,7 +61,7 @@ function getActiveCluster({
 }: ProviderSettings): Json | undefined {
   try {
     const overrides = { ...(context && { context }), ...(cluster && { cluster }) };
-    return clusterIn(asObject(loadKubeconfig(kubeconfig) as Json), overrides);
+    return findClusterEntry(asObject(loadKubeconfig(kubeconfig) as Json), overrides);
   } catch {
     return undefined;
   }
@@ -66,17 +69,17 @@ function getActiveCluster({
 
 function isDefaultProvider(resource: JsonObject): boolean {
   const isKubernetes = resource["type"] === "pulumi:providers:kubernetes";
-  return isKubernetes && /::default[^:]*$/.test(textAt(resource, "urn") ?? "");
+  return isKubernetes && /::default[^:]*$/.test(getString(resource, "urn") ?? "");
 }
 
 function withKubeconfig(
   provider: JsonObject,
   { kubeconfig = "", context, cluster }: ProviderSettings,
 ) {
-  const [inputs, outputs] = [objectAt(provider, "inputs"), objectAt(provider, "outputs")];
+  const [inputs, outputs] = [getObject(provider, "inputs"), getObject(provider, "outputs")];
   if (inputs["kubeconfig"] === undefined) return provider;
   const settings = {
-    kubeconfig: sealed(kubeconfig),
+    kubeconfig: toStateSecret(kubeconfig),
     ...(context !== undefined && { context }),
     ...(cluster !== undefined && { cluster }),
   };

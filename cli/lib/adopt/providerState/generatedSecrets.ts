@@ -1,18 +1,22 @@
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
 import type { Registration } from "../../evaluate/resources/resource";
-import { placeholder, placeholderPrefix, revealed } from "../../evaluate/resources/secrets";
+import {
+  createPlaceholder,
+  placeholderPrefix,
+  revealSecrets,
+} from "../../evaluate/resources/secrets";
 import {
   asObject,
   isObject,
   type Json,
   type JsonObject,
   mapObject,
-  objectAt,
+  getObject,
 } from "../../util/json";
-import { sealed } from "../secretValues";
+import { toStateSecret } from "../secretValues";
 
 /** Generated values found in live Secrets, keyed by the placeholder that represents each during evaluation. */
-export type Generated = ReadonlyMap<string, string>;
+export type GeneratedValues = ReadonlyMap<string, string>;
 
 /** The ID and outputs of a generated password or key in Pulumi's state. */
 export interface GeneratedState {
@@ -36,11 +40,11 @@ const builders: Readonly<
 };
 
 /** Rebuilds the state of a generated password or key. Returns undefined if its value isn't in the cluster. */
-export async function generatedState(
+export async function buildGeneratedState(
   { type, name, inputs }: Pick<Registration, "type" | "name" | "inputs">,
-  values: Generated,
+  values: GeneratedValues,
 ): Promise<GeneratedState | undefined> {
-  return builders[type]?.(inputs, (key) => values.get(placeholder(name, key)));
+  return builders[type]?.(inputs, (key) => values.get(createPlaceholder(name, key)));
 }
 
 // Every provider default must be present. A missing one counts as a change and regenerates the password.
@@ -59,7 +63,7 @@ function buildPasswordState(
     ...inputs,
     id: "none",
   };
-  return Promise.resolve({ id: "none", outputs: { ...outputs, result: sealed(result) } });
+  return Promise.resolve({ id: "none", outputs: { ...outputs, result: toStateSecret(result) } });
 }
 
 async function buildKeyState(
@@ -86,9 +90,9 @@ async function buildKeyState(
   const id = createHash("sha1").update(pem).digest("hex");
   const outputs = {
     ...{ __meta: '{"schema_version":"1"}', rsaBits: 2048, ecdsaCurve: "P224", ...inputs, id },
-    privateKeyOpenssh: sealed(output("privateKeyOpenssh") ?? key.toString("openssh")),
-    privateKeyPem: sealed(output("privateKeyPem") ?? pem),
-    privateKeyPemPkcs8: sealed(pkcs8),
+    privateKeyOpenssh: toStateSecret(output("privateKeyOpenssh") ?? key.toString("openssh")),
+    privateKeyPem: toStateSecret(output("privateKeyPem") ?? pem),
+    privateKeyPemPkcs8: toStateSecret(pkcs8),
     publicKeyOpenssh: `${publicKey.toString("ssh").trim()}\n`,
     publicKeyPem: createPublicKey(privateKey).export({ type: "spki", format: "pem" }).toString(),
     publicKeyFingerprintMd5: publicKey.fingerprint("md5").toString("hex").replace(/^MD5:/i, ""),
@@ -98,16 +102,16 @@ async function buildKeyState(
 }
 
 /** The inputs of a declared object, paired with the live object. */
-export interface Match {
+export interface LiveMatch {
   readonly inputs: JsonObject;
   readonly live: JsonObject;
 }
 
 /** Recovers generated values: each is in the live Secret at the key where the evaluated Secret has its placeholder. */
-export function generatedValues(matches: readonly Match[]): Generated {
+export function recoverGeneratedValues(matches: readonly LiveMatch[]): GeneratedValues {
   const found = new Map<string, string>();
   for (const { inputs, live } of matches) {
-    collect(asObject(revealed(decodeSecretData(inputs))), decodeSecretData(live), found);
+    collect(asObject(revealSecrets(decodeSecretData(inputs))), decodeSecretData(live), found);
   }
   return found;
 }
@@ -115,10 +119,10 @@ export function generatedValues(matches: readonly Match[]): Generated {
 /** Returns the data of a Secret, decoded from base64. */
 function decodeSecretData(object: JsonObject): JsonObject {
   if (object["kind"] !== "Secret") return object;
-  const decoded = mapObject(asObject(revealed(objectAt(object, "data"))), (value) =>
+  const decoded = mapObject(asObject(revealSecrets(getObject(object, "data"))), (value) =>
     typeof value === "string" ? Buffer.from(value, "base64").toString() : value,
   );
-  return { data: { ...decoded, ...asObject(revealed(objectAt(object, "stringData"))) } };
+  return { data: { ...decoded, ...asObject(revealSecrets(getObject(object, "stringData"))) } };
 }
 
 function collect(declared: Json, live: Json | undefined, found: Map<string, string>): void {

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { packageName } from "../../../../components/util";
 import type { ProviderSettings } from "../../kubernetes/auth/kubeconfig";
-import { kubernetesProvider } from "../../kubernetes/providerCluster";
+import { kubernetesProviderType } from "../../kubernetes/providerCluster";
 import type { Backend } from "../../pulumi/state/backend";
 import { UsageError } from "../../util/errors";
-import { type JsonObject, textAt } from "../../util/json";
-import { sealed } from "../secretValues";
+import { type JsonObject, getString } from "../../util/json";
+import { toStateSecret } from "../secretValues";
 
 /** Major versions of the providers whose state layout this adapter reproduces. */
 export const supportedProviderMajors = { kubernetes: 4, random: 4, tls: 5 };
@@ -30,7 +30,7 @@ export async function importResources(
   for (const [name, major] of Object.entries(supportedProviderMajors)) {
     const untested = resources
       .filter(({ type }) => type === `pulumi:providers:${name}`)
-      .flatMap((provider) => textAt(provider, "inputs", "version") ?? [])
+      .flatMap((provider) => getString(provider, "inputs", "version") ?? [])
       .find((used) => Number.parseInt(used) !== major);
     if (untested === undefined) continue;
     log(
@@ -50,11 +50,11 @@ export function mergeResources(
   const all = new Map(
     recorded
       .filter((resource) => !isDefaultProvider(resource))
-      .map((resource) => [textAt(resource, "urn") ?? "", resource]),
+      .map((resource) => [getString(resource, "urn") ?? "", resource]),
   );
   const objects = new Set([...all.values()].map(getObjectKey));
   for (const resource of found) {
-    const urn = textAt(resource, "urn") ?? "";
+    const urn = getString(resource, "urn") ?? "";
     // An interrupted update may have recorded the object under the name that the program gives it.
     if (!all.has(urn) && objects.has(getObjectKey(resource) ?? "")) continue;
     const isComplete = resource["provider"] !== "";
@@ -69,7 +69,7 @@ export function mergeResources(
 }
 
 function isDefaultProvider(resource: JsonObject): boolean {
-  const [type = "", urn = ""] = [textAt(resource, "type"), textAt(resource, "urn")];
+  const [type = "", urn = ""] = [getString(resource, "type"), getString(resource, "urn")];
   return type.startsWith("pulumi:providers:") && /::default[^:]*$/.test(urn);
 }
 
@@ -77,7 +77,7 @@ function isDefaultProvider(resource: JsonObject): boolean {
  * Returns the type and ID of a Kubernetes resource. Returns undefined for other resources, whose IDs needn't be unique.
  */
 function getObjectKey(resource: JsonObject): string | undefined {
-  const [kind = "", id = ""] = [textAt(resource, "type"), textAt(resource, "id")];
+  const [kind = "", id = ""] = [getString(resource, "type"), getString(resource, "id")];
   return kind.startsWith("kubernetes:") ? `${kind} ${id}` : undefined;
 }
 
@@ -87,16 +87,17 @@ function ensureDefaultProvider(
   providers: JsonObject[],
   { kubeconfig, context, cluster }: ProviderSettings,
 ): string {
-  const [stack = "", project = ""] = textAt(resource, "urn")?.split("::") ?? [];
-  const type = `pulumi:providers:${textAt(resource, "type")?.split(":")[0] ?? ""}`;
+  const [stack = "", project = ""] = getString(resource, "urn")?.split("::") ?? [];
+  const type = `pulumi:providers:${getString(resource, "type")?.split(":")[0] ?? ""}`;
   const known = providers.find((other) => other["type"] === type);
-  if (known !== undefined) return `${textAt(known, "urn") ?? ""}::${textAt(known, "id") ?? ""}`;
+  if (known !== undefined)
+    return `${getString(known, "urn") ?? ""}::${getString(known, "id") ?? ""}`;
   const inputs = {
-    ...(kubeconfig !== undefined && { kubeconfig: sealed(kubeconfig) }),
+    ...(kubeconfig !== undefined && { kubeconfig: toStateSecret(kubeconfig) }),
     ...(context !== undefined && { context }),
     ...(cluster !== undefined && { cluster }),
   };
-  const settings = type === kubernetesProvider ? inputs : {};
+  const settings = type === kubernetesProviderType ? inputs : {};
   const [urn, id] = [[stack, project, type, "default"].join("::"), randomUUID()];
   providers.push({ urn, type, custom: true, id, inputs: settings, outputs: settings });
   return `${urn}::${id}`;

@@ -1,16 +1,16 @@
-import { isSecret, marked, revealed } from "../../evaluate/resources/secrets";
-import { kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { isSecret, markSecret, revealSecrets } from "../../evaluate/resources/secrets";
+import { getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
 import {
   asObject,
   isObject,
   type Json,
   type JsonObject,
   mapObject,
-  objectAt,
-  textAt,
+  getObject,
+  getString,
 } from "../../util/json";
 import { findPulumiManager } from "../fieldManagers";
-import { sealed } from "../secretValues";
+import { toStateSecret } from "../secretValues";
 
 /** Annotation that the Kubernetes provider sets on auto-named objects. */
 const autonamed = "pulumi.com/autonamed";
@@ -23,20 +23,20 @@ export interface ObjectState extends JsonObject {
 }
 
 /** Builds the state of a declared object as the Kubernetes provider would have recorded it. */
-export function objectState(declared: JsonObject, live: JsonObject): ObjectState {
-  const isAutonamed = textAt(declared, "metadata", "name") === undefined;
+export function buildObjectState(declared: JsonObject, live: JsonObject): ObjectState {
+  const isAutonamed = getString(declared, "metadata", "name") === undefined;
   const shape = isAutonamed ? addAutoName(declared, live) : declared;
   const inputs = asObject(projectLiveValues(mergeStringData(shape), live));
-  const { managedFields: _, ...metadata } = objectAt(live, "metadata");
+  const { managedFields: _, ...metadata } = getObject(live, "metadata");
   const outputs: JsonObject = {
     ...asObject(projectLiveValues(mergeStringData(shape), { ...live, metadata }, true)),
     __inputs: inputs,
-    __initialApiVersion: textAt(live, "apiVersion") ?? "",
+    __initialApiVersion: getString(live, "apiVersion") ?? "",
     ...buildFieldManagerOutput(live),
   };
   // Jobs also write secrets into Secrets that are declared without data.
-  if (kindOf(live) === "Secret") outputs["data"] = sealed(live["data"] ?? {});
-  return { id: idOf(live), inputs, outputs };
+  if (getKind(live) === "Secret") outputs["data"] = toStateSecret(live["data"] ?? {});
+  return { id: getProviderObjectId(live), inputs, outputs };
 }
 
 /**
@@ -44,19 +44,24 @@ export function objectState(declared: JsonObject, live: JsonObject): ObjectState
  * `initErrors` makes Pulumi update the object, which waits for it to be ready and records the real outputs.
  */
 export function buildInterruptedState(resource: JsonObject, live: JsonObject): JsonObject {
-  const inputs = objectAt(resource, "inputs");
+  const inputs = getObject(resource, "inputs");
   const outputs = {
     ...inputs,
-    metadata: { ...objectAt(inputs, "metadata"), uid: textAt(live, "metadata", "uid") ?? "" },
+    metadata: { ...getObject(inputs, "metadata"), uid: getString(live, "metadata", "uid") ?? "" },
     __inputs: inputs,
     ...buildFieldManagerOutput(live),
   };
-  return { ...resource, id: idOf(live), outputs, initErrors: ["The creation was interrupted."] };
+  return {
+    ...resource,
+    id: getProviderObjectId(live),
+    outputs,
+    initErrors: ["The creation was interrupted."],
+  };
 }
 
 /** Returns the provider's ID of an object: `namespace/name`, or `name` if it is cluster-scoped. */
-export function idOf(live: JsonObject): string {
-  return [namespaceOf(live), nameOf(live)].filter((part) => part !== undefined).join("/");
+export function getProviderObjectId(live: JsonObject): string {
+  return [getNamespace(live), getName(live)].filter((part) => part !== undefined).join("/");
 }
 
 // Reusing the field manager lets Pulumi remove fields that the program no longer declares. Without one, the provider
@@ -67,18 +72,18 @@ function buildFieldManagerOutput(live: JsonObject): JsonObject {
 }
 
 function addAutoName(declared: JsonObject, live: JsonObject): JsonObject {
-  const metadata = objectAt(declared, "metadata");
-  const annotations = { ...objectAt(metadata, "annotations"), [autonamed]: "true" };
-  return { ...declared, metadata: { ...metadata, name: nameOf(live) ?? "", annotations } };
+  const metadata = getObject(declared, "metadata");
+  const annotations = { ...getObject(metadata, "annotations"), [autonamed]: "true" };
+  return { ...declared, metadata: { ...metadata, name: getName(live) ?? "", annotations } };
 }
 
 /** Moves the `stringData` of a Secret into `data`, as the API server does. */
 function mergeStringData(object: JsonObject): JsonObject {
-  if (kindOf(object) !== "Secret") return object;
+  if (getKind(object) !== "Secret") return object;
   const { stringData = {}, data = {}, ...rest } = object;
-  const content = { ...asObject(revealed(data)), ...asObject(revealed(stringData)) };
+  const content = { ...asObject(revealSecrets(data)), ...asObject(revealSecrets(stringData)) };
   if (Object.keys(content).length === 0) return rest;
-  return { ...rest, data: marked(content) };
+  return { ...rest, data: markSecret(content) };
 }
 
 /**
@@ -87,7 +92,7 @@ function mergeStringData(object: JsonObject): JsonObject {
  */
 function projectLiveValues(declared: Json, live: Json, includeUndeclared = false): Json {
   if (isSecret(declared)) {
-    return sealed(projectLiveValues(revealed(declared), live, includeUndeclared));
+    return toStateSecret(projectLiveValues(revealSecrets(declared), live, includeUndeclared));
   }
   if (isObject(declared) && isObject(live)) {
     const shared = Object.entries(live).filter(([key]) => key in declared || includeUndeclared);
@@ -130,7 +135,7 @@ function pairItems(declared: readonly Json[], live: readonly Json[]): ReadonlyMa
 }
 
 /** Returns the reference to an explicit provider in the reconstructed state, or "" for a default provider. */
-export function referenceOf(provider: string): string {
+export function toProviderReference(provider: string): string {
   const urn = provider.slice(0, provider.lastIndexOf("::"));
   return urn === "" ? "" : `${urn}::${urn.split("::").at(-1) ?? ""}`;
 }

@@ -1,11 +1,11 @@
-import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
+import { isObject, getString, type Json, type JsonObject } from "../../util/json";
 import type { Project } from "../../yaml/projectFile";
 
 /** Declared type of a configuration key. `items` is the element type of an array. */
 export type ConfigType = { readonly name: string; readonly items?: ConfigType } | undefined;
 
 /** A key declared under `config` in Pulumi.yaml. */
-export interface Declaration {
+export interface ConfigDeclaration {
   /** The key as written in the file. */
   readonly name: string;
   /** The key with its namespace. */
@@ -18,7 +18,7 @@ export interface Declaration {
 }
 
 /** Lists the keys that a project declares, in both forms: `key: value` and `key: { type, default }`. */
-export function declarations(project: Project): Declaration[] {
+export function listConfigDeclarations(project: Project): ConfigDeclaration[] {
   return Object.entries(project.config).map(([name, content]) => {
     const key = name.includes(":") ? name : `${project.name}:${name}`;
     const declaration = isObject(content) ? content : { default: content };
@@ -31,14 +31,14 @@ export function declarations(project: Project): Declaration[] {
 }
 
 function parseType(declaration: JsonObject): ConfigType {
-  const name = textAt(declaration, "type");
+  const name = getString(declaration, "type");
   if (name === undefined) return undefined;
   const items = declaration["items"];
   return { name, items: isObject(items) ? parseType(items) : undefined };
 }
 
 /** Returns an error message if a value has the wrong type. The message omits the value, which may be a secret. */
-export function violation(type: ConfigType, value: Json): string | undefined {
+export function checkConfigType(type: ConfigType, value: Json): string | undefined {
   if (type === undefined || (isObject(value) && "secure" in value)) return undefined;
   switch (type.name) {
     case "integer":
@@ -48,7 +48,7 @@ export function violation(type: ConfigType, value: Json): string | undefined {
     case "array":
       if (!Array.isArray(value)) return "must be a list.";
       return value
-        .map((item) => violation(type.items, item))
+        .map((item) => checkConfigType(type.items, item))
         .find((message) => message !== undefined);
     case "object":
       return isObject(value) ? undefined : "must be a map of keys to values.";

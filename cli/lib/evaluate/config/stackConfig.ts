@@ -1,13 +1,25 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { shell } from "../../../../components/util";
-import { argsSpec } from "../../../../components/validation";
+import { getArgsSpec } from "../../../../components/validation";
 import { UsageError } from "../../util/errors";
-import { holds, isObject, mapObject, objectAt, type Json, type JsonObject } from "../../util/json";
+import {
+  someDeep,
+  isObject,
+  mapObject,
+  getObject,
+  type Json,
+  type JsonObject,
+} from "../../util/json";
 import { type Project, readProject, readYaml } from "../../yaml/projectFile";
-import { settingPlaceholder } from "../resources/secrets";
-import { type ConfigType, declarations, violation, type Declaration } from "./projectConfig";
-import { checkStackShape } from "./validateStackFile";
+import { createSettingPlaceholder } from "../resources/secrets";
+import {
+  type ConfigType,
+  listConfigDeclarations,
+  checkConfigType,
+  type ConfigDeclaration,
+} from "./projectConfig";
+import { checkStackFileStructure } from "./validateStackFile";
 
 /** A stack's configuration as the SDK reads it. */
 export interface StackConfig {
@@ -21,10 +33,13 @@ export interface StackConfig {
 }
 
 /** Types, by key, of the settings that a program requires and the stack configuration file lacks. */
-export type Needed = ReadonlyMap<string, ConfigType>;
+export type RequiredSettings = ReadonlyMap<string, ConfigType>;
 
 /** Returns the setting that an SDK error reports as missing, or as having a placeholder of the wrong type. */
-export function neededSetting(reason: string, known: Needed): [string, ConfigType] | undefined {
+export function parseRequiredSetting(
+  reason: string,
+  known: RequiredSettings,
+): [string, ConfigType] | undefined {
   const [, missing] = /issing required configuration variable '([^']+)'/.exec(reason) ?? [];
   if (missing !== undefined) return known.has(missing) ? undefined : [missing, undefined];
   const [, name = "", expected = ""] =
@@ -50,22 +65,22 @@ interface Setting {
 export function readStackConfig(
   project: Project,
   stack: string,
-  requiredSettings: Needed = new Map(),
+  requiredSettings: RequiredSettings = new Map(),
 ): StackConfig {
   const file = resolveStackFile(project, stack);
   const content = file === undefined ? {} : readYaml(file);
-  if (file !== undefined) checkStackShape(file, content);
+  if (file !== undefined) checkStackFileStructure(file, content);
   const hasEnvironment = content["environment"] !== undefined;
   const settings = new Map<string, Setting>();
-  for (const [name, value] of Object.entries(objectAt(content, "config"))) {
+  for (const [name, value] of Object.entries(getObject(content, "config"))) {
     settings.set(qualifyKey(project, name), { name, value });
   }
   if (file !== undefined) {
-    checkDuplicateKeys(file, project, Object.keys(objectAt(content, "config")));
+    checkDuplicateKeys(file, project, Object.keys(getObject(content, "config")));
   }
   const unresolved = new Map(requiredSettings);
   const missing: string[] = [];
-  const declared = declarations(project);
+  const declared = listConfigDeclarations(project);
   for (const { key, name, type, value, required } of declared) {
     if (settings.has(key)) continue;
     if (value !== undefined) settings.set(key, { name, value });
@@ -96,7 +111,10 @@ export function readStackConfig(
   };
 }
 
-function buildConfig(settings: ReadonlyMap<string, Setting>, declared: readonly Declaration[]) {
+function buildConfig(
+  settings: ReadonlyMap<string, Setting>,
+  declared: readonly ConfigDeclaration[],
+) {
   const values: Record<string, string> = {};
   const secretKeys = new Set(
     declared.filter(({ secret, key }) => secret && settings.has(key)).map(({ key }) => key),
@@ -111,7 +129,7 @@ function buildConfig(settings: ReadonlyMap<string, Setting>, declared: readonly 
 }
 
 function validateSetting(
-  { type, secret }: Declaration,
+  { type, secret }: ConfigDeclaration,
   setting: Setting | undefined,
 ): string | undefined {
   if (setting === undefined) return undefined;
@@ -121,7 +139,7 @@ function validateSetting(
     const command = shell`pulumi config set --secret ${name}`;
     return `${name}: is declared as a secret, but its value isn't encrypted. Set it with "${command}".`;
   }
-  const found = violation(type, value);
+  const found = checkConfigType(type, value);
   return found === undefined ? undefined : `${name}: ${found}`;
 }
 
@@ -131,9 +149,9 @@ function formatEnvironmentWarning(stack: string, names: readonly string[]): stri
 }
 
 /** Returns the `config` section of a stack configuration file, unprocessed. */
-export function writtenConfig(project: Project, stack: string): JsonObject {
+export function readRawStackConfig(project: Project, stack: string): JsonObject {
   const file = resolveStackFile(project, stack);
-  return file === undefined ? {} : objectAt(readYaml(file), "config");
+  return file === undefined ? {} : getObject(readYaml(file), "config");
 }
 
 /**
@@ -141,27 +159,27 @@ export function writtenConfig(project: Project, stack: string): JsonObject {
  * Cloud.
  */
 export function importsEnvironment(project: Project, stack: string): boolean {
-  const file = fileOfStack(project, stack);
+  const file = findStackFile(project, stack);
   return file === undefined || readYaml(file)["environment"] !== undefined;
 }
 
 /** Returns the path of a stack's configuration file, if it exists. `stack` may be a fully qualified name. */
-export function fileOfStack({ stackFolder }: Project, stack: string): string | undefined {
+export function findStackFile({ stackConfigDir }: Project, stack: string): string | undefined {
   const name = stack.slice(stack.lastIndexOf("/") + 1);
   return [".yaml", ".yml", ".json"]
-    .map((extension) => path.join(stackFolder, `Pulumi.${name}${extension}`))
+    .map((extension) => path.join(stackConfigDir, `Pulumi.${name}${extension}`))
     .find((file) => fs.existsSync(file));
 }
 
 function resolveStackFile(project: Project, stack: string): string | undefined {
-  const found = fileOfStack(project, stack);
+  const found = findStackFile(project, stack);
   if (found !== undefined) return found;
-  const others = stackNames(project);
+  const others = listStackNames(project);
   // A project without stack configuration files uses its defaults for any stack name.
   if (others.length === 0) return undefined;
   throw new UsageError(
     "StackNotFound",
-    `There is no stack "${stack}": ${path.join(project.stackFolder, `Pulumi.${stack}.yaml`)} doesn't exist. ` +
+    `There is no stack "${stack}": ${path.join(project.stackConfigDir, `Pulumi.${stack}.yaml`)} doesn't exist. ` +
       `Select one with --stack: ${others.join(", ")}.`,
   );
 }
@@ -169,14 +187,14 @@ function resolveStackFile(project: Project, stack: string): string | undefined {
 /** Rejects a stack configuration file that Pulumi would partly ignore or misread. */
 export function checkStackFile(directory: string, stack: string): void {
   const project = readProject(directory);
-  const file = fileOfStack(project, stack);
+  const file = findStackFile(project, stack);
   if (file === undefined) return;
   const content = readYaml(file);
   // Pulumi ignores every unknown top-level key. Report only those that look like settings.
   const isSetting = (key: string): boolean =>
-    /:|^co?nfi?gs?/i.test(key) || Object.hasOwn(argsSpec().properties ?? {}, key);
-  checkStackShape(file, content, isSetting);
-  checkDuplicateKeys(file, project, Object.keys(objectAt(content, "config")));
+    /:|^co?nfi?gs?/i.test(key) || Object.hasOwn(getArgsSpec().properties ?? {}, key);
+  checkStackFileStructure(file, content, isSetting);
+  checkDuplicateKeys(file, project, Object.keys(getObject(content, "config")));
 }
 
 /** Rejects a setting that appears both with and without its namespace. Pulumi would pick either value. */
@@ -197,13 +215,13 @@ export function checkNewStack(directory: string, stack: string): void {
 }
 
 /** Removes the passphrase salt from the text of a stack configuration file. */
-export function withoutSalt(text: string): string {
+export function removeEncryptionSalt(text: string): string {
   return text.replace(/^encryptionsalt:.*\n?/m, "");
 }
 
 /** Lists the stacks that have a configuration file. */
-export function stackNames({ stackFolder }: Project): string[] {
-  const files = fs.existsSync(stackFolder) ? fs.readdirSync(stackFolder) : [];
+export function listStackNames({ stackConfigDir }: Project): string[] {
+  const files = fs.existsSync(stackConfigDir) ? fs.readdirSync(stackConfigDir) : [];
   const names = files.map((file) => /^Pulumi\.(.+)\.(?:ya?ml|json)$/.exec(file)?.[1] ?? "");
   return names.filter((name) => name !== "").sort();
 }
@@ -233,7 +251,7 @@ function createTypedPlaceholder(type: ConfigType, name: string): Json {
     case "object":
       return {};
     default:
-      return settingPlaceholder(name);
+      return createSettingPlaceholder(name);
   }
 }
 
@@ -243,5 +261,5 @@ export function isSecure(value: Json): boolean {
 }
 
 function isEncrypted(value: Json): boolean {
-  return holds(value, isSecure);
+  return someDeep(value, isSecure);
 }

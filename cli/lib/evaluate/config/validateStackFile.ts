@@ -1,14 +1,14 @@
-import { unreadSettings } from "../../../../components/util";
+import { findUnknownConfigKeys } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
 import { readSettingsFile } from "../../util/inputLimits";
 import { isObject, type JsonObject } from "../../util/json";
-import { decoded } from "../../yaml/load";
+import { decodeTextFile } from "../../yaml/load";
 
 /** Top-level keys that Pulumi reads in a stack configuration file. */
 const pulumiKeys = /^(config|environment|secretsprovider|encryptedkey|encryptionsalt)$/;
 
 /** Rejects a stack configuration file with sections that Pulumi would silently ignore. */
-export function checkStackShape(
+export function checkStackFileStructure(
   file: string,
   content: JsonObject,
   isRelevant: (key: string) => boolean = () => true,
@@ -39,13 +39,13 @@ export function checkStackShape(
       "`config:` must be a map, not a string. Write a colon and a space after each name, such as `replicas: 1`.",
     );
   }
-  const ignored = unreadSettings(isObject(config) ? Object.keys(config) : []);
+  const ignored = findUnknownConfigKeys(isObject(config) ? Object.keys(config) : []);
   if (ignored.length > 0) reject(ignored.join("\n"));
 }
 
 /** Filters out keys that only define YAML anchors, such as `common: &common`. */
 function omitAnchorKeys(file: string, keys: readonly string[]): string[] {
-  const parts = decoded(readSettingsFile(file)).split(/^(?=[^\s#])/m);
+  const parts = decodeTextFile(readSettingsFile(file)).split(/^(?=[^\s#])/m);
   return keys.filter(
     (key) => !parts.some((part) => part.startsWith(`${key}:`) && /[\s[{,]&[\w-]+/.test(part)),
   );

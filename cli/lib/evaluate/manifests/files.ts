@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isLabelled, kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { hasLabels, getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
 import { UsageError } from "../../util/errors";
-import { isObject, textAt, type Json, type JsonObject } from "../../util/json";
+import { isObject, getString, type Json, type JsonObject } from "../../util/json";
 import { toYaml } from "../../yaml/dump";
-import { finished, type Manifest } from "./render";
+import { finalizeManifest, type Manifest } from "./render";
 
 /** A manifest and its file name. */
 export interface ManifestFile {
@@ -33,7 +33,7 @@ const kindOrder: readonly (readonly string[])[] = [
 const workloads = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob"];
 
 /** Assigns a file name to each manifest, and sorts the files in apply order. */
-export function manifestFiles(registered: ReadonlyMap<string, Manifest>): ManifestFile[] {
+export function toManifestFiles(registered: ReadonlyMap<string, Manifest>): ManifestFile[] {
   const manifests = mergePatches(registered);
   const names = assignFileNames(manifests);
   const files = [...manifests].map(([urn, manifest]) => {
@@ -57,18 +57,18 @@ function createFile(file: string, urn: string, manifest: Manifest): ManifestFile
  * Omits the preflight pod and the pod that makes a load balancer assign an address. Only the Pulumi engine waits for
  * their results, their specs are immutable, and some clusters reject pods without a controller.
  */
-export function appliedByHand(files: readonly ManifestFile[]): ManifestFile[] {
+export function omitEngineOnlyManifests(files: readonly ManifestFile[]): ManifestFile[] {
   const labels = { "app.kubernetes.io/name": "opennebula" };
   const preflight = { ...labels, "app.kubernetes.io/component": "trial" };
   return files.filter(({ manifest: { content } }) => {
-    const isEndpoint = nameOf(content)?.endsWith("-first-endpoint") === true;
-    const isPreflight = ["Pod", "Job"].includes(kindOf(content)) && isLabelled(content, preflight);
-    return !isPreflight && !(isEndpoint && isLabelled(content, labels));
+    const isEndpoint = getName(content)?.endsWith("-first-endpoint") === true;
+    const isPreflight = ["Pod", "Job"].includes(getKind(content)) && hasLabels(content, preflight);
+    return !isPreflight && !(isEndpoint && hasLabels(content, labels));
   });
 }
 
 /** Writes the manifests and deletes obsolete ones from an earlier run. Never touches other files. */
-export function writeFiles(directory: string, files: readonly ManifestFile[]): void {
+export function writeManifestFiles(directory: string, files: readonly ManifestFile[]): void {
   fs.mkdirSync(directory, { recursive: true });
   const list = path.join(directory, indexFile);
   const earlier = fs.existsSync(list) ? fs.readFileSync(list, "utf8").split("\n") : [];
@@ -114,8 +114,8 @@ function mergePatches(manifests: ReadonlyMap<string, Manifest>): Map<string, Man
   const isLater = ([urn]: [string, Manifest]): number => Number(isPatch(urn));
   for (const [urn, manifest] of [...manifests].sort((a, b) => isLater(a) - isLater(b))) {
     const { content } = manifest;
-    const names = [namespaceOf(content) ?? "", nameOf(content) ?? ""];
-    const identity = [getApiGroup(content), kindOf(content), ...names].join(" ");
+    const names = [getNamespace(content) ?? "", getName(content) ?? ""];
+    const identity = [getApiGroup(content), getKind(content), ...names].join(" ");
     const [owner, part] = merged.get(identity) ?? [];
     if (owner === undefined || part === undefined) merged.set(identity, [urn, manifest]);
     else if (isPatch(urn)) {
@@ -123,7 +123,7 @@ function mergePatches(manifests: ReadonlyMap<string, Manifest>): Map<string, Man
     } else {
       throw new UsageError(
         "DuplicateObject",
-        `Two resources describe the same object, ${kindOf(content)} ${nameOf(content) ?? ""}: ` +
+        `Two resources describe the same object, ${getKind(content)} ${getName(content) ?? ""}: ` +
           `${formatResource(owner)} and ${formatResource(urn)}. Give one of them another name or namespace.`,
       );
     }
@@ -132,10 +132,10 @@ function mergePatches(manifests: ReadonlyMap<string, Manifest>): Map<string, Man
 }
 
 function mergeManifests(first: Manifest, second: Manifest): Manifest {
-  const name = nameOf(first.content) ?? "";
+  const name = getName(first.content) ?? "";
   return {
-    content: finished(mergeObjects(first.content, second.content), name),
-    shown: finished(mergeObjects(first.shown, second.shown), name),
+    content: finalizeManifest(mergeObjects(first.content, second.content), name),
+    shown: finalizeManifest(mergeObjects(first.shown, second.shown), name),
     confidential: first.confidential || second.confidential,
   };
 }
@@ -156,7 +156,7 @@ function isPatch(urn: string): boolean {
 // Picks the shortest unique file name: the namespace and the API group are added only where needed.
 function assignFileNames(manifests: ReadonlyMap<string, Manifest>): Map<string, string> {
   const all = [...manifests].map(([urn, { content }]) => {
-    const namespace = namespaceOf(content);
+    const namespace = getNamespace(content);
     const parts = [[], [namespace], [namespace, getApiGroup(content)]];
     return { urn, names: parts.map((entry) => buildFileName(content, entry)) };
   });
@@ -175,8 +175,8 @@ function assignFileNames(manifests: ReadonlyMap<string, Manifest>): Map<string, 
 }
 
 function buildFileName(content: JsonObject, parts: readonly (string | undefined)[]): string {
-  const kind = kindOf(content);
-  const known = [kind, ...parts, nameOf(content) ?? ""].filter((part) => part !== undefined);
+  const kind = getKind(content);
+  const known = [kind, ...parts, getName(content) ?? ""].filter((part) => part !== undefined);
   return `${getOrderPrefix(kind)}-${known
     .join("-")
     .toLowerCase()
@@ -190,7 +190,7 @@ function getOrderPrefix(kind: string): string {
 }
 
 function getApiGroup(content: JsonObject): string {
-  return /^(.+)\//.exec(textAt(content, "apiVersion") ?? "")?.[1] ?? "core";
+  return /^(.+)\//.exec(getString(content, "apiVersion") ?? "")?.[1] ?? "core";
 }
 
 function formatResource(urn: string): string {

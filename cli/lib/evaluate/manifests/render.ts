@@ -1,25 +1,25 @@
 import { createHash, scryptSync } from "node:crypto";
-import { nameOf } from "../../kubernetes/objectMeta";
+import { getName } from "../../kubernetes/objectMeta";
 import {
   asObject,
   isObject,
   mapObject,
-  objectAt,
-  objectsAt,
-  ordered,
-  textAt,
-  valueAt,
+  getObject,
+  getObjects,
+  sortKeysDeep,
+  getString,
+  getValue,
   type JsonObject,
 } from "../../util/json";
-import { fixedFields } from "../resources/replacementFields";
-import type { Request } from "../resources/resource";
+import { listImmutableFields } from "../resources/replacementFields";
+import type { ResourceRequest } from "../resources/resource";
 import {
-  concealed,
+  concealSecrets,
   isSecret,
   mapScalars,
-  placeholder,
+  createPlaceholder,
   placeholderPrefix,
-  revealed,
+  revealSecrets,
 } from "../resources/secrets";
 
 /** A Kubernetes object as it would be applied. */
@@ -45,8 +45,8 @@ const clusterScoped = new Set(
  * Renders a resource as the object that would be applied. An unnamed object gets `generatedName`, or else a name with a
  * hash of its content.
  */
-export function manifestOf(
-  request: Request,
+export function renderManifest(
+  request: ResourceRequest,
   withSecrets: boolean,
   namespace: string | undefined,
   generatedName?: string,
@@ -56,24 +56,24 @@ export function manifestOf(
   const hidden = conceal(base, subject);
   const open = withSecrets ? reveal(base, subject) : hidden;
   const confidential = withSecrets && JSON.stringify(open) !== JSON.stringify(hidden);
-  const name = nameOf(open) ?? generatedName ?? generateName(request, open, confidential);
-  const content = finished(open, name);
-  const shown = confidential ? finished(hidden, name) : content;
+  const name = getName(open) ?? generatedName ?? generateName(request, open, confidential);
+  const content = finalizeManifest(open, name);
+  const shown = confidential ? finalizeManifest(hidden, name) : content;
   return { content, shown, confidential };
 }
 
 /** Returns the name used in an object's placeholders: `metadata.name` if known, otherwise the resource name. */
-function getPlaceholderSubject(request: Request): string {
-  const name = objectAt(request.inputs, "metadata")["name"];
+function getPlaceholderSubject(request: ResourceRequest): string {
+  const name = getObject(request.inputs, "metadata")["name"];
   return typeof name === "string" && name !== "" ? name : request.name;
 }
 
 function applyDefaults(inputs: JsonObject, namespace: string | undefined): JsonObject {
-  const given = objectAt(inputs, "metadata");
+  const given = getObject(inputs, "metadata");
   if (isSecret(given)) return inputs;
   const metadata = omitPulumiAnnotations(given);
-  const isScoped = !clusterScoped.has(textAt(inputs, "kind") ?? "");
-  const known = textAt(metadata, "namespace") ?? (isScoped ? namespace : undefined);
+  const isScoped = !clusterScoped.has(getString(inputs, "kind") ?? "");
+  const known = getString(metadata, "namespace") ?? (isScoped ? namespace : undefined);
   return {
     ...inputs,
     metadata: { ...metadata, ...(known === undefined ? {} : { namespace: known }) },
@@ -85,11 +85,11 @@ function applyDefaults(inputs: JsonObject, namespace: string | undefined): JsonO
  * drift.
  */
 function addClaimTemplateKinds(object: JsonObject): JsonObject {
-  const templates = objectsAt(object, "spec", "volumeClaimTemplates");
+  const templates = getObjects(object, "spec", "volumeClaimTemplates");
   if (templates.length === 0) return object;
   const kind = { apiVersion: "v1", kind: "PersistentVolumeClaim" };
   const volumeClaimTemplates = templates.map((template) => ({ ...kind, ...template }));
-  return { ...object, spec: { ...objectAt(object, "spec"), volumeClaimTemplates } };
+  return { ...object, spec: { ...getObject(object, "spec"), volumeClaimTemplates } };
 }
 
 /**
@@ -112,23 +112,23 @@ function omitEmptyEnvValues(object: JsonObject): JsonObject {
 function omitPulumiAnnotations(metadata: JsonObject): JsonObject {
   const { annotations, ...rest } = metadata;
   if (annotations === undefined || isSecret(annotations)) return metadata;
-  const kept = Object.entries(objectAt(metadata, "annotations")).filter(
+  const kept = Object.entries(getObject(metadata, "annotations")).filter(
     ([key]) => !key.startsWith("pulumi.com/"),
   );
   return kept.length === 0 ? rest : { ...rest, annotations: Object.fromEntries(kept) };
 }
 
 function conceal(object: JsonObject, subject: string): JsonObject {
-  const data = mapSecretData(object, (path) => placeholder(subject, ...path));
-  return asObject(concealed(data, subject));
+  const data = mapSecretData(object, (path) => createPlaceholder(subject, ...path));
+  return asObject(concealSecrets(data, subject));
 }
 
 function reveal(object: JsonObject, subject: string): JsonObject {
   // Replace a value that contains a placeholder entirely: the image's `prepare` command only rejects values that start
   // with one.
   const open = (path: readonly string[], value: string): string =>
-    value.includes(placeholderPrefix) ? placeholder(subject, ...path) : value;
-  return asObject(revealed(mapSecretData(object, open)));
+    value.includes(placeholderPrefix) ? createPlaceholder(subject, ...path) : value;
+  return asObject(revealSecrets(mapSecretData(object, open)));
 }
 
 /** Maps the values of a Secret. Returns other objects unchanged. */
@@ -153,18 +153,22 @@ function mapSecretData(
  * with each version, and users create Secrets manually under that name.
  */
 function getHashedFields(content: JsonObject): JsonObject {
-  const kind = textAt(content, "kind") ?? "";
+  const kind = getString(content, "kind") ?? "";
   if (kind !== "Secret" && kind !== "ConfigMap") return content;
   const named: JsonObject = { kind };
-  for (const field of fixedFields(content)) {
-    named[field] = valueAt(content, ...field.split(".")) ?? null;
+  for (const field of listImmutableFields(content)) {
+    named[field] = getValue(content, ...field.split(".")) ?? null;
   }
   return named;
 }
 
-function generateName(request: Request, content: JsonObject, confidential: boolean): string {
-  const stem = textAt(content, "metadata", "generateName") ?? `${request.name}-`;
-  const text = JSON.stringify(ordered(getHashedFields(content)));
+function generateName(
+  request: ResourceRequest,
+  content: JsonObject,
+  confidential: boolean,
+): string {
+  const stem = getString(content, "metadata", "generateName") ?? `${request.name}-`;
+  const text = JSON.stringify(sortKeysDeep(getHashedFields(content)));
   // Names are public, so a fast hash would allow brute-forcing a weak password.
   const hash = confidential
     ? scryptSync(text, "name of a secret", 4, { N: 2 ** 14 })
@@ -173,9 +177,13 @@ function generateName(request: Request, content: JsonObject, confidential: boole
 }
 
 /** Sets an object's name and sorts its keys into canonical order. */
-export function finished(object: JsonObject, name: string): JsonObject {
-  const { generateName: _, ...metadata } = objectAt(object, "metadata");
+export function finalizeManifest(object: JsonObject, name: string): JsonObject {
+  const { generateName: _, ...metadata } = getObject(object, "metadata");
   return asObject(
-    ordered({ ...object, metadata: { ...metadata, name } }, ["apiVersion", "kind", "metadata"]),
+    sortKeysDeep({ ...object, metadata: { ...metadata, name } }, [
+      "apiVersion",
+      "kind",
+      "metadata",
+    ]),
   );
 }

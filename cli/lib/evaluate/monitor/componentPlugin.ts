@@ -4,23 +4,23 @@ import { ResourceProviderClient } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { ConstructRequest, type ConstructResponse } from "@pulumi/pulumi/proto/provider_pb";
 import type { RegisterResourceRequest, TransformRequest } from "@pulumi/pulumi/proto/resource_pb";
 import { packageName, packageRoot } from "../../../../components/util";
-import type { Deployed, Request } from "../resources/resource";
-import { type Service, startService } from "../runtime/pluginProcess";
-import type { Site } from "./mockMonitor";
-import { answerTo } from "./promisify";
+import type { ResourceResult, ResourceRequest } from "../resources/resource";
+import { type PluginProcess, startPluginProcess } from "../runtime/pluginProcess";
+import type { EvaluationContext } from "./mockMonitor";
+import { promisifyRpc } from "./promisify";
 import { fromStruct } from "./protoStruct";
-import { optionsOf, transformable } from "./registration";
+import { getTransformOptions, toTransformRequest } from "./registration";
 
 /**
  * Runs this package as a provider plugin in a child process, to construct the component for programs in other
  * languages.
  */
-export class Plugin {
-  private service: Service | undefined;
+export class ComponentPlugin {
+  private service: PluginProcess | undefined;
   private client: Promise<ResourceProviderClient> | undefined;
 
   constructor(
-    private readonly site: Site,
+    private readonly site: EvaluationContext,
     private readonly monitor: () => Promise<string>,
     private readonly command: readonly [string, ...string[]] = [
       process.execPath,
@@ -29,19 +29,23 @@ export class Plugin {
   ) {}
 
   /** Returns true for component types of this package. */
-  constructs({ type }: Pick<Request, "type">): boolean {
+  canConstruct({ type }: Pick<ResourceRequest, "type">): boolean {
     return type.startsWith(`${packageName}:`);
   }
 
   /** Constructs a component and its children. `transformed` is the registration after transforms. */
   async construct(
     message: RegisterResourceRequest,
-    transformed = transformable(message),
-  ): Promise<Deployed> {
+    transformed = toTransformRequest(message),
+  ): Promise<ResourceResult> {
     this.client ??= this.start();
     const client = await this.client;
-    const request = this.requestFor(message, transformed).setMonitorendpoint(await this.monitor());
-    const response = await answerTo<ConstructResponse>((done) => client.construct(request, done));
+    const request = this.buildRequest(message, transformed).setMonitorendpoint(
+      await this.monitor(),
+    );
+    const response = await promisifyRpc<ConstructResponse>((done) =>
+      client.construct(request, done),
+    );
     return { urn: response.getUrn(), id: undefined, state: fromStruct(response.getState()) };
   }
 
@@ -53,13 +57,13 @@ export class Plugin {
     // The plugin sends its logs and errors to the monitor.
     const address = await this.monitor();
     const [file, ...args] = this.command;
-    this.service = await startService(file, [...args, address], this.site.folder);
+    this.service = await startPluginProcess(file, [...args, address], this.site.cwd);
     return new ResourceProviderClient(this.service.address, credentials.createInsecure());
   }
 
-  private requestFor(message: RegisterResourceRequest, transformed: TransformRequest) {
+  private buildRequest(message: RegisterResourceRequest, transformed: TransformRequest) {
     const { project, stack, config, secretKeys } = this.site;
-    const options = optionsOf(transformed);
+    const options = getTransformOptions(transformed);
     const request = new ConstructRequest()
       .setProject(project.name)
       .setStack(stack)

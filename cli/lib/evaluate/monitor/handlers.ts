@@ -3,16 +3,16 @@ import { CallResponse, InvokeResponse } from "@pulumi/pulumi/proto/provider_pb";
 import * as resource from "@pulumi/pulumi/proto/resource_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
-import { errorText } from "../../util/errors";
+import { getErrorMessage } from "../../util/errors";
 import type { JsonObject } from "../../util/json";
-import type { Plugin } from "./componentPlugin";
-import type { Monitor } from "./mockMonitor";
+import type { ComponentPlugin } from "./componentPlugin";
+import type { MockMonitor } from "./mockMonitor";
 import { fromStruct, toStruct } from "./protoStruct";
-import { requestOf } from "./registration";
-import type { Transforms } from "./transforms";
+import { toResourceRequest } from "./registration";
+import type { TransformRunner } from "./transforms";
 
 /** Handles one gRPC call. */
-export type Handler = (
+export type RpcHandler = (
   message: never,
   done: (error: { code: number; details: string } | null, response?: object) => void,
 ) => void;
@@ -28,29 +28,31 @@ const InvokeResponseClass =
   "ResourceInvokeResponse" in resource ? resource.ResourceInvokeResponse : InvokeResponse;
 
 /** Creates the handlers of the ResourceMonitor service, keyed by RPC name. */
-export function answersOf(
-  monitor: Monitor,
-  plugin: Plugin,
-  transforms: Transforms,
-): Record<string, Handler> {
-  const empty = unary(() => undefined);
+export function createMonitorHandlers(
+  monitor: MockMonitor,
+  plugin: ComponentPlugin,
+  transforms: TransformRunner,
+): Record<string, RpcHandler> {
+  const empty = createUnaryHandler(() => undefined);
   return {
     ...createLookupHandlers(monitor),
-    registerResource: unary(async (message: resource.RegisterResourceRequest) => {
-      const transformed = await transforms.applied(message);
-      const request = requestOf(message, transformed);
+    registerResource: createUnaryHandler(async (message: resource.RegisterResourceRequest) => {
+      const transformed = await transforms.apply(message);
+      const request = toResourceRequest(message, transformed);
       const { urn, id, state } = !message.getRemote()
         ? monitor.register(request)
-        : plugin.constructs(request)
-          ? await monitor.blamed(plugin.construct(message, transformed))
-          : monitor.registerAlone(request);
+        : plugin.canConstruct(request)
+          ? await monitor.recordFailure(plugin.construct(message, transformed))
+          : monitor.registerRemoteComponent(request);
       const response = new resource.RegisterResourceResponse().setUrn(urn).setId(id ?? "");
       return response.setObject(toStateStruct(transformed.getProperties(), request.inputs, state));
     }),
-    registerResourceOutputs: unary((message: resource.RegisterResourceOutputsRequest) => {
-      monitor.outputs(message.getUrn(), fromStruct(message.getOutputs()));
-    }),
-    registerStackTransform: unary((callback: Callback) => {
+    registerResourceOutputs: createUnaryHandler(
+      (message: resource.RegisterResourceOutputsRequest) => {
+        monitor.registerOutputs(message.getUrn(), fromStruct(message.getOutputs()));
+      },
+    ),
+    registerStackTransform: createUnaryHandler((callback: Callback) => {
       transforms.add(callback);
     }),
     // None of these changes a resource.
@@ -65,28 +67,28 @@ export function answersOf(
   };
 }
 
-function createLookupHandlers(monitor: Monitor) {
+function createLookupHandlers(monitor: MockMonitor) {
   return {
-    supportsFeature: unary((message: resource.SupportsFeatureRequest) => {
+    supportsFeature: createUnaryHandler((message: resource.SupportsFeatureRequest) => {
       const isKnown = features.split(" ").includes(message.getId());
       return new resource.SupportsFeatureResponse().setHassupport(isKnown);
     }),
-    invoke: unary(async (message: resource.ResourceInvokeRequest) => {
+    invoke: createUnaryHandler(async (message: resource.ResourceInvokeRequest) => {
       const result = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
       return new InvokeResponseClass().setReturn(toStruct(result));
     }),
-    call: unary(async (message: resource.ResourceCallRequest) => {
+    call: createUnaryHandler(async (message: resource.ResourceCallRequest) => {
       const result = await monitor.invoke(message.getTok(), fromStruct(message.getArgs()));
       return new CallResponse().setReturn(toStruct(result));
     }),
-    readResource: unary((message: resource.ReadResourceRequest) => {
+    readResource: createUnaryHandler((message: resource.ReadResourceRequest) => {
       const inputs = fromStruct(message.getProperties());
       const [type, name, parent] = [message.getType(), message.getName(), message.getParent()];
       const result = monitor.read({ type, name, parent, inputs }, message.getId());
       const response = new resource.ReadResourceResponse().setUrn(result.urn);
       return response.setProperties(toStruct(result.state));
     }),
-    registerPackage: unary((message: resource.RegisterPackageRequest) =>
+    registerPackage: createUnaryHandler((message: resource.RegisterPackageRequest) =>
       new resource.RegisterPackageResponse().setRef(message.getName()),
     ),
   };
@@ -110,7 +112,7 @@ const unknownStatus = 2;
 const unimplementedStatus = 12;
 
 /** Wraps a function that returns a response, returns nothing or throws as a unary gRPC handler. */
-export function unary(respond: (message: never) => unknown): Handler {
+export function createUnaryHandler(respond: (message: never) => unknown): RpcHandler {
   // No timers: 100 front-ends make 2,000 calls.
   return (message, done) => {
     Promise.resolve(message)
@@ -120,7 +122,7 @@ export function unary(respond: (message: never) => unknown): Handler {
           done(null, Object.assign(response ?? new Empty(), noDebugText));
         },
         (error: unknown) => {
-          done({ code: unknownStatus, details: errorText(error) });
+          done({ code: unknownStatus, details: getErrorMessage(error) });
         },
       );
   };

@@ -1,19 +1,23 @@
 import { credentials } from "@grpc/grpc-js";
 import { LanguageRuntimeClient } from "@pulumi/pulumi/proto/language_grpc_pb";
 import { ProgramInfo, RunRequest, type RunResponse } from "@pulumi/pulumi/proto/language_pb";
-import { environmentFor, type Launch } from "../runtime/languages";
-import { startService } from "../runtime/pluginProcess";
-import type { Ending } from "../runtime/runProgram";
-import { answerTo } from "./promisify";
+import { getInheritedEnvironment, type ProgramLaunch } from "../runtime/languages";
+import { startPluginProcess } from "../runtime/pluginProcess";
+import type { ProgramResult } from "../runtime/runProgram";
+import { promisifyRpc } from "./promisify";
 import { toStruct } from "./protoStruct";
 
 /** Runs a program with Pulumi's language host, as the engine does. */
-export async function runByHost(host: string, launch: Launch, address: string): Promise<Ending> {
-  const env = environmentFor(launch);
-  const service = await startService(host, [address], launch.project.folder, env);
+export async function runWithLanguageHost(
+  host: string,
+  launch: ProgramLaunch,
+  address: string,
+): Promise<ProgramResult> {
+  const env = getInheritedEnvironment(launch);
+  const service = await startPluginProcess(host, [address], launch.project.directory, env);
   const client = new LanguageRuntimeClient(service.address, credentials.createInsecure());
   try {
-    const response = await answerTo<RunResponse>((done) =>
+    const response = await promisifyRpc<RunResponse>((done) =>
       client.run(buildRequest(launch, address), done),
     );
     const failed = response.getError() !== "" || response.getBail();
@@ -24,18 +28,18 @@ export async function runByHost(host: string, launch: Launch, address: string): 
   }
 }
 
-function buildRequest(launch: Launch, address: string): RunRequest {
-  const { project, stack, config, secretKeys, folder, program } = launch;
+function buildRequest(launch: ProgramLaunch, address: string): RunRequest {
+  const { project, stack, config, secretKeys, cwd, program } = launch;
   const info = new ProgramInfo()
-    .setRootDirectory(project.folder)
-    .setProgramDirectory(folder)
+    .setRootDirectory(project.directory)
+    .setProgramDirectory(cwd)
     .setEntryPoint(program)
     .setOptions(toStruct(project.options));
   const request = new RunRequest()
     .setProject(project.name)
     .setStack(stack)
     .setOrganization("organization")
-    .setPwd(folder)
+    .setPwd(cwd)
     .setProgram(program)
     .setDryrun(true)
     .setParallel(16)

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from "node:net";
 
 /** A loopback listener that accepts connections immediately and queues them until a server is attached. */
-export interface Endpoint {
+export interface MonitorEndpoint {
   readonly address: string;
   readonly sockets: Server;
   /** Passes queued and future connections to a server. */
@@ -9,7 +9,7 @@ export interface Endpoint {
 }
 
 /** Opens an endpoint. Its sockets are unreferenced, so they don't keep the program's process alive. */
-export async function listen(): Promise<Endpoint> {
+export async function openEndpoint(): Promise<MonitorEndpoint> {
   const queued: Socket[] = [];
   let accept = (socket: Socket): void => void queued.push(socket);
   const sockets = createServer((socket) => {
@@ -20,7 +20,7 @@ export async function listen(): Promise<Endpoint> {
   });
   const bound = sockets.unref().address();
   const port = typeof bound === "object" && bound !== null ? bound.port : 0;
-  const connect: Endpoint["connect"] = (serve) => {
+  const connect: MonitorEndpoint["connect"] = (serve) => {
     accept = serve;
     queued.splice(0).forEach(serve);
   };

@@ -2,7 +2,7 @@ import type { ServiceError } from "@grpc/grpc-js";
 import { UsageError } from "../../util/errors";
 
 /** Turns a gRPC call with a callback into a promise. */
-export function answerTo<Response>(
+export function promisifyRpc<Response>(
   call: (done: (error: ServiceError | null, response: Response) => void) => unknown,
 ): Promise<Response> {
   return new Promise((resolve, reject) => {

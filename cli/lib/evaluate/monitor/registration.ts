@@ -4,11 +4,11 @@ import {
   TransformRequest,
   TransformResourceOptions,
 } from "@pulumi/pulumi/proto/resource_pb";
-import type { Alias, Request } from "../resources/resource";
+import type { ResourceAlias, ResourceRequest } from "../resources/resource";
 import { fromStruct } from "./protoStruct";
 
 /** Converts a registration to the request that transforms receive, which has the same options under other names. */
-export function transformable(message: RegisterResourceRequest): TransformRequest {
+export function toTransformRequest(message: RegisterResourceRequest): TransformRequest {
   const byUrn = message.getAliasurnsList().map((urn) => new AliasMessage().setUrn(urn));
   const options = new TransformResourceOptions()
     .setAliasesList([...message.getAliasesList(), ...byUrn])
@@ -34,16 +34,16 @@ export function transformable(message: RegisterResourceRequest): TransformReques
 }
 
 /** Returns the resource options of a transform request. */
-export function optionsOf(message: TransformRequest): TransformResourceOptions {
+export function getTransformOptions(message: TransformRequest): TransformResourceOptions {
   return message.getOptions() ?? new TransformResourceOptions();
 }
 
 /** Converts a registration message to a resource request. `transformed` is the registration after transforms. */
-export function requestOf(
+export function toResourceRequest(
   message: RegisterResourceRequest,
-  transformed = transformable(message),
-): Request {
-  const options = optionsOf(transformed);
+  transformed = toTransformRequest(message),
+): ResourceRequest {
+  const options = getTransformOptions(transformed);
   const sources: Record<string, readonly string[]> = {};
   message.getPropertydependenciesMap().forEach((dependencies, name) => {
     sources[name] = dependencies.getUrnsList();
@@ -58,12 +58,14 @@ export function requestOf(
     sources,
     secretOutputs: options.getAdditionalSecretOutputsList(),
     lifecycle: {
-      ignored: options.getIgnoreChangesList(),
-      replacing: options.getReplaceOnChangesList(),
+      ignoreChanges: options.getIgnoreChangesList(),
+      replaceOnChanges: options.getReplaceOnChangesList(),
       trigger: options.getReplacementTrigger()?.toJavaScript(),
-      replacedWith: options.getReplaceWithList(),
+      replaceWith: options.getReplaceWithList(),
       deletedWith: options.getDeletedWith(),
-      deletedFirst: options.hasDeleteBeforeReplace() ? options.getDeleteBeforeReplace() : undefined,
+      deleteBeforeReplace: options.hasDeleteBeforeReplace()
+        ? options.getDeleteBeforeReplace()
+        : undefined,
       isProtected: options.hasProtect() ? options.getProtect() : undefined,
       isRetained: options.hasRetainOnDelete() ? options.getRetainOnDelete() : undefined,
     },
@@ -71,7 +73,7 @@ export function requestOf(
   };
 }
 
-function toAlias(message: AliasMessage): Alias {
+function toAlias(message: AliasMessage): ResourceAlias {
   const spec = message.getSpec();
   if (spec === undefined) return { urn: message.getUrn() };
   const hasParent = spec.hasParenturn() || spec.getNoparent();

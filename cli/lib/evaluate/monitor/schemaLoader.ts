@@ -7,11 +7,11 @@ import * as provider from "@pulumi/pulumi/proto/provider_pb";
 import { packageName, packageRoot } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
 import { findPlugin } from "../../util/pulumiBinaries";
-import { startService } from "../runtime/pluginProcess";
-import { answerTo } from "./promisify";
+import { startPluginProcess } from "../runtime/pluginProcess";
+import { promisifyRpc } from "./promisify";
 
 /** Loads a package schema: from schema.json for this package, and from the provider plugin for any other. */
-export async function schemaOf(
+export async function loadSchema(
   request: GetSchemaRequest,
   monitor: string,
 ): Promise<GetSchemaResponse> {
@@ -34,11 +34,11 @@ function requirePlugin(name: string, version: string): string {
 }
 
 async function fetchSchema(plugin: string, monitor: string): Promise<string> {
-  const service = await startService(plugin, [monitor], ".");
+  const service = await startPluginProcess(plugin, [monitor], ".");
   const options = { "grpc.max_receive_message_length": -1 };
   const client = new ResourceProviderClient(service.address, credentials.createInsecure(), options);
   try {
-    const response = await answerTo<provider.GetSchemaResponse>((done) =>
+    const response = await promisifyRpc<provider.GetSchemaResponse>((done) =>
       client.getSchema(new provider.GetSchemaRequest(), done),
     );
     return response.getSchema();

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { isAtLeast } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
-import { jsonIn, textAt } from "../../util/json";
+import { tryParseJson, getString } from "../../util/json";
 import type { Project } from "../../yaml/projectFile";
 
 /** Oldest supported version of `@pulumi/pulumi`. All later 3.x versions are supported. */
@@ -35,7 +35,7 @@ export function checkSdkVersion(
   program: string,
 ): string[] {
   const manifest = /^(nodejs|bun)$/.test(language) && findSdkManifest(program);
-  const version = manifest && textAt(jsonIn(readFileSync(manifest, "utf8")), "version");
+  const version = manifest && getString(tryParseJson(readFileSync(manifest, "utf8")), "version");
   if (!version || (version.startsWith("3.") && isAtLeast(version, oldestSdkVersion))) return [];
   return [
     `@pulumi/pulumi ${version} isn't supported, so this result may be incomplete. ${upgradeHint}`,

@@ -16,35 +16,37 @@ import {
   SetRootResourceResponse,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
-import { Plugin } from "./componentPlugin";
-import { answersOf, type Handler, unary } from "./handlers";
-import { type Endpoint, listen } from "./listener";
-import type { Monitor } from "./mockMonitor";
-import { schemaOf } from "./schemaLoader";
-import { Transforms } from "./transforms";
+import { ComponentPlugin } from "./componentPlugin";
+import { createMonitorHandlers, type RpcHandler, createUnaryHandler } from "./handlers";
+import { type MonitorEndpoint, openEndpoint } from "./listener";
+import type { MockMonitor } from "./mockMonitor";
+import { loadSchema } from "./schemaLoader";
+import { TransformRunner } from "./transforms";
 
 /** Serves the engine's gRPC services, backed by the mock monitor, for programs in any language. */
-export async function serve(
-  monitor: Monitor,
-  endpoint?: Endpoint,
+export async function serveMonitor(
+  monitor: MockMonitor,
+  endpoint?: MonitorEndpoint,
 ): Promise<{ readonly address: string; close(): void }> {
   const server = new Server({ "grpc.max_receive_message_length": -1 });
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
-  const listener = endpoint ?? (await listen());
+  const listener = endpoint ?? (await openEndpoint());
   const { address, sockets } = listener;
   listener.connect((socket) => {
     injector.injectConnection(socket);
   });
-  const transforms = new Transforms(monitor);
-  const plugin = new Plugin(monitor.site, () => Promise.resolve(address));
+  const transforms = new TransformRunner(monitor);
+  const plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(address));
   const schemas = {
-    getSchema: unary((message: GetSchemaRequest) => monitor.blamed(schemaOf(message, address))),
+    getSchema: createUnaryHandler((message: GetSchemaRequest) =>
+      monitor.recordFailure(loadSchema(message, address)),
+    ),
   };
   server.addService(EngineService, toImplementation(createEngineHandlers(monitor)));
   server.addService(LoaderService, toImplementation(schemas));
   server.addService(
     ResourceMonitorService,
-    toImplementation(answersOf(monitor, plugin, transforms)),
+    toImplementation(createMonitorHandlers(monitor, plugin, transforms)),
   );
   const close = (): void => {
     plugin.stop();
@@ -56,7 +58,7 @@ export async function serve(
 }
 
 function toImplementation(
-  handlers: Readonly<Record<string, Handler>>,
+  handlers: Readonly<Record<string, RpcHandler>>,
 ): UntypedServiceImplementation {
   const entries = Object.entries(handlers).map(([name, handler]) => {
     const handle: handleUnaryCall<never, object> = ({ request }, done) => {
@@ -67,20 +69,20 @@ function toImplementation(
   return Object.fromEntries(entries) as UntypedServiceImplementation;
 }
 
-function createEngineHandlers(monitor: Monitor): Record<string, Handler> {
+function createEngineHandlers(monitor: MockMonitor): Record<string, RpcHandler> {
   let root = "";
   return {
-    log: unary((message: LogRequest) => {
+    log: createUnaryHandler((message: LogRequest) => {
       const severity = message.getSeverity();
       if (severity === LogSeverity.WARNING) monitor.warnings.push(message.getMessage());
       if (severity === LogSeverity.ERROR) monitor.errors.push(message.getMessage());
     }),
-    getRootResource: unary(() => new GetRootResourceResponse().setUrn(root)),
-    setRootResource: unary((message: SetRootResourceRequest) => {
+    getRootResource: createUnaryHandler(() => new GetRootResourceResponse().setUrn(root)),
+    setRootResource: createUnaryHandler((message: SetRootResourceRequest) => {
       root = message.getUrn();
       return new SetRootResourceResponse();
     }),
-    startDebugging: unary(() => undefined),
-    requirePulumiVersion: unary(() => new RequirePulumiVersionResponse()),
+    startDebugging: createUnaryHandler(() => undefined),
+    requirePulumiVersion: createUnaryHandler(() => new RequirePulumiVersionResponse()),
   };
 }

@@ -1,16 +1,16 @@
-import { textAt, type JsonObject } from "../../util/json";
-import { placeholderPrefix, placeholder } from "../resources/secrets";
+import { getString, type JsonObject } from "../../util/json";
+import { placeholderPrefix, createPlaceholder } from "../resources/secrets";
 
 /**
  * Implements the TLS provider's `getPublicKey`, because manifests contain public keys. Returns a placeholder if the
  * private key is one.
  */
-export async function publicKeyAnswer(inputs: JsonObject): Promise<JsonObject> {
-  const key = textAt(inputs, "privateKeyOpenssh") ?? textAt(inputs, "privateKeyPem") ?? "";
+export async function invokeGetPublicKey(inputs: JsonObject): Promise<JsonObject> {
+  const key = getString(inputs, "privateKeyOpenssh") ?? getString(inputs, "privateKeyPem") ?? "";
   const keyPlaceholder = key.split("\n").find((line) => line.startsWith(placeholderPrefix));
   if (keyPlaceholder !== undefined) {
     return {
-      publicKeyOpenssh: placeholder(
+      publicKeyOpenssh: createPlaceholder(
         "public-key-of",
         keyPlaceholder.slice(placeholderPrefix.length),
       ),

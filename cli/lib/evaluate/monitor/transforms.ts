@@ -10,29 +10,29 @@ import {
   type TransformRequest,
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
-import type { Monitor } from "./mockMonitor";
-import { answerTo } from "./promisify";
-import { optionsOf, transformable } from "./registration";
+import type { MockMonitor } from "./mockMonitor";
+import { promisifyRpc } from "./promisify";
+import { getTransformOptions, toTransformRequest } from "./registration";
 
 /** Runs a program's resource transforms, which are callbacks in the program's process. */
-export class Transforms {
+export class TransformRunner {
   private readonly clients = new Map<string, CallbacksClient>();
-  private readonly ofStack: Callback[] = [];
+  private readonly stackTransforms: Callback[] = [];
   private readonly byUrn = new Map<string, readonly Callback[]>();
 
-  constructor(private readonly monitor: Monitor) {}
+  constructor(private readonly monitor: MockMonitor) {}
 
   /** Adds a stack transform, which applies to every resource. */
   add(callback: Callback): void {
-    this.ofStack.push(callback);
+    this.stackTransforms.push(callback);
   }
 
   /** Applies the transforms of the resource, its ancestors and the stack, in the engine's order. */
-  async applied(message: RegisterResourceRequest): Promise<TransformRequest> {
+  async apply(message: RegisterResourceRequest): Promise<TransformRequest> {
     const { registrations } = this.monitor;
-    const request = this.inheriting(transformable(message));
+    const request = this.inheritOptions(toTransformRequest(message));
     const [type, name, parent] = [message.getType(), message.getName(), message.getParent()];
-    const urn = this.monitor.urn({ type, name, parent });
+    const urn = this.monitor.buildUrn({ type, name, parent });
     const transforms = message.getTransformsList();
     // Resources that a plugin registers inherit the transforms that the program passed to the component.
     if (transforms.length > 0) this.byUrn.set(urn, transforms);
@@ -42,8 +42,8 @@ export class Transforms {
       owners.push(ancestor.urn);
     }
     const callbacks = owners.flatMap((owner) => this.byUrn.get(owner) ?? []);
-    for (const callback of [...callbacks, ...this.ofStack]) {
-      await this.monitor.blamed(this.run(callback, request));
+    for (const callback of [...callbacks, ...this.stackTransforms]) {
+      await this.monitor.recordFailure(this.run(callback, request));
     }
     return request;
   }
@@ -53,8 +53,8 @@ export class Transforms {
   }
 
   /** Adds the options that a resource inherits from its parent. */
-  private inheriting(request: TransformRequest): TransformRequest {
-    const options = optionsOf(request);
+  private inheritOptions(request: TransformRequest): TransformRequest {
+    const options = getTransformOptions(request);
     const { lifecycle = {} } = this.monitor.registrations.get(request.getParent()) ?? {};
     const { deletedWith = "", isProtected, isRetained } = lifecycle;
     if (options.getDeletedWith() === "") options.setDeletedWith(deletedWith);
@@ -69,14 +69,16 @@ export class Transforms {
     const message = new CallbackInvokeRequest()
       .setToken(callback.getToken())
       .setRequest(request.serializeBinary());
-    const client = this.client(callback.getTarget());
-    const reply = await answerTo<CallbackInvokeResponse>((done) => client.invoke(message, done));
+    const client = this.getClient(callback.getTarget());
+    const reply = await promisifyRpc<CallbackInvokeResponse>((done) =>
+      client.invoke(message, done),
+    );
     const response = TransformResponse.deserializeBinary(reply.getResponse_asU8());
     if (response.hasProperties()) request.setProperties(response.getProperties());
     if (response.hasOptions()) request.setOptions(response.getOptions());
   }
 
-  private client(target: string): CallbacksClient {
+  private getClient(target: string): CallbacksClient {
     const client = this.clients.get(target);
     if (client !== undefined) return client;
     const created = new CallbacksClient(target, credentials.createInsecure());

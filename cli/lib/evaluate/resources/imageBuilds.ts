@@ -1,8 +1,15 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt, textsAt } from "../../util/json";
+import {
+  asObject,
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from "../../util/json";
 import type { Registration } from "./resource";
-import { covered, placeholderPrefix, revealed } from "./secrets";
+import { maskSecrets, placeholderPrefix, revealSecrets } from "./secrets";
 
 /** Replaces the value of a secret build argument in `ImageBuild.args`. */
 export const maskedArgument = "[secret]";
@@ -30,7 +37,7 @@ const buildReaders: Readonly<Record<string, (inputs: JsonObject) => ImageBuild>>
 };
 
 /** Lists the image builds among the resources, sorted by name. Build contexts are relative to `projectDir`. */
-export function imageBuilds(
+export function listImageBuilds(
   registrations: Iterable<Registration>,
   programDir: string,
   projectDir: string,
@@ -45,8 +52,10 @@ export function imageBuilds(
     const readBuild = buildReaders[registration.type];
     if (readBuild === undefined) continue;
     // Registry credentials are never read, since not every program marks them as secret.
-    const build = readBuild(asObject(covered(registration.inputs, maskedArgument)));
-    const secrets = Object.entries(readBuild(asObject(revealed(registration.inputs))).args).filter(
+    const build = readBuild(asObject(maskSecrets(registration.inputs, maskedArgument)));
+    const secrets = Object.entries(
+      readBuild(asObject(revealSecrets(registration.inputs))).args,
+    ).filter(
       ([key, value]) => build.args[key] === maskedArgument && !value.includes(placeholderPrefix),
     );
     builds.push(
@@ -59,27 +68,27 @@ export function imageBuilds(
 
 function parseDockerBuild(inputs: JsonObject): ImageBuild {
   return {
-    name: textAt(inputs, "imageName") ?? "",
-    context: textAt(inputs, "build", "context") ?? ".",
-    dockerfile: textAt(inputs, "build", "dockerfile"),
-    platform: textAt(inputs, "build", "platform"),
-    network: textAt(inputs, "build", "network"),
-    args: parseBuildArgs(objectAt(inputs, "build", "args")),
-    registry: textAt(inputs, "registry", "server"),
+    name: getString(inputs, "imageName") ?? "",
+    context: getString(inputs, "build", "context") ?? ".",
+    dockerfile: getString(inputs, "build", "dockerfile"),
+    platform: getString(inputs, "build", "platform"),
+    network: getString(inputs, "build", "network"),
+    args: parseBuildArgs(getObject(inputs, "build", "args")),
+    registry: getString(inputs, "registry", "server"),
     push: inputs["skipPush"] !== true,
   };
 }
 
 function parseBuildKitBuild(inputs: JsonObject): ImageBuild {
-  const [registry] = objectsAt(inputs, "registries");
+  const [registry] = getObjects(inputs, "registries");
   return {
-    name: textsAt(inputs, "tags")[0] ?? "",
-    context: textAt(inputs, "context", "location") ?? ".",
-    dockerfile: textAt(inputs, "dockerfile", "location"),
-    platform: textsAt(inputs, "platforms").join(", ") || undefined,
-    network: textAt(inputs, "network"),
-    args: parseBuildArgs(objectAt(inputs, "buildArgs")),
-    registry: textAt(registry, "address"),
+    name: getStrings(inputs, "tags")[0] ?? "",
+    context: getString(inputs, "context", "location") ?? ".",
+    dockerfile: getString(inputs, "dockerfile", "location"),
+    platform: getStrings(inputs, "platforms").join(", ") || undefined,
+    network: getString(inputs, "network"),
+    args: parseBuildArgs(getObject(inputs, "buildArgs")),
+    registry: getString(registry, "address"),
     push: inputs["push"] === true,
   };
 }

@@ -1,15 +1,22 @@
 import { isIPv6 } from "node:net";
 import { componentType, packageName } from "../../../../components/util";
-import { kindOf, nameOf, namespaceOf } from "../../kubernetes/objectMeta";
-import { asObject, listAt, objectAt, textAt, type Json, type JsonObject } from "../../util/json";
+import { getKind, getName, getNamespace } from "../../kubernetes/objectMeta";
+import {
+  asObject,
+  getArray,
+  getObject,
+  getString,
+  type Json,
+  type JsonObject,
+} from "../../util/json";
 import { type Manifest } from "../manifests/render";
-import { className, type Request } from "./resource";
+import { getResourceClass, type ResourceRequest } from "./resource";
 import {
   isSecret,
-  marked,
-  placeholder,
+  markSecret,
+  createPlaceholder,
   placeholderPrefix,
-  placeholderText,
+  placeholderPattern,
   wrapAsKey,
 } from "./secrets";
 
@@ -20,10 +27,10 @@ export interface Placeholder {
 }
 
 /** Matches the identity hash at the end of a placeholder, by which two evaluations are compared. */
-export const identityEnd = /-of-[0-9a-f]{8}(?![0-9a-f])/g;
+export const identitySuffix = /-of-[0-9a-f]{8}(?![0-9a-f])/g;
 
 /** The mock response to a resource registration. */
-export interface Answer {
+export interface MockResponse {
   readonly id: string;
   readonly state: JsonObject;
   readonly placeholders: readonly Placeholder[];
@@ -52,11 +59,11 @@ export const outputsByType: Readonly<Record<string, readonly string[]>> = {
  * Builds the response for a resource: its inputs, plus a placeholder for each known provider-computed output. With
  * `identity`, generated values change whenever the resource would be replaced.
  */
-export function answerFor(
-  request: Request,
+export function buildMockResponse(
+  request: ResourceRequest,
   manifest: Manifest | undefined,
   identity?: string,
-): Answer {
+): MockResponse {
   const response =
     manifest === undefined
       ? buildProviderResponse(request, identity)
@@ -64,17 +71,21 @@ export function answerFor(
   const state = { ...response.state };
   for (const key of request.secretOutputs) {
     const value = state[key];
-    if (value !== undefined && !isSecret(value)) state[key] = marked(value);
+    if (value !== undefined && !isSecret(value)) state[key] = markSecret(value);
   }
   return { ...response, state };
 }
 
-function buildKubernetesResponse(request: Request, manifest: Manifest, identity?: string): Answer {
-  const name = nameOf(manifest.content) ?? request.name;
-  const namespace = namespaceOf(manifest.content) ?? "default";
+function buildKubernetesResponse(
+  request: ResourceRequest,
+  manifest: Manifest,
+  identity?: string,
+): MockResponse {
+  const name = getName(manifest.content) ?? request.name;
+  const namespace = getNamespace(manifest.content) ?? "default";
   const given = request.inputs["metadata"] ?? null;
   // Other objects keep an unknown UID: the component uses a Service's UID to detect whether its namespace exists.
-  const hasPods = identity !== undefined && "template" in objectAt(manifest.content, "spec");
+  const hasPods = identity !== undefined && "template" in getObject(manifest.content, "spec");
   const uid: JsonObject = hasPods ? { uid: identity } : {};
   const metadata = isSecret(given) ? given : { ...asObject(given), name, namespace, ...uid };
   const placeholders = buildAddressPlaceholders(manifest.content, name);
@@ -93,7 +104,7 @@ function buildKubernetesResponse(request: Request, manifest: Manifest, identity?
 }
 
 function hasLoadBalancerStatus(object: JsonObject): boolean {
-  return ["Service", "Ingress"].includes(kindOf(object));
+  return ["Service", "Ingress"].includes(getKind(object));
 }
 
 // The reserved domain `invalid` never resolves, so a forgotten placeholder fails at once.
@@ -102,13 +113,13 @@ const loadBalancerDomain = ".load-balancer.invalid";
 const loadBalancerHost = /(?<![a-z0-9.-])[a-z0-9.-]+\.load-balancer\.invalid/;
 
 /** Finds all value and load balancer placeholders in a string. */
-export function placeholdersIn(text: string): string[] {
-  const both = new RegExp(`${placeholderText.source}|${loadBalancerHost.source}`, "g");
+export function findPlaceholders(text: string): string[] {
+  const both = new RegExp(`${placeholderPattern.source}|${loadBalancerHost.source}`, "g");
   return text.match(both) ?? [];
 }
 
 /** Returns true if a value contains a placeholder. */
-export function isMade(value: unknown): boolean {
+export function hasPlaceholder(value: unknown): boolean {
   const text = JSON.stringify(value ?? null);
   return text.includes(placeholderPrefix) || text.includes(loadBalancerDomain);
 }
@@ -117,14 +128,17 @@ export function isMade(value: unknown): boolean {
  * Substitutes the real load balancer address for its placeholder. Returns undefined if the address is needed but
  * unknown.
  */
-export function withBalancer(text: string, address: string | undefined): string | undefined {
+export function resolveLoadBalancerAddress(
+  text: string,
+  address: string | undefined,
+): string | undefined {
   if (!loadBalancerHost.test(text)) return text;
   return address && text.replace(loadBalancerHost, isIPv6(address) ? `[${address}]` : address);
 }
 
 function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder[] {
-  const kind = kindOf(object);
-  const isLoadBalancer = kind === "Service" && objectAt(object, "spec")["type"] === "LoadBalancer";
+  const kind = getKind(object);
+  const isLoadBalancer = kind === "Service" && getObject(object, "spec")["type"] === "LoadBalancer";
   if (!isLoadBalancer && kind !== "Ingress") return [];
   const owner = findFrontEndName(object) ?? name;
   const text = owner + loadBalancerDomain;
@@ -133,24 +147,24 @@ function buildAddressPlaceholders(object: JsonObject, name: string): Placeholder
 
 // A front-end may have two Services, which must share one address.
 function findFrontEndName(object: JsonObject): string | undefined {
-  const labels = objectAt(object, "metadata", "labels");
+  const labels = getObject(object, "metadata", "labels");
   return labels["app.kubernetes.io/managed-by"] === packageName
-    ? textAt(labels, "app.kubernetes.io/instance")
+    ? getString(labels, "app.kubernetes.io/instance")
     : undefined;
 }
 
-function buildProviderResponse(request: Request, identity?: string): Answer {
+function buildProviderResponse(request: ResourceRequest, identity?: string): MockResponse {
   const known = buildImageOutputs(request);
   const missing = (outputsByType[request.type] ?? []).filter(
     (key) => !(key in request.inputs) && !(key in known),
   );
   const generated = missing.map((key) => ({
     key,
-    text: placeholder(request.name, key, ...(identity ? ["of", identity] : [])),
-    meaning: `${key} of ${className(request.type)} ${request.name}`,
+    text: createPlaceholder(request.name, key, ...(identity ? ["of", identity] : [])),
+    meaning: `${key} of ${getResourceClass(request.type)} ${request.name}`,
   }));
   return {
-    id: textAt(known, "id") ?? placeholder(request.name, "id"),
+    id: getString(known, "id") ?? createPlaceholder(request.name, "id"),
     state: {
       ...request.inputs,
       ...known,
@@ -163,24 +177,24 @@ function buildProviderResponse(request: Request, identity?: string): Answer {
 }
 
 // A program may pass its own generated key to the component, which validates the format.
-function formatOutput({ parent }: Request, key: string, text: string): string {
+function formatOutput({ parent }: ResourceRequest, key: string, text: string): string {
   return key.startsWith("privateKey") && !parent.includes(componentType) ? wrapAsKey(text) : text;
 }
 
 /** Returns true if the outputs of a resource type get placeholders. Outputs of other types are unknown. */
-export function isAnswered({ type }: Pick<Request, "type">): boolean {
+export function hasMockOutputs({ type }: Pick<ResourceRequest, "type">): boolean {
   return type in outputsByType || /^docker(-build)?:/.test(type);
 }
 
 // An image's digest exists only after the build, so manifests use its tag instead.
-function buildImageOutputs({ type, inputs }: Request): JsonObject {
+function buildImageOutputs({ type, inputs }: ResourceRequest): JsonObject {
   switch (type) {
     case "docker:index/image:Image":
       return fillKeys(inputs["imageName"], ["repoDigest", "baseImageName"]);
     case "docker:index/remoteImage:RemoteImage":
       return fillKeys(inputs["name"], ["repoDigest"]);
     case "docker-build:index:Image":
-      return fillKeys(listAt(inputs, "tags")[0], ["ref"]);
+      return fillKeys(getArray(inputs, "tags")[0], ["ref"]);
     default:
       return {};
   }

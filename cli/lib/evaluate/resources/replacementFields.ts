@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
-import { asObject, type JsonObject, ordered, textAt, valueAt } from "../../util/json";
+import { asObject, type JsonObject, sortKeysDeep, getString, getValue } from "../../util/json";
 import type { Registration } from "./resource";
-import { revealed } from "./secrets";
+import { revealSecrets } from "./secrets";
 
 const contentFields = ["data", "binaryData", "stringData"];
 
@@ -37,8 +37,8 @@ const replacingFields: Readonly<Record<string, readonly string[]>> = {
  * Lists the fields whose change replaces an object. `changesInPlace` exempts the data of mutable ConfigMaps and
  * Secrets.
  */
-export function fixedFields(inputs: JsonObject, changesInPlace = false): string[] {
-  const ofKind = replacingFields[textAt(inputs, "kind") ?? ""] ?? [];
+export function listImmutableFields(inputs: JsonObject, changesInPlace = false): string[] {
+  const ofKind = replacingFields[getString(inputs, "kind") ?? ""] ?? [];
   const immutable = changesInPlace
     ? ofKind.filter((field) => !contentFields.includes(field))
     : ofKind;
@@ -46,7 +46,7 @@ export function fixedFields(inputs: JsonObject, changesInPlace = false): string[
 }
 
 /** Returns true if any input change regenerates the resource's values. */
-export function isMadeWhole(type: string): boolean {
+export function isGeneratedResource(type: string): boolean {
   return /^(random:index\/|tls:index\/privateKey:)/.test(type);
 }
 
@@ -54,21 +54,21 @@ export function isMadeWhole(type: string): boolean {
  * Returns an HMAC of all inputs whose change replaces a resource. Embedded in generated values, it makes two
  * evaluations differ exactly where an update would. The key prevents guessing secrets from the hash.
  */
-export function identityOf(
+export function computeIdentityHash(
   { type, inputs, changesInPlace, lifecycle }: Registration,
   key: string,
 ): string {
-  const { ignored = [] } = lifecycle ?? {};
-  const plain = asObject(revealed(inputs));
-  const fields = fixedFields(plain, changesInPlace);
+  const { ignoreChanges = [] } = lifecycle ?? {};
+  const plain = asObject(revealSecrets(inputs));
+  const fields = listImmutableFields(plain, changesInPlace);
   const parts = type.startsWith("kubernetes:")
-    ? fields.map((field) => [field, valueAt(plain, ...field.split(".")) ?? null] as const)
-    : isMadeWhole(type)
+    ? fields.map((field) => [field, getValue(plain, ...field.split(".")) ?? null] as const)
+    : isGeneratedResource(type)
       ? Object.entries(plain)
       : [];
   const relevant = parts.filter(
-    ([field]) => !ignored.some((path) => `${field}.`.startsWith(`${path}.`)),
+    ([field]) => !ignoreChanges.some((path) => `${field}.`.startsWith(`${path}.`)),
   );
-  const text = JSON.stringify(ordered(Object.fromEntries(relevant)));
+  const text = JSON.stringify(sortKeysDeep(Object.fromEntries(relevant)));
   return createHmac("sha256", key).update(text).digest("hex").slice(0, 8);
 }

@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "../../util/json";
 
 /** A previous identity of a resource: its URN, or the parts of the URN that differed. */
-export type Alias =
+export type ResourceAlias =
   | { readonly urn: string }
   | {
       /** Empty if unchanged, as is `type`. */
@@ -12,19 +12,19 @@ export type Alias =
     };
 
 /** Resource options that decide how a resource is changed, replaced and deleted. */
-export interface Lifecycle {
+export interface LifecycleOptions {
   /** `ignoreChanges`: paths of inputs whose changes are ignored. */
-  readonly ignored?: readonly string[];
+  readonly ignoreChanges?: readonly string[];
   /** `replaceOnChanges`: paths of inputs whose changes replace the resource. */
-  readonly replacing?: readonly string[];
+  readonly replaceOnChanges?: readonly string[];
   /** `replacementTrigger`: a value whose change replaces the resource. */
   readonly trigger?: Json;
   /** `replaceWith`: URNs of resources whose replacement also replaces this resource. */
-  readonly replacedWith?: readonly string[];
+  readonly replaceWith?: readonly string[];
   /** `deletedWith`: URN of the resource whose deletion also deletes this resource, or empty. */
   readonly deletedWith?: string;
   /** `deleteBeforeReplace`. Default: the provider decides. */
-  readonly deletedFirst?: boolean;
+  readonly deleteBeforeReplace?: boolean;
   /** `protect`: an update that would delete the resource fails. */
   readonly isProtected?: boolean;
   /** `retainOnDelete`: the object stays in the cluster when the resource is removed from the stack. */
@@ -32,7 +32,7 @@ export interface Lifecycle {
 }
 
 /** A request to register a resource with the monitor. */
-export interface Request {
+export interface ResourceRequest {
   readonly type: string;
   readonly name: string;
   readonly parent: string;
@@ -44,22 +44,22 @@ export interface Request {
   readonly sources: Readonly<Record<string, readonly string[]>>;
   /** The `additionalSecretOutputs` option. */
   readonly secretOutputs: readonly string[];
-  readonly lifecycle?: Lifecycle;
-  readonly aliases: readonly Alias[];
+  readonly lifecycle?: LifecycleOptions;
+  readonly aliases: readonly ResourceAlias[];
 }
 
 /** A lookup of an existing resource. */
-export type Lookup = Pick<Request, "type" | "name" | "parent" | "inputs">;
+export type ResourceLookup = Pick<ResourceRequest, "type" | "name" | "parent" | "inputs">;
 
 /** The monitor's response to a registration or a read. */
-export interface Deployed {
+export interface ResourceResult {
   readonly urn: string;
   readonly id: string | undefined;
   readonly state: JsonObject;
 }
 
 /** A resource that the program declared. */
-export interface Registration extends Request {
+export interface Registration extends ResourceRequest {
   readonly urn: string;
   /** True if the program only reads the resource (`get`). */
   readonly existing: boolean;
@@ -72,28 +72,28 @@ export interface Registration extends Request {
 }
 
 /** Returns the class name, which is the last part of a type token. */
-export function className(type: string): string {
+export function getResourceClass(type: string): string {
   return type.slice(type.lastIndexOf(":") + 1);
 }
 
 /** Returns the URN of a resource's provider, or "" for the default provider. */
-export function providerUrn({ provider }: Pick<Request, "provider">): string {
+export function getProviderUrn({ provider }: Pick<ResourceRequest, "provider">): string {
   return provider.slice(0, provider.lastIndexOf("::"));
 }
 
 /** Resolves a resource's aliases to URNs, in lookup order. The parent's aliases aren't considered. */
-export function formerUrns(resource: Registration, stack: string, project: string): string[] {
+export function resolveAliasUrns(resource: Registration, stack: string, project: string): string[] {
   return resource.aliases.map((alias) => {
     if ("urn" in alias) return alias.urn;
     const { name, type, parent = resource.parent } = alias;
     const previous = { name: name || resource.name, type: type || resource.type, parent };
-    return urnOf(previous, stack, project);
+    return buildResourceUrn(previous, stack, project);
   });
 }
 
 /** Builds a resource's URN as the engine does. */
-export function urnOf(
-  { type, name, parent }: Pick<Request, "type" | "name" | "parent">,
+export function buildResourceUrn(
+  { type, name, parent }: Pick<ResourceRequest, "type" | "name" | "parent">,
   stack: string,
   project: string,
 ): string {

@@ -1,11 +1,11 @@
 import {
-  holds,
+  someDeep,
   isObject,
   type Json,
-  jsonIn,
+  tryParseJson,
   type JsonObject,
-  replaceIn,
-  valueAt,
+  replaceDeep,
+  getValue,
 } from "../../util/json";
 import { signatureKey, signatures } from "./signatures";
 
@@ -13,15 +13,15 @@ import { signatureKey, signatures } from "./signatures";
 export const placeholderPrefix = "placeholder-for-";
 
 /** Matches placeholders in a string. */
-export const placeholderText = /placeholder-for-[A-Za-z0-9_.-]+/g;
+export const placeholderPattern = /placeholder-for-[A-Za-z0-9_.-]+/g;
 
-export function placeholder(...parts: readonly string[]): string {
+export function createPlaceholder(...parts: readonly string[]): string {
   return placeholderPrefix + parts.join("-").replace(/[^A-Za-z0-9._-]+/g, "-");
 }
 
 /** Returns the placeholder for an encrypted setting. Private keys get PEM armor, since programs validate the format. */
-export function settingPlaceholder(name: string): string {
-  const text = placeholder(name);
+export function createSettingPlaceholder(name: string): string {
+  const text = createPlaceholder(name);
   return /(private|ssh|host)[-_]?key$/i.test(name) ? wrapAsKey(text) : text;
 }
 
@@ -31,7 +31,7 @@ export function wrapAsKey(text: string): string {
 }
 
 /** Wraps a value in Pulumi's secret signature, as the engine does in its responses. */
-export function marked(value: Json): JsonObject {
+export function markSecret(value: Json): JsonObject {
   return { [signatureKey]: signatures.secret, value };
 }
 
@@ -40,30 +40,30 @@ export function isSecret(value: Json): boolean {
 }
 
 function unwrapSecret(value: Json): Json | undefined {
-  return isSecret(value) ? (valueAt(value, "value") ?? null) : undefined;
+  return isSecret(value) ? (getValue(value, "value") ?? null) : undefined;
 }
 
 /** Unwraps all secrets in a value to plaintext. */
-export function revealed(value: Json): Json {
-  return replaced(value, (secret) => revealed(secret));
+export function revealSecrets(value: Json): Json {
+  return replaceSecrets(value, (secret) => revealSecrets(secret));
 }
 
 /** Replaces each secret in a value with `mask`. */
-export function covered(value: Json, mask: string): Json {
-  return replaced(value, () => mask);
+export function maskSecrets(value: Json, mask: string): Json {
+  return replaceSecrets(value, () => mask);
 }
 
 /** Replaces each secret scalar with a placeholder, and preserves the structure of maps and lists. */
-export function concealed(value: Json, subject: string): Json {
-  return replaced(value, (secret, path) =>
-    mapScalars(secret, path, (inner) => placeholder(subject, ...inner.slice(-1))),
+export function concealSecrets(value: Json, subject: string): Json {
+  return replaceSecrets(value, (secret, path) =>
+    mapScalars(secret, path, (inner) => createPlaceholder(subject, ...inner.slice(-1))),
   );
 }
 
 /** Returns the paths of secrets that aren't strings. An object with placeholders at such paths can't be applied. */
-export function wholeSecrets(value: Json): string[] {
+export function findNonStringSecrets(value: Json): string[] {
   const paths: string[] = [];
-  replaced(value, (secret, path) => {
+  replaceSecrets(value, (secret, path) => {
     const text = path.map((part) => (/^\d+$/.test(part) ? `[${part}]` : `.${part}`)).join("");
     if (typeof secret !== "string") paths.push(text.replace(/^\./, ""));
     return secret;
@@ -75,9 +75,9 @@ export function wholeSecrets(value: Json): string[] {
  * Collects the secret strings in a value. One secret member makes a whole map secret, so this omits what is public by
  * nature and would garble messages if it were masked: booleans, the user name next to a password, and placeholders.
  */
-export function secretTexts(value: Json): string[] {
+export function collectSecretStrings(value: Json): string[] {
   const found: string[] = [];
-  replaced(value, (secret) =>
+  replaceSecrets(value, (secret) =>
     mapScalars(secret, [], (path, scalar) => {
       if (typeof scalar !== "boolean" && path.at(-1) !== "username") found.push(String(scalar));
       return scalar;
@@ -87,7 +87,7 @@ export function secretTexts(value: Json): string[] {
 }
 
 /** Collects the secret strings of a stack configuration, including those nested in secret lists and maps. */
-export function secretSettings(
+export function collectConfigSecrets(
   values: Readonly<Record<string, string>>,
   secretKeys: readonly string[],
 ): string[] {
@@ -95,8 +95,10 @@ export function secretSettings(
   const isSecretKey = (key: string): boolean =>
     secretKeys.includes(key) || /password|passphrase|secret|token/i.test(key);
   const secret = Object.entries(values).flatMap(([key, text]) => (isSecretKey(key) ? [text] : []));
-  const inner = (text: string): Json => (/^\s*[[{]/.test(text) && jsonIn(text)) || null;
-  return secret.flatMap((text) => secretTexts([marked(text), marked(inner(text))]));
+  const inner = (text: string): Json => (/^\s*[[{]/.test(text) && tryParseJson(text)) || null;
+  return secret.flatMap((text) =>
+    collectSecretStrings([markSecret(text), markSecret(inner(text))]),
+  );
 }
 
 /** Maps every scalar except null, unwrapping secrets on the way. */
@@ -110,24 +112,24 @@ export function mapScalars(
     if (secret !== undefined) return mapScalars(secret, inner, change);
     return typeof part === "object" ? undefined : change(inner, part);
   };
-  return replaceIn(value, visit, path);
+  return replaceDeep(value, visit, path);
 }
 
 /** Replaces each secret in a value with the result of `replace`. */
-export function replaced(
+export function replaceSecrets(
   value: Json,
   replace: (secret: Json, path: readonly string[]) => Json,
 ): Json {
   // Most values have no secrets, and copying them would dominate the run time.
-  if (!holds(value, isSecret)) return value;
-  return replaceIn(value, (part, path) => {
+  if (!someDeep(value, isSecret)) return value;
+  return replaceDeep(value, (part, path) => {
     const secret = unwrapSecret(part);
     return secret === undefined ? undefined : replace(secret, path);
   });
 }
 
 /** Masks the known secrets in a message, including single lines of multi-line secrets. */
-export function redacted(text: string, secrets: Iterable<string>): string {
+export function redactSecrets(text: string, secrets: Iterable<string>): string {
   const patterns = [...secrets]
     .flatMap((secret) => [secret, ...secret.split("\n")])
     .filter((part) => part.trim().length >= 4 && text.includes(part))

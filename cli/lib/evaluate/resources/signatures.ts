@@ -1,11 +1,11 @@
 import {
   asObject,
-  holds,
+  someDeep,
   isObject,
   type Json,
   type JsonObject,
-  replaceIn,
-  valueAt,
+  replaceDeep,
+  getValue,
 } from "../../util/json";
 
 /** Pulumi's wire sentinel for a value that is unknown until the update. */
@@ -27,14 +27,14 @@ export const signatures = {
  * Unwraps each serialized output value to a plain value, a secret or the unknown sentinel. Remote components and
  * functions receive their inputs as output values.
  */
-export function withoutOutputValues(inputs: JsonObject): JsonObject {
+export function unwrapOutputValues(inputs: JsonObject): JsonObject {
   return asObject(unwrap(inputs));
 }
 
 function unwrap(value: Json): Json {
-  return replaceIn(value, (part) => {
+  return replaceDeep(value, (part) => {
     // Most inputs have no output values, and copying them would dominate the run time.
-    if (!holds(part, isOutputValue)) return part;
+    if (!someDeep(part, isOutputValue)) return part;
     if (!isObject(part) || !isOutputValue(part)) return undefined;
     const inner = "value" in part ? unwrap(part["value"] ?? null) : unknownValue;
     return part["secret"] === true ? { [signatureKey]: signatures.secret, value: inner } : inner;
@@ -42,5 +42,5 @@ function unwrap(value: Json): Json {
 }
 
 function isOutputValue(value: Json): boolean {
-  return valueAt(value, signatureKey) === signatures.outputValue;
+  return getValue(value, signatureKey) === signatures.outputValue;
 }

@@ -1,4 +1,4 @@
-import { withoutGit } from "../../util/git";
+import { omitGitVariables } from "../../util/git";
 
 // Credentials of the surrounding GitHub or GitLab job, and the files through which a program could alter the job's
 // later steps.
@@ -18,8 +18,13 @@ const placeholder = "not-shown-to-this-program";
  * Returns the environment for an evaluated program, without CI job credentials or Git variables that point to another
  * checkout. A program under comparison may be untrusted, so its other credentials are masked as well.
  */
-export function programEnvironment(env: NodeJS.ProcessEnv, isCompared = false): NodeJS.ProcessEnv {
-  const remaining = Object.entries(withoutGit(env)).filter(([name]) => !ciJobVariables.test(name));
+export function buildProgramEnvironment(
+  env: NodeJS.ProcessEnv,
+  isCompared = false,
+): NodeJS.ProcessEnv {
+  const remaining = Object.entries(omitGitVariables(env)).filter(
+    ([name]) => !ciJobVariables.test(name),
+  );
   return Object.fromEntries(
     remaining.map(([name, value]) => [
       name,

@@ -1,18 +1,18 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { Plugin } from "../monitor/componentPlugin";
-import { answersOf } from "../monitor/handlers";
-import type { Monitor } from "../monitor/mockMonitor";
+import { ComponentPlugin } from "../monitor/componentPlugin";
+import { createMonitorHandlers } from "../monitor/handlers";
+import type { MockMonitor } from "../monitor/mockMonitor";
 import { checkMockApi } from "../monitor/sdk";
-import { Transforms } from "../monitor/transforms";
+import { TransformRunner } from "../monitor/transforms";
 
 /** Runs a program in this process, with the mock monitor in place of the engine's. */
 export async function runInProcess(
   program: () => unknown,
   sdk: typeof pulumi,
-  monitor: Monitor,
+  monitor: MockMonitor,
 ): Promise<void> {
   checkMockApi(sdk.runtime);
-  const { project, stack } = monitor.site;
+  const { project, stack } = monitor.context;
   sdk.runtime.setMockOptions(createClient(monitor), project.name, stack, true, "organization");
   const appendTo = (messages: string[]) => (text: string) =>
     Promise.resolve(void messages.push(text));
@@ -27,11 +27,14 @@ export async function runInProcess(
 }
 
 /** Creates the monitor client that the SDK uses instead of a gRPC connection. */
-function createClient(monitor: Monitor): object {
+function createClient(monitor: MockMonitor): object {
   const address = async (): Promise<string> => {
-    const { serve } = await import("../monitor/server.js");
-    return (await serve(monitor)).address;
+    const { serveMonitor } = await import("../monitor/server.js");
+    return (await serveMonitor(monitor)).address;
   };
-  const plugin = new Plugin(monitor.site, address);
-  return { ...answersOf(monitor, plugin, new Transforms(monitor)), close: () => undefined };
+  const plugin = new ComponentPlugin(monitor.context, address);
+  return {
+    ...createMonitorHandlers(monitor, plugin, new TransformRunner(monitor)),
+    close: () => undefined,
+  };
 }

@@ -3,16 +3,16 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { packageRoot } from "../../../../components/util";
 import { UsageError } from "../../util/errors";
-import { limits, limitText } from "../../util/inputLimits";
-import { textAt, type Json, type JsonObject } from "../../util/json";
+import { limits, formatSizeLimit } from "../../util/inputLimits";
+import { getString, type Json, type JsonObject } from "../../util/json";
 import { findExecutable } from "../../util/pulumiBinaries";
 import type { Project } from "../../yaml/projectFile";
-import type { Site } from "../monitor/mockMonitor";
+import type { EvaluationContext } from "../monitor/mockMonitor";
 import { findSdkRunner } from "../monitor/sdk";
-import { programEnvironment } from "./environment";
+import { buildProgramEnvironment } from "./environment";
 
 /** A program to run, with its stack and options. */
-export interface Launch extends Site {
+export interface ProgramLaunch extends EvaluationContext {
   readonly project: Project;
   /** Entry point in the working directory: "." or a file. */
   readonly program: string;
@@ -21,7 +21,7 @@ export interface Launch extends Site {
 }
 
 /** Command that runs a program. */
-export interface Command {
+export interface ProgramCommand {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -30,8 +30,8 @@ export interface Command {
 }
 
 /** Returns the working directory that `pulumi up` would use, and the entry point in it: "." or a file. */
-export function placeOf(project: Project): { folder: string; entry: string } {
-  const main = path.resolve(project.folder, project.main ?? ".");
+export function resolveEntryPoint(project: Project): { folder: string; entry: string } {
+  const main = path.resolve(project.directory, project.main ?? ".");
   if (existsSync(main) && statSync(main).isDirectory()) return { folder: main, entry: "." };
   return { folder: path.dirname(main), entry: path.basename(main) };
 }
@@ -40,18 +40,21 @@ export function placeOf(project: Project): { folder: string; entry: string } {
  * Returns the command that runs a program, or the Pulumi language host for other runtimes. `address` is the monitor's
  * address.
  */
-export function commandFor(launch: Launch, address: string): Command | { readonly host: string } {
+export function buildProgramCommand(
+  launch: ProgramLaunch,
+  address: string,
+): ProgramCommand | { readonly host: string } {
   const { language } = launch.project;
   const command = commands[language];
   if (command === undefined) return { host: requireLanguageHost(language) };
   const { file, args, env = {}, hasMonitor = false } = command(launch, address);
-  const common = { ...environmentFor(launch), ...buildSdkEnvironment(launch, address) };
+  const common = { ...getInheritedEnvironment(launch), ...buildSdkEnvironment(launch, address) };
   return { file, args, env: { ...common, ...env }, hasMonitor };
 }
 
 /** Returns the environment that a program inherits from this process. */
-export function environmentFor({ key }: Site): NodeJS.ProcessEnv {
-  return programEnvironment(process.env, key !== undefined);
+export function getInheritedEnvironment({ key }: EvaluationContext): NodeJS.ProcessEnv {
+  return buildProgramEnvironment(process.env, key !== undefined);
 }
 
 function requireLanguageHost(language: string): string {
@@ -66,9 +69,11 @@ function requireLanguageHost(language: string): string {
 }
 
 /** The parts of a command that depend on the language. */
-type RuntimeCommand = Pick<Command, "file" | "args"> & Partial<Command>;
+type RuntimeCommand = Pick<ProgramCommand, "file" | "args"> & Partial<ProgramCommand>;
 
-const commands: Readonly<Record<string, (launch: Launch, address: string) => RuntimeCommand>> = {
+const commands: Readonly<
+  Record<string, (launch: ProgramLaunch, address: string) => RuntimeCommand>
+> = {
   nodejs: buildNodeCommand,
   bun: buildNodeCommand,
   python: buildPythonCommand,
@@ -80,14 +85,14 @@ const commands: Readonly<Record<string, (launch: Launch, address: string) => Run
 /**
  * Builds the environment variables that the SDKs read. The Node.js SDK uses the prefix PULUMI_NODEJS_ for most of them.
  */
-function buildSdkEnvironment(launch: Launch, address: string): Command["env"] {
+function buildSdkEnvironment(launch: ProgramLaunch, address: string): ProgramCommand["env"] {
   const { project, stack, secretKeys } = launch;
   const variables = {
     MONITOR: address,
     PROJECT: project.name,
     STACK: stack,
     ORGANIZATION: "organization",
-    ROOT_DIRECTORY: project.folder,
+    ROOT_DIRECTORY: project.directory,
     DRY_RUN: "true",
     PARALLEL: "16",
   };
@@ -102,21 +107,21 @@ function buildSdkEnvironment(launch: Launch, address: string): Command["env"] {
   };
 }
 
-function serializeConfig({ stack, config }: Launch): string {
+function serializeConfig({ stack, config }: ProgramLaunch): string {
   const text = JSON.stringify(config);
   const bytes = Buffer.byteLength(text);
   if (process.platform !== "linux" || bytes <= limits.settings) return text;
   throw new UsageError(
     "ConfigTooLarge",
-    `The configuration of stack ${stack} is ${limitText(bytes)}, but Pulumi passes at most ${limitText(limits.settings)} to a program. Move long values into the program.`,
+    `The configuration of stack ${stack} is ${formatSizeLimit(bytes)}, but Pulumi passes at most ${formatSizeLimit(limits.settings)} to a program. Move long values into the program.`,
   );
 }
 
 function buildNodeCommand(
-  { project, folder, program: entry, traces }: Launch,
+  { project, cwd, program: entry, traces }: ProgramLaunch,
   address: string,
 ): RuntimeCommand {
-  const program = path.resolve(folder, entry);
+  const program = path.resolve(cwd, entry);
   if (!existsSync(program)) {
     const isCompiled = /[\\/](bin|dist|lib|build|out)[\\/]/.test(program);
     const hint = isCompiled ? " Compile it first." : "";
@@ -124,7 +129,7 @@ function buildNodeCommand(
   }
   const sdkRunner = [
     findSdkRunner(program),
-    ...[`--monitor=${address}`, `--engine=${address}`, `--pwd=${folder}`, entry],
+    ...[`--monitor=${address}`, `--engine=${address}`, `--pwd=${cwd}`, entry],
   ];
   // Bun reads TypeScript itself.
   if (project.language === "bun") return { file: "bun", args: sdkRunner };
@@ -174,7 +179,7 @@ function checkTypeScriptVersion(program: string): void {
   let version = "";
   try {
     const manifest = requireFrom(program)("typescript/package.json") as JsonObject;
-    version = textAt(manifest, "version") ?? "";
+    version = getString(manifest, "version") ?? "";
   } catch {
     // The SDK falls back to its vendored compiler.
   }
@@ -186,37 +191,37 @@ function checkTypeScriptVersion(program: string): void {
   );
 }
 
-function buildPythonCommand({ project, folder, program, traces }: Launch): RuntimeCommand {
+function buildPythonCommand({ project, cwd, program, traces }: ProgramLaunch): RuntimeCommand {
   const environment = getRuntimeOption(project, "virtualenv");
   const virtualenvs = environment === undefined ? [".venv", "venv"] : [environment];
   const interpreters = virtualenvs.map((location) =>
-    path.resolve(project.folder, location, "bin", "python"),
+    path.resolve(project.directory, location, "bin", "python"),
   );
   return {
     file: interpreters.find((location) => existsSync(location)) ?? "python3",
     args: [
-      ...["-u", path.join(packageRoot(), "cli/lib/evaluate/runtime/program.py"), folder],
-      path.resolve(folder, program),
+      ...["-u", path.join(packageRoot(), "cli/lib/evaluate/runtime/program.py"), cwd],
+      path.resolve(cwd, program),
     ],
     env: traces ? { REHEARSAL_TRACES: "1" } : {},
   };
 }
 
-function buildJavaCommand(launch: Launch): RuntimeCommand {
-  const isGradle = existsSync(path.join(launch.folder, "build.gradle"));
+function buildJavaCommand(launch: ProgramLaunch): RuntimeCommand {
+  const isGradle = existsSync(path.join(launch.cwd, "build.gradle"));
   if (isGradle) return buildToolCommand(launch, "gradle", ["run", "--console=plain", "--quiet"]);
   const options = ["--batch-mode", "--no-transfer-progress", "-q"];
   return buildToolCommand(launch, "mvn", [...options, "compile", "exec:java"]);
 }
 
 function buildToolCommand(
-  { project }: Launch,
+  { project }: ProgramLaunch,
   tool: string,
   args: readonly string[],
 ): RuntimeCommand {
   const binary = getRuntimeOption(project, "binary");
   if (binary === undefined) return { file: tool, args };
-  const location = path.resolve(project.folder, binary);
+  const location = path.resolve(project.directory, binary);
   return binary.endsWith(".jar")
     ? { file: "java", args: ["-jar", location] }
     : { file: location, args: [] };

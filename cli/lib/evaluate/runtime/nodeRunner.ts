@@ -4,9 +4,9 @@ import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { serialize } from "node:v8";
 import type * as pulumi from "@pulumi/pulumi";
-import { Monitor, type Site } from "../monitor/mockMonitor";
+import { MockMonitor, type EvaluationContext } from "../monitor/mockMonitor";
 import { runInProcess } from "./inProcess";
-import { findingsStream } from "./runProgram";
+import { recordFd } from "./runProgram";
 
 // Entry point of the child process that evaluates a JavaScript program against an in-process monitor. Pulumi's runner takes
 // twice as long: it attaches a debugger, loads tracing and connects to the monitor over gRPC.
@@ -17,8 +17,8 @@ async function importProgram(program: string): Promise<unknown> {
 }
 
 async function run(program: string): Promise<void> {
-  const [context] = (await once(process, "message")) as [Site];
-  const monitor = new Monitor(context);
+  const [context] = (await once(process, "message")) as [EvaluationContext];
+  const monitor = new MockMonitor(context);
   // The program may use a different copy of the SDK than this package.
   const sdk = createRequire(program)("@pulumi/pulumi") as typeof pulumi;
   const fail = (error: unknown): void => {
@@ -28,7 +28,7 @@ async function run(program: string): Promise<void> {
   process.on("uncaughtException", fail).on("unhandledRejection", fail);
   // Write synchronously on exit: the program may call `process.exit`, after which IPC messages are lost.
   process.once("exit", () => {
-    writeFileSync(findingsStream, serialize(monitor));
+    writeFileSync(recordFd, serialize(monitor));
   });
   await runInProcess(() => importProgram(program), sdk, monitor);
 }

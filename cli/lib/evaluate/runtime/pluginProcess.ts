@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { Socket } from "node:net";
 import { basename } from "node:path";
-import { outputOf } from "../../terminal/output";
+import { createSafeOutput } from "../../terminal/output";
 import { UsageError } from "../../util/errors";
 
 /** A process that serves one of Pulumi's gRPC protocols. */
-export interface Service {
+export interface PluginProcess {
   /** Host and port. */
   readonly address: string;
   /** Returns the process's stderr so far. */
@@ -14,12 +14,12 @@ export interface Service {
 }
 
 /** Starts a plugin process, which prints its port first. All later stdout is forwarded to this process's stderr. */
-export function startService(
+export function startPluginProcess(
   file: string,
   args: readonly string[],
   cwd: string,
   env: NodeJS.ProcessEnv = process.env,
-): Promise<Service> {
+): Promise<PluginProcess> {
   const child = spawn(file, [...args], { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
   const stop = (): void => {
     process.off("exit", stop);
@@ -40,7 +40,7 @@ export function startService(
       );
     });
     child.stdout.once("data", (line: Buffer) => {
-      child.stdout.pipe(outputOf(process.stderr), { end: false });
+      child.stdout.pipe(createSafeOutput(process.stderr), { end: false });
       // Only a pending call keeps this process alive, not the plugin itself.
       child.unref();
       for (const pipe of [child.stdout, child.stderr]) if (pipe instanceof Socket) pipe.unref();

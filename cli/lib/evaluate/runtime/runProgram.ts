@@ -4,30 +4,30 @@ import { stripVTControlCharacters } from "node:util";
 import { deserialize } from "node:v8";
 import { UsageError } from "../../util/errors";
 import { limits } from "../../util/inputLimits";
-import type { Findings, Site } from "../monitor/mockMonitor";
-import type { Command } from "./languages";
+import type { ProgramRecord, EvaluationContext } from "../monitor/mockMonitor";
+import type { ProgramCommand } from "./languages";
 
 /** The result of running a program. */
-export interface Ending {
+export interface ProgramResult {
   readonly code: number;
   /** The program's stderr. */
   readonly errorOutput: string;
   /** What the program declared. Undefined if the program crashed, or if the monitor runs in another process. */
-  readonly findings?: Findings | undefined;
+  readonly findings?: ProgramRecord | undefined;
 }
 
 /** File descriptor to which a program with an in-process monitor writes its record on exit. */
-export const findingsStream = 4;
+export const recordFd = 4;
 
 /** Runs a program until it exits. Its stdout goes to the file descriptor `output`. */
-export function run(
-  { file, args, env, hasMonitor }: Command,
-  context: Site,
+export function runProgram(
+  { file, args, env, hasMonitor }: ProgramCommand,
+  context: EvaluationContext,
   output: number,
-): Promise<Ending> {
+): Promise<ProgramResult> {
   const startedAt = performance.now();
   const child = spawn(file, [...args], {
-    cwd: context.folder,
+    cwd: context.cwd,
     env,
     stdio: ["ignore", output, "pipe", ...(hasMonitor ? ["ipc" as const, "pipe" as const] : [])],
     serialization: "advanced",
@@ -42,7 +42,7 @@ export function run(
     if (errorOutput.length < limits.errorOutput) errorOutput += chunk.toString();
   });
   const chunks: Buffer[] = [];
-  const stream = child.stdio[findingsStream];
+  const stream = child.stdio[recordFd];
   if (stream instanceof Readable) stream.on("data", (chunk: Buffer) => chunks.push(chunk));
   // Ignore send errors: the program may have exited already.
   if (hasMonitor) child.send(context, () => undefined);
@@ -62,8 +62,8 @@ export function run(
   });
 }
 
-function parseRecord(bytes: Buffer): Findings | undefined {
-  return bytes.length === 0 ? undefined : (deserialize(bytes) as Findings);
+function parseRecord(bytes: Buffer): ProgramRecord | undefined {
+  return bytes.length === 0 ? undefined : (deserialize(bytes) as ProgramRecord);
 }
 
 // A stack frame as Node.js, Java and .NET print it. Lines of a message may also start with "at".
@@ -71,7 +71,7 @@ const frame =
   /^\s+at (?:.+:\d+:\d+\)?|.+ \((?:<anonymous>|native|index \d+)\)|[\w.$<>[\]`/]+\(.*\)(?: in .+:line \d+)?)$/;
 
 /** Extracts the error message from a program's output. With `traces`, the stack trace is kept. */
-export function reasonIn(text: string, traces: boolean): string {
+export function extractErrorMessage(text: string, traces: boolean): string {
   const plain = stripVTControlCharacters(text).trim();
   if (traces) return plain;
   const lines = plain.split(/\r?\n/);

@@ -1,26 +1,26 @@
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { type Json, type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import type { KubeConfig } from "../clientNode.mjs" with { "resolution-mode": "import" };
-import { type Request, type UserLogin, userLogin } from "./execCredential";
-import { proxyFor } from "./proxy";
+import { type AuthRequestOptions, type Authenticator, getAuthenticator } from "./execCredential";
+import { getProxyUrl } from "./proxy";
 
 /** Name of the auth provider that selects the authenticator registered in `loadKubeconfigInto`. */
 const provider = "opennebula-kubernetes";
 
 /** Loads a kubeconfig into the client, and sets up authentication by exec plugin or token file if the user needs it. */
-export async function logIn(
+export async function loadKubeconfigInto(
   client: KubeConfig,
   kubeconfig: JsonObject,
-): Promise<UserLogin | undefined> {
+): Promise<Authenticator | undefined> {
   // The client supports fewer features than kubectl, so give it an adapted copy of only the current context.
   const findEntry = (kind: string, name: string | undefined): JsonObject =>
-    objectAt(
-      objectsAt(kubeconfig, `${kind}s`).find((entry) => entry["name"] === name),
+    getObject(
+      getObjects(kubeconfig, `${kind}s`).find((entry) => entry["name"] === name),
       kind,
     );
-  const context = findEntry("context", textAt(kubeconfig, "current-context"));
-  const cluster = normalizeCluster(findEntry("cluster", textAt(context, "cluster")));
-  const user = findEntry("user", textAt(context, "user"));
-  const auth = userLogin(user, cluster);
+  const context = findEntry("context", getString(kubeconfig, "current-context"));
+  const cluster = normalizeCluster(findEntry("cluster", getString(context, "cluster")));
+  const user = findEntry("user", getString(context, "user"));
+  const auth = getAuthenticator(user, cluster);
   const headers = buildImpersonationHeaders(user);
   const name = "current";
   const content = {
@@ -31,8 +31,8 @@ export async function logIn(
   };
   client.loadFromString(JSON.stringify(content));
   client.addAuthenticator({
-    isAuthProvider: (user) => textAt(user.authProvider as Json, "name") === provider,
-    applyAuthentication: async (_, request: Request) => {
+    isAuthProvider: (user) => getString(user.authProvider as Json, "name") === provider,
+    applyAuthentication: async (_, request: AuthRequestOptions) => {
       request.headers = { ...request.headers, ...headers };
       await auth?.apply(request);
     },
@@ -42,14 +42,14 @@ export async function logIn(
 }
 
 /** Returns a view of the kubeconfig that impersonates another user. */
-export function actingAs(client: KubeConfig, impersonateUser: string): KubeConfig {
+export function impersonate(client: KubeConfig, impersonateUser: string): KubeConfig {
   const users = client.users.map((user) => ({ ...user, impersonateUser }));
   return Object.create(client, { users: { value: users } }) as KubeConfig;
 }
 
 function normalizeCluster(cluster: JsonObject): JsonObject {
-  const server = withScheme(textAt(cluster, "server") ?? "");
-  const proxy = textAt(cluster, "proxy-url") ?? proxyFor(server, process.env);
+  const server = withScheme(getString(cluster, "server") ?? "");
+  const proxy = getString(cluster, "proxy-url") ?? getProxyUrl(server, process.env);
   return {
     ...cluster,
     server,
@@ -66,7 +66,7 @@ function withScheme(server: string): string {
     : `http://${server}`;
 }
 
-function buildUser(auth: UserLogin | undefined, user: JsonObject): JsonObject {
+function buildUser(auth: Authenticator | undefined, user: JsonObject): JsonObject {
   const { exec: _exec, ...fields } = user;
   if (auth === undefined) return { "auth-provider": { name: provider }, ...fields };
   const { tokenFile: _tokenFile, token: _token, ...others } = fields;
@@ -76,10 +76,10 @@ function buildUser(auth: UserLogin | undefined, user: JsonObject): JsonObject {
 /** Builds the impersonation headers other than `Impersonate-User`, which is the only one that the client sets. */
 function buildImpersonationHeaders(user: JsonObject): Record<string, string | string[]> {
   const groups = buildRepeatedHeader("Impersonate-Group", user["as-groups"]);
-  const extra = Object.entries(objectAt(user, "as-user-extra")).flatMap(([key, values]) =>
+  const extra = Object.entries(getObject(user, "as-user-extra")).flatMap(([key, values]) =>
     buildRepeatedHeader(`Impersonate-Extra-${encodeURIComponent(key)}`, values),
   );
-  const uid = textAt(user, "as-uid");
+  const uid = getString(user, "as-uid");
   const headers = Object.fromEntries([...groups, ...extra]);
   return uid === undefined ? headers : { ...headers, "Impersonate-Uid": uid };
 }

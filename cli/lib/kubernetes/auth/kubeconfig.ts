@@ -2,20 +2,20 @@ import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { CodedError, shell } from "../../../../components/util";
-import { errorText } from "../../util/errors";
-import { accountHome } from "../../util/homeDir";
+import { getErrorMessage } from "../../util/errors";
+import { getUserHomeDir } from "../../util/homeDir";
 import {
   asObject,
   isObject,
   type Json,
   type JsonObject,
-  objectAt,
-  objectsAt,
-  replaceIn,
-  textAt,
-  valueAt,
+  getObject,
+  getObjects,
+  replaceDeep,
+  getString,
+  getValue,
 } from "../../util/json";
-import { decoded, loadKubeconfig } from "../../yaml/load";
+import { decodeTextFile, loadKubeconfig } from "../../yaml/load";
 
 /** The settings that select the cluster of a Kubernetes provider. */
 export interface ProviderSettings {
@@ -27,12 +27,14 @@ export interface ProviderSettings {
   readonly isEncrypted?: boolean;
 }
 
-export function settingsBy(find: (name: string) => string | undefined): ProviderSettings {
+export function collectProviderSettings(
+  find: (name: string) => string | undefined,
+): ProviderSettings {
   return { kubeconfig: find("kubeconfig"), context: find("context"), cluster: find("cluster") };
 }
 
 /** A resolved kubeconfig context: a cluster and the credentials for it. */
-export interface Login {
+export interface KubeContext {
   /** Parsed kubeconfig, or undefined to use the in-cluster ServiceAccount. */
   readonly kubeconfig: JsonObject | undefined;
   readonly context: string;
@@ -40,41 +42,50 @@ export interface Login {
 }
 
 /** Working directory and environment of the Kubernetes provider. */
-export interface ProviderPlace {
+export interface ProviderEnvironment {
   /** Directory of the Pulumi program. */
-  readonly folder: string;
+  readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
 }
 
 /** Thrown if there is no kubeconfig, or if the kubeconfig doesn't select a cluster. */
-export class NoCluster extends CodedError {}
+export class NoClusterError extends CodedError {}
 
 /** Resolves the context that the Kubernetes provider uses with these settings. */
-export function findLogin(settings: ProviderSettings, { folder, env }: ProviderPlace): Login {
+export function resolveKubeContext(
+  settings: ProviderSettings,
+  { cwd, env }: ProviderEnvironment,
+): KubeContext {
   const { kubeconfig: given, context: selected, cluster } = settings;
-  const found = given === undefined ? readDefaultConfig(env) : ownConfig(given, folder);
+  const found = given === undefined ? readDefaultConfig(env) : readProviderKubeconfig(given, cwd);
   if (found === undefined && selected === undefined) {
     const inCluster = findInClusterContext(env);
     if (inCluster !== undefined) return inCluster;
   }
-  const context = selected ?? textAt(found, "current-context") ?? "";
-  const server = textAt(clusterIn(found ?? {}, { context, cluster: cluster ?? "" }), "server");
+  const context = selected ?? getString(found, "current-context") ?? "";
+  const server = getString(
+    findClusterEntry(found ?? {}, { context, cluster: cluster ?? "" }),
+    "server",
+  );
   if (server === undefined) {
-    throw new NoCluster(
+    throw new NoClusterError(
       "NoCluster",
       `No cluster to connect to: there is no kubeconfig, or it has no context "${context}". Start a cluster (such as kind or minikube), ` +
         "set KUBECONFIG, or select a context with kubectl config use-context NAME.",
     );
   }
-  const contexts = objectsAt(found, "contexts").map((entry) => {
+  const contexts = getObjects(found, "contexts").map((entry) => {
     if (cluster === undefined) return entry;
-    return { ...entry, context: { ...objectAt(entry, "context"), cluster } };
+    return { ...entry, context: { ...getObject(entry, "context"), cluster } };
   });
   return { kubeconfig: { ...found, contexts, "current-context": context }, context, server };
 }
 
 /** Returns the environment with the paths in KUBECONFIG made absolute, so that they work from any directory. */
-export function absoluteKubeconfig(env: NodeJS.ProcessEnv, directory: string): NodeJS.ProcessEnv {
+export function withAbsoluteKubeconfig(
+  env: NodeJS.ProcessEnv,
+  directory: string,
+): NodeJS.ProcessEnv {
   const files = (env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
   if (files.length === 0) return env;
   return { ...env, KUBECONFIG: files.map((file) => resolve(directory, file)).join(delimiter) };
@@ -88,9 +99,10 @@ function readDefaultConfig(env: NodeJS.ProcessEnv): JsonObject | undefined {
     .filter((file) => existsSync(file))
     .map((file) => readConfig(file, "KUBECONFIG"));
   if (configs.length === 0) return undefined;
-  const merge = (key: string): JsonObject[] => configs.flatMap((config) => objectsAt(config, key));
+  const merge = (key: string): JsonObject[] => configs.flatMap((config) => getObjects(config, key));
   return {
-    "current-context": configs.map((entry) => textAt(entry, "current-context")).find(Boolean) ?? "",
+    "current-context":
+      configs.map((entry) => getString(entry, "current-context")).find(Boolean) ?? "",
     contexts: merge("contexts"),
     clusters: merge("clusters"),
     users: merge("users"),
@@ -103,7 +115,7 @@ const pathKeys = ["certificate-authority", "client-certificate", "client-key", "
 function readConfig(file: string, setting: string): JsonObject {
   const isPath = (part: string, key: string): boolean =>
     pathKeys.includes(key) || (key === "command" && /[/\\]/.test(part));
-  const absolute = replaceIn(parseFile(file, setting), (part, path) =>
+  const absolute = replaceDeep(parseFile(file, setting), (part, path) =>
     typeof part === "string" && part !== "" && isPath(part, path.at(-1) ?? "")
       ? resolve(dirname(file), part)
       : undefined,
@@ -114,10 +126,10 @@ function readConfig(file: string, setting: string): JsonObject {
 function parseFile(file: string, setting: string): Json {
   const bytes = readBytes(file, setting);
   try {
-    return (loadKubeconfig(decoded(bytes)) ?? {}) as Json;
+    return (loadKubeconfig(decodeTextFile(bytes)) ?? {}) as Json;
   } catch (error) {
     // Keep only the line number: the parser's message quotes the file, which contains credentials.
-    const line = / \((\d+):\d+\)/.exec(errorText(error))?.[1];
+    const line = / \((\d+):\d+\)/.exec(getErrorMessage(error))?.[1];
     const problem = `Kubeconfig ${file} can't be parsed${line ? ` at line ${line}` : ""}.`;
     throw new CodedError("InvalidKubeconfig", `${problem} Fix it, or change ${setting}.`);
   }
@@ -128,7 +140,7 @@ function readBytes(file: string, setting: string): Buffer {
     return readFileSync(file);
   } catch (error) {
     const copy = shell`sudo cat ${file} >own-kubeconfig`;
-    const message = errorText(error).startsWith("EACCES")
+    const message = getErrorMessage(error).startsWith("EACCES")
       ? `You don't have permission to read kubeconfig ${file}. Copy it with ${copy}, and set ${setting} to the copy.`
       : `${file} isn't a file. Set ${setting} to the path of a kubeconfig file.`;
     throw new CodedError("KubeconfigUnreadable", message, { cause: error });
@@ -136,8 +148,8 @@ function readBytes(file: string, setting: string): Buffer {
 }
 
 /** Reads the provider's `kubeconfig` setting, which holds either a path or the content. */
-export function ownConfig(given: string, directory: string): JsonObject {
-  const file = resolve(directory, given.replace(/^~(?=\/|$)/, accountHome));
+export function readProviderKubeconfig(given: string, directory: string): JsonObject {
+  const file = resolve(directory, given.replace(/^~(?=\/|$)/, getUserHomeDir));
   if (existsSync(file)) {
     const config = readConfig(file, "kubernetes:kubeconfig");
     if ("contexts" in config) return config;
@@ -160,23 +172,23 @@ export function ownConfig(given: string, directory: string): JsonObject {
 const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /** Returns the in-cluster context, or undefined if this process doesn't run in a pod. */
-function findInClusterContext(env: NodeJS.ProcessEnv): Login | undefined {
+function findInClusterContext(env: NodeJS.ProcessEnv): KubeContext | undefined {
   const { KUBERNETES_SERVICE_HOST: host = "", KUBERNETES_SERVICE_PORT: port = "443" } = env;
   if (host === "" || !existsSync(tokenFile)) return undefined;
   const server = `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
   return { kubeconfig: undefined, context: "in-cluster", server };
 }
 
-export function loginName({ context, server }: Login): string {
+export function formatKubeContext({ context, server }: KubeContext): string {
   return `kube context "${context}" (${server})`;
 }
 
 /** Returns the kubeconfig's cluster entry for the `cluster` or `context` setting, or for the current context. */
-export function clusterIn(kubeconfig: JsonObject, selected: Json): Json | undefined {
+export function findClusterEntry(kubeconfig: JsonObject, selected: Json): Json | undefined {
   const findEntry = (list: string, name: string | undefined): JsonObject | undefined =>
-    objectsAt(kubeconfig, list).find((entry) => entry["name"] === name);
-  const name = textAt(selected, "context") ?? textAt(kubeconfig, "current-context");
-  const context = valueAt(findEntry("contexts", name), "context");
-  const cluster = textAt(selected, "cluster") ?? textAt(context, "cluster");
-  return context && valueAt(findEntry("clusters", cluster), "cluster");
+    getObjects(kubeconfig, list).find((entry) => entry["name"] === name);
+  const name = getString(selected, "context") ?? getString(kubeconfig, "current-context");
+  const context = getValue(findEntry("contexts", name), "context");
+  const cluster = getString(selected, "cluster") ?? getString(context, "cluster");
+  return context && getValue(findEntry("clusters", cluster), "cluster");
 }

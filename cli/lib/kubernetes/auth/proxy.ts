@@ -1,7 +1,7 @@
 import { BlockList, isIP } from "node:net";
 
 /** Returns the proxy that kubectl would use for a server, based on HTTP_PROXY, HTTPS_PROXY and NO_PROXY. */
-export function proxyFor(server: string, env: NodeJS.ProcessEnv): string | undefined {
+export function getProxyUrl(server: string, env: NodeJS.ProcessEnv): string | undefined {
   const { protocol, hostname, port } = new URL(server);
   const host = hostname.replace(/^\[|\]$/g, "").toLowerCase();
   const scheme = protocol === "https:" ? "https" : "http";

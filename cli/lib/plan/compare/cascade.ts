@@ -1,17 +1,17 @@
-import { textAt } from "../../util/json";
-import { fieldChanges } from "./fields";
-import { chosenPaths, replacingPaths } from "./replacement";
-import { keyOf } from "./resourceKey";
-import { type Declared, kindOf } from "./snapshot";
-import type { Step } from "./step";
+import { getString } from "../../util/json";
+import { diffFields } from "./fields";
+import { findReplaceOnChanges, findReplacingPaths } from "./replacement";
+import { getResourceKey } from "./resourceKey";
+import { type SnapshotResource, getResourceKind } from "./snapshot";
+import type { PlanStep } from "./step";
 
 /**
  * Returns, by resource key, why Pulumi replaces a resource: one of its immutable inputs depends, directly or
  * transitively, on a resource that is deleted before being replaced. `dependsOn` alone causes no replacement.
  */
-export function cascadeFrom(
+export function findCascadingReplacements(
   replaced: readonly Replacement[],
-  resources: readonly Declared[],
+  resources: readonly SnapshotResource[],
 ): Map<string, string> {
   const deleted = new Map(
     replaced.filter(isDeletedFirst).flatMap(({ before }) => (before ? [toEntry(before)] : [])),
@@ -29,11 +29,11 @@ export function cascadeFrom(
   return cascade;
 }
 
-function toEntry(resource: Declared): [key: string, shown: string] {
-  return [resource.key, `${kindOf(resource)} ${resource.name}`];
+function toEntry(resource: SnapshotResource): [key: string, shown: string] {
+  return [resource.key, `${getResourceKind(resource)} ${resource.name}`];
 }
 
-type Replacement = Pick<Step, "before" | "after" | "changes" | "replacedBy">;
+type Replacement = Pick<PlanStep, "before" | "after" | "changes" | "replacedBy">;
 
 /**
  * Returns true if the old resource is deleted before its replacement is created. Kubernetes can't hold two objects with
@@ -42,20 +42,24 @@ type Replacement = Pick<Step, "before" | "after" | "changes" | "replacedBy">;
  */
 export function isDeletedFirst({ before, after, changes, replacedBy }: Replacement): boolean {
   if (before === undefined || after === undefined) return false;
-  const getMetadata = ({ inputs }: Declared, key: string) => textAt(inputs, "metadata", key);
+  const getMetadata = ({ inputs }: SnapshotResource, key: string) =>
+    getString(inputs, "metadata", key);
   const collides =
     after.type.startsWith("kubernetes:") &&
     !after.type.endsWith("Patch") &&
     getMetadata(after, "name") !== undefined &&
     ["name", "namespace"].every((key) => getMetadata(before, key) === getMetadata(after, key));
-  const isByProvider = replacingPaths(after, changes).some((path) => replacedBy.includes(path));
-  return after.lifecycle?.deletedFirst ?? (collides && isByProvider);
+  const isByProvider = findReplacingPaths(after, changes).some((path) => replacedBy.includes(path));
+  return after.lifecycle?.deleteBeforeReplace ?? (collides && isByProvider);
 }
 
-function findCascadeReason(resource: Declared, deleted: Map<string, string>): string | undefined {
+function findCascadeReason(
+  resource: SnapshotResource,
+  deleted: Map<string, string>,
+): string | undefined {
   const { type, inputs, provider, lifecycle, sources = {} } = resource;
   const deletedProvider = provider && deleted.get(provider.key);
-  const deletedOwner = deleted.get(keyOf(lifecycle?.deletedWith ?? ""));
+  const deletedOwner = deleted.get(getResourceKey(lifecycle?.deletedWith ?? ""));
   if (deletedProvider !== undefined) return `its provider ${deletedProvider} is deleted first`;
   if (deletedOwner !== undefined) return `deletedWith ${deletedOwner}, which is deleted first`;
   for (const [input, keys] of Object.entries(sources)) {
@@ -65,9 +69,10 @@ function findCascadeReason(resource: Declared, deleted: Map<string, string>): st
     if (type.endsWith("Patch") && input !== "metadata") continue;
     // Every object has a name, explicit or generated, and the name is immutable.
     const isNamed = type.startsWith("kubernetes:") && input === "metadata";
-    const fields = fieldChanges({ [input]: value }, { [input]: {} });
-    const isRequested = chosenPaths(resource, inputs, { ...inputs, [input]: null }).length > 0;
-    if (isNamed || isRequested || replacingPaths(resource, fields).length > 0) {
+    const fields = diffFields({ [input]: value }, { [input]: {} });
+    const isRequested =
+      findReplaceOnChanges(resource, inputs, { ...inputs, [input]: null }).length > 0;
+    if (isNamed || isRequested || findReplacingPaths(resource, fields).length > 0) {
       return `${input} depends on ${source}, which is deleted first`;
     }
   }

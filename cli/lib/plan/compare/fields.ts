@@ -1,4 +1,4 @@
-import { isObject, type Json, jsonIn, type JsonObject } from "../../util/json";
+import { isObject, type Json, tryParseJson, type JsonObject } from "../../util/json";
 import { isFingerprint } from "./snapshot";
 
 /** A field that differs. `before` or `after` is undefined if the field is absent on that side. */
@@ -13,7 +13,7 @@ export interface FieldChange {
 const mergeKeys = ["name", "mountPath", "ip", "servicePort", "file", "key", "port"];
 
 /** Lists the fields that differ between two values. Strings that hold JSON objects are compared field by field. */
-export function fieldChanges(
+export function diffFields(
   before: Json | undefined,
   after: Json | undefined,
   path = "",
@@ -25,7 +25,7 @@ export function fieldChanges(
   const items = Array.isArray(before) && Array.isArray(after) && diffArrays(before, after, path);
   if (items) return items;
   const [oldJson, newJson] = [before, after].map((value) =>
-    typeof value === "string" && value.startsWith("{") ? jsonIn(value) : null,
+    typeof value === "string" && value.startsWith("{") ? tryParseJson(value) : null,
   );
   if (isObject(oldJson) && isObject(newJson)) return diffObjects(oldJson, newJson, path);
   return JSON.stringify(before) === JSON.stringify(after) ? [] : [{ path, before, after }];
@@ -33,11 +33,11 @@ export function fieldChanges(
 
 function diffObjects(before: JsonObject, after: JsonObject, path: string): FieldChange[] {
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
-  return keys.flatMap((key) => fieldChanges(before[key], after[key], appendKey(path, key)));
+  return keys.flatMap((key) => diffFields(before[key], after[key], appendKey(path, key)));
 }
 
 /** Splits a Pulumi property path, such as `spec.ports[0].name` or `data["a.b"]`, into its segments. */
-export function segments(path: string): string[] {
+export function splitPropertyPath(path: string): string[] {
   const parts = path.matchAll(/\["((?:[^"\\]|\\.)*)"\]|([^.[\]]+)/g);
   return [...parts].map(([, quoted, plain = ""]) => quoted ?? plain);
 }
@@ -54,7 +54,7 @@ function diffArrays(before: Json[], after: Json[], path: string): FieldChange[] 
   const [oldItems, newItems] = [indexBy(before, key), indexBy(after, key)];
   const names = [...new Set([...oldItems.keys(), ...newItems.keys()])];
   const changes = names.flatMap((name) =>
-    fieldChanges(oldItems.get(name), newItems.get(name), `${path}[${name}]`),
+    diffFields(oldItems.get(name), newItems.get(name), `${path}[${name}]`),
   );
   const listCommon = (items: Map<string, Json>, other: Map<string, Json>): string =>
     [...items.keys()].filter((name) => other.has(name)).join(", ");

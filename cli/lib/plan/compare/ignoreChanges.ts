@@ -1,14 +1,14 @@
 import { isObject, type Json, type JsonObject, mapObject } from "../../util/json";
-import { segments } from "./fields";
+import { splitPropertyPath } from "./fields";
 
 /** Applies `ignoreChanges`: restores the previous values at `paths`, such as `spec.ports[*].nodePort`. */
-export function withIgnored(
+export function applyIgnoreChanges(
   desired: JsonObject,
   previous: JsonObject,
   paths: readonly string[],
 ): JsonObject {
   return paths.reduce((object, path) => {
-    const restored = restoreAt(object, previous, segments(path));
+    const restored = restoreAt(object, previous, splitPropertyPath(path));
     return isObject(restored) ? restored : object;
   }, desired);
 }

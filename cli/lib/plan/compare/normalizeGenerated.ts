@@ -1,21 +1,21 @@
-import { identityEnd } from "../../evaluate/resources/placeholders";
-import { placeholderPrefix, placeholderText } from "../../evaluate/resources/secrets";
-import { asObject, type JsonObject, replaceIn, textsAt } from "../../util/json";
-import { type FieldChange, fieldChanges } from "./fields";
-import { withIgnored } from "./ignoreChanges";
-import { isRenamed, type Pair } from "./matchResources";
-import { keyOf, shownKey } from "./resourceKey";
-import { type Declared, isFingerprint } from "./snapshot";
+import { identitySuffix } from "../../evaluate/resources/placeholders";
+import { placeholderPrefix, placeholderPattern } from "../../evaluate/resources/secrets";
+import { asObject, type JsonObject, replaceDeep, getStrings } from "../../util/json";
+import { type FieldChange, diffFields } from "./fields";
+import { applyIgnoreChanges } from "./ignoreChanges";
+import { isRenamed, type ResourcePair } from "./matchResources";
+import { getResourceKey, formatResourceKey } from "./resourceKey";
+import { type SnapshotResource, isFingerprint } from "./snapshot";
 
 /**
  * Maps generated names and values to their resources. Every evaluation generates different ones, so the comparison uses
  * the resource instead: "ConfigMap settings", or "ConfigMap settings (new)" if it is replaced.
  */
-export class Meanings {
+export class GeneratedNames {
   /** Resource keys by generated name, before and after the change. */
   readonly names = { before: new Map<string, string>(), after: new Map<string, string>() };
   /** The previous versions of aliased resources, by current key. */
-  readonly renamed = new Map<string, Declared>();
+  readonly renamed = new Map<string, SnapshotResource>();
   /** Resource keys by logical name. Resources of different types can share a name. */
   readonly keysByName = new Map<string, string[]>();
   /** The keys of the resources that are replaced. */
@@ -23,7 +23,7 @@ export class Meanings {
   /** The reasons for cascading replacements, by previous key. */
   cascade: ReadonlyMap<string, string> = new Map();
 
-  add(...pairs: readonly Pair[]): this {
+  add(...pairs: readonly ResourcePair[]): this {
     for (const pair of pairs) {
       const { before, after } = pair;
       if (before?.generatedName) this.names.before.set(before.generatedName, before.key);
@@ -39,48 +39,51 @@ export class Meanings {
 }
 
 /** Lists the input fields that differ between two versions of a resource. */
-export function inputChanges(...args: Parameters<typeof foldedInputs>): FieldChange[] {
-  return fieldChanges(...foldedInputs(...args));
+export function diffInputs(...args: Parameters<typeof normalizeInputs>): FieldChange[] {
+  return diffFields(...normalizeInputs(...args));
 }
 
 /** Returns the old and new inputs with generated names and values normalized, and `ignoreChanges` applied. */
-export function foldedInputs(
-  before: Pick<Declared, "inputs">,
-  after: Pick<Declared, "inputs" | "lifecycle">,
-  { names, renamed, keysByName, replaced }: Meanings,
+export function normalizeInputs(
+  before: Pick<SnapshotResource, "inputs">,
+  after: Pick<SnapshotResource, "inputs" | "lifecycle">,
+  { names, renamed, keysByName, replaced }: GeneratedNames,
 ): [before: JsonObject, after: JsonObject] {
   const empty = { renamed: new Map(), keysByName: new Map(), replaced: new Set<string>() };
   const oldInputs = normalize(before.inputs, { ...empty, names: names.before });
   const newInputs = normalize(after.inputs, { names: names.after, renamed, keysByName, replaced });
-  return [oldInputs, withIgnored(newInputs, oldInputs, after.lifecycle?.ignored ?? [])];
+  return [
+    oldInputs,
+    applyIgnoreChanges(newInputs, oldInputs, after.lifecycle?.ignoreChanges ?? []),
+  ];
 }
 
-interface NameIndex extends Pick<Meanings, "renamed" | "keysByName" | "replaced"> {
+interface NameIndex extends Pick<GeneratedNames, "renamed" | "keysByName" | "replaced"> {
   readonly names: ReadonlyMap<string, string>;
 }
 
 function normalize(inputs: JsonObject, index: NameIndex): JsonObject {
-  const normalized = replaceIn(inputs, (part) => {
+  const normalized = replaceDeep(inputs, (part) => {
     if (typeof part === "string") return normalizeString(part, index);
     if (!isFingerprint(part)) return undefined;
-    const made = textsAt(part, "made").map((text) => normalizePlaceholders(text, index));
+    const made = getStrings(part, "made").map((text) => normalizePlaceholders(text, index));
     return { ...asObject(part), made };
   });
   return asObject(normalized);
 }
 
 function normalizeString(text: string, index: NameIndex): string {
-  const key = text.startsWith("urn:pulumi:") ? keyOf(text) : index.names.get(text);
+  const key = text.startsWith("urn:pulumi:") ? getResourceKey(text) : index.names.get(text);
   if (key === undefined) return normalizePlaceholders(text, index);
   return index.replaced.has(key)
-    ? `${shownKey(key)} (new)`
-    : shownKey(index.renamed.get(key)?.key ?? key);
+    ? `${formatResourceKey(key)} (new)`
+    : formatResourceKey(index.renamed.get(key)?.key ?? key);
 }
 
 // A placeholder contains its resource's name. The value changes if the resource is replaced, but not if it is renamed.
 function normalizePlaceholders(text: string, { keysByName, renamed, replaced }: NameIndex): string {
   if (!text.includes(placeholderPrefix)) return text;
-  return text.replaceAll(identityEnd, "").replace(placeholderText, (placeholder) => {
+  return text.replaceAll(identitySuffix, "").replace(placeholderPattern, (placeholder) => {
     const rest = placeholder.slice(placeholderPrefix.length);
     // One resource's name can be a prefix of another's, so take the longest match.
     const [owner = ""] = [...keysByName.keys()]

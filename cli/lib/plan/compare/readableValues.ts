@@ -3,13 +3,15 @@ import { signatureKey, signatures, unknownValue } from "../../evaluate/resources
 import { isObject, mapObject, type Json } from "../../util/json";
 
 /** Converts a resource reference to its URN, and an asset or archive to its source. Secrets stay marked. */
-export function readable(value: Json): Json {
+export function toReadableValue(value: Json): Json {
   if (typeof value === "string") {
     return value.replaceAll(unknownValue, `${placeholderPrefix}the-update`);
   }
-  if (Array.isArray(value)) return value.map(readable);
+  if (Array.isArray(value)) return value.map(toReadableValue);
   if (!isObject(value)) return value;
   const { [signatureKey]: signature, ...rest } = value;
-  if (signature === signatures.secret) return mapObject(value, readable);
-  return signature === signatures.resource ? (rest["urn"] ?? null) : mapObject(rest, readable);
+  if (signature === signatures.secret) return mapObject(value, toReadableValue);
+  return signature === signatures.resource
+    ? (rest["urn"] ?? null)
+    : mapObject(rest, toReadableValue);
 }

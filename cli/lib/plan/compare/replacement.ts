@@ -1,43 +1,50 @@
-import { isMade } from "../../evaluate/resources/placeholders";
-import { fixedFields, isMadeWhole } from "../../evaluate/resources/replacementFields";
-import { kubernetesProvider } from "../../kubernetes/providerCluster";
+import { hasPlaceholder } from "../../evaluate/resources/placeholders";
+import {
+  listImmutableFields,
+  isGeneratedResource,
+} from "../../evaluate/resources/replacementFields";
+import { kubernetesProviderType } from "../../kubernetes/providerCluster";
 import { isObject, type Json, type JsonObject } from "../../util/json";
-import { type FieldChange, fieldChanges, segments } from "./fields";
-import { type Declared, isFingerprint } from "./snapshot";
+import { type FieldChange, diffFields, splitPropertyPath } from "./fields";
+import { type SnapshotResource, isFingerprint } from "./snapshot";
 
-type ResourceInputs = Pick<Declared, "type" | "inputs" | "changesInPlace">;
+type ResourceInputs = Pick<SnapshotResource, "type" | "inputs" | "changesInPlace">;
 
 /** Returns the changed paths that force Pulumi to replace the resource. */
-export function replacingPaths(
+export function findReplacingPaths(
   { type, inputs, changesInPlace = false }: ResourceInputs,
   changes: readonly FieldChange[],
 ): string[] {
   const paths = changes.map(({ path }) => path);
-  if (isMadeWhole(type)) return paths;
-  if (type === kubernetesProvider) return findClusterChanges(inputs, changes);
+  if (isGeneratedResource(type)) return paths;
+  if (type === kubernetesProviderType) return findClusterChanges(inputs, changes);
   if (!type.startsWith("kubernetes:")) return [];
-  const fields = fixedFields(inputs, changesInPlace);
-  return paths.filter((path) => fields.some((field) => isBelow(path, field)));
+  const fields = listImmutableFields(inputs, changesInPlace);
+  return paths.filter((path) => fields.some((field) => isWithinField(path, field)));
 }
 
 /** Returns the changed inputs that may point the Kubernetes provider at a different cluster. */
 function findClusterChanges(inputs: JsonObject, changes: readonly FieldChange[]): string[] {
   const select = (...fields: string[]): FieldChange[] =>
-    fields.flatMap((field) => changes.filter(({ path }) => isBelow(path, field)));
+    fields.flatMap((field) => changes.filter(({ path }) => isWithinField(path, field)));
   const identifier = "clusterIdentifier";
   if (inputs[identifier] !== undefined && select(identifier).length === 0) return [];
   const isUpdate = ({ before, after }: FieldChange) => before !== undefined && after !== undefined;
   return [
     ...select(identifier, "activeCluster").filter(isUpdate),
     ...select("renderYamlToDirectory"),
-    ...select("kubeconfig", "context", "cluster").filter(({ after }) => isMade(after)),
+    ...select("kubeconfig", "context", "cluster").filter(({ after }) => hasPlaceholder(after)),
   ].map(({ path }) => path);
 }
 
 /** Returns a replacement reason for each `replaceOnChanges` path at which the inputs differ. */
-export function chosenPaths(resource: Declared, before: JsonObject, after: JsonObject): string[] {
-  return (resource.lifecycle?.replacing ?? [])
-    .filter((path) => differsAt(before, after, segments(path)))
+export function findReplaceOnChanges(
+  resource: SnapshotResource,
+  before: JsonObject,
+  after: JsonObject,
+): string[] {
+  return (resource.lifecycle?.replaceOnChanges ?? [])
+    .filter((path) => differsAt(before, after, splitPropertyPath(path)))
     .map((path) => `replaceOnChanges ${path}`);
 }
 
@@ -46,7 +53,7 @@ function differsAt(
   after: Json | undefined,
   [first, ...rest]: readonly string[],
 ): boolean {
-  if (first === undefined || isFingerprint(before)) return fieldChanges(before, after).length > 0;
+  if (first === undefined || isFingerprint(before)) return diffFields(before, after).length > 0;
   const [oldChildren, newChildren] = [getChildren(before), getChildren(after)];
   // Adding or removing a parent as a whole doesn't count as a change of the path.
   if (oldChildren === undefined || newChildren === undefined) return false;
@@ -60,6 +67,6 @@ function getChildren(value: Json | undefined): JsonObject | undefined {
 }
 
 /** Returns true if `path` is `field` or nested in `field`. */
-export function isBelow(path: string, field: string): boolean {
+export function isWithinField(path: string, field: string): boolean {
   return path === field || (path.startsWith(field) && /^[.[ ]/.test(path.slice(field.length)));
 }

@@ -1,64 +1,75 @@
-import { kubernetesProvider } from "../../kubernetes/providerCluster";
-import { enumerated } from "../../util/text";
-import { fieldChanges } from "./fields";
-import { foldedInputs, inputChanges, type Meanings } from "./normalizeGenerated";
-import { chosenPaths, replacingPaths } from "./replacement";
-import { keyOf, shownKey } from "./resourceKey";
-import type { Declared } from "./snapshot";
-import type { Step } from "./step";
+import { kubernetesProviderType } from "../../kubernetes/providerCluster";
+import { formatList } from "../../util/text";
+import { diffFields } from "./fields";
+import { normalizeInputs, diffInputs, type GeneratedNames } from "./normalizeGenerated";
+import { findReplaceOnChanges, findReplacingPaths } from "./replacement";
+import { getResourceKey, formatResourceKey } from "./resourceKey";
+import type { SnapshotResource } from "./snapshot";
+import type { PlanStep } from "./step";
 
 /**
  * Diffs two versions of a resource. `replacedBy` is empty for an in-place update. Like the Pulumi engine, this reports
  * only the first kind of replacement reason that applies.
  */
-export function difference(
-  before: Declared,
-  after: Declared,
-  names: Meanings,
-): Pick<Step, "changes" | "replacedBy" | "isMoved"> {
-  const [oldInputs, newInputs] = foldedInputs(before, after, names);
-  const changes = fieldChanges(oldInputs, newInputs);
+export function diffResource(
+  before: SnapshotResource,
+  after: SnapshotResource,
+  names: GeneratedNames,
+): Pick<PlanStep, "changes" | "replacedBy" | "isMoved"> {
+  const [oldInputs, newInputs] = normalizeInputs(before, after, names);
+  const changes = diffFields(oldInputs, newInputs);
   const moved = findProviderReasons(before, after, names);
   const cascaded = names.cascade.get(before.key);
   const reasons = [
     moved,
     findOptionReasons(before, after, names),
-    [...replacingPaths(after, changes), ...chosenPaths(after, oldInputs, newInputs)],
+    [...findReplacingPaths(after, changes), ...findReplaceOnChanges(after, oldInputs, newInputs)],
     cascaded === undefined ? [] : [cascaded],
   ];
   const replacedBy = reasons.find((candidates) => candidates.length > 0) ?? [];
   return { changes, replacedBy, isMoved: moved.length > 0 };
 }
 
-function findOptionReasons(before: Declared, after: Declared, names: Meanings): string[] {
-  const { trigger, replacedWith = [], deletedWith = "" } = after.lifecycle ?? {};
+function findOptionReasons(
+  before: SnapshotResource,
+  after: SnapshotResource,
+  names: GeneratedNames,
+): string[] {
+  const { trigger, replaceWith = [], deletedWith = "" } = after.lifecycle ?? {};
   const previous = before.lifecycle?.trigger;
   // Without a previous trigger, there is nothing to compare.
   const isTriggered =
     previous !== undefined &&
     trigger !== undefined &&
-    inputChanges({ inputs: { trigger: previous } }, { inputs: { trigger } }, names).length > 0;
+    diffInputs({ inputs: { trigger: previous } }, { inputs: { trigger } }, names).length > 0;
   const describeOption = (option: string, urns: readonly string[]): string[] =>
     urns
-      .map(keyOf)
+      .map(getResourceKey)
       .filter((key) => names.replaced.has(key))
-      .map((key) => `${option} ${shownKey(key)}, which is replaced`);
+      .map((key) => `${option} ${formatResourceKey(key)}, which is replaced`);
   return [
     ...(isTriggered ? ["replacementTrigger"] : []),
-    ...describeOption("replaceWith", replacedWith),
+    ...describeOption("replaceWith", replaceWith),
     ...describeOption("deletedWith", [deletedWith]),
   ];
 }
 
-function findProviderReasons(before: Declared, after: Declared, names: Meanings): string[] {
+function findProviderReasons(
+  before: SnapshotResource,
+  after: SnapshotResource,
+  names: GeneratedNames,
+): string[] {
   const { provider: oldProvider = defaultProvider } = before;
   const { provider = defaultProvider } = after;
   const isDefault = oldProvider === defaultProvider && provider === defaultProvider;
   if (!after.type.startsWith("kubernetes:") || isDefault) return [];
-  const changes = inputChanges(oldProvider, provider, names);
-  const paths = replacingPaths({ type: kubernetesProvider, inputs: provider.inputs }, changes);
-  const text = `its provider ${provider.name} differs in ${enumerated(paths)}`;
+  const changes = diffInputs(oldProvider, provider, names);
+  const paths = findReplacingPaths(
+    { type: kubernetesProviderType, inputs: provider.inputs },
+    changes,
+  );
+  const text = `its provider ${provider.name} differs in ${formatList(paths)}`;
   return paths.length === 0 ? [] : [text];
 }
 
-const defaultProvider: Pick<Declared, "name" | "inputs"> = { name: "default", inputs: {} };
+const defaultProvider: Pick<SnapshotResource, "name" | "inputs"> = { name: "default", inputs: {} };

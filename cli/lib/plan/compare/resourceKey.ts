@@ -1,19 +1,19 @@
-import { className } from "../../evaluate/resources/resource";
+import { getResourceClass } from "../../evaluate/resources/resource";
 
 /** Returns a URN without its stack and project, such as "a:b:C$d:e:F::one", which is the same in every stack. */
-export function keyOf(urn: string): string {
+export function getResourceKey(urn: string): string {
   const key = urn.split("::").slice(2).join("::");
   return key.replace(/^pulumi:pulumi:Stack\$/, "");
 }
 
 /** Formats a key for a plan, such as "ConfigMap settings". */
-export function shownKey(key: string): string {
+export function formatResourceKey(key: string): string {
   const [chain, name] = splitKey(key);
-  return `${className(chain)} ${name}`;
+  return `${getResourceClass(chain)} ${name}`;
 }
 
 /** Returns the previous key of a child whose parent has an alias, as the Pulumi engine infers it. */
-export function inheritedKey(child: string, parent: string, oldParent: string): string {
+export function getInheritedKey(child: string, parent: string, oldParent: string): string {
   const [chain, name] = splitKey(child);
   const [, prefix] = splitKey(parent);
   const [oldChain, oldPrefix] = splitKey(oldParent);

@@ -1,29 +1,36 @@
 import { createHmac } from "node:crypto";
 import { componentType } from "../../../../components/util";
-import type { Rehearsal } from "../../evaluate/evaluate";
+import type { Evaluation } from "../../evaluate/evaluate";
 import {
-  className,
-  formerUrns,
-  type Lifecycle,
-  providerUrn,
+  getResourceClass,
+  resolveAliasUrns,
+  type LifecycleOptions,
+  getProviderUrn,
   type Registration,
 } from "../../evaluate/resources/resource";
 import {
   mapScalars,
-  marked,
+  markSecret,
   placeholderPrefix,
-  placeholderText,
-  replaced,
-  revealed,
+  placeholderPattern,
+  replaceSecrets,
+  revealSecrets,
 } from "../../evaluate/resources/secrets";
-import { nameOf } from "../../kubernetes/objectMeta";
-import { activeCluster, kubernetesProvider } from "../../kubernetes/providerCluster";
-import { asObject, isObject, type JsonObject, mapObject, replaceIn, textAt } from "../../util/json";
-import { readable } from "./readableValues";
-import { keyOf } from "./resourceKey";
+import { getName } from "../../kubernetes/objectMeta";
+import { findProviderCluster, kubernetesProviderType } from "../../kubernetes/providerCluster";
+import {
+  asObject,
+  isObject,
+  type JsonObject,
+  mapObject,
+  replaceDeep,
+  getString,
+} from "../../util/json";
+import { toReadableValue } from "./readableValues";
+import { getResourceKey } from "./resourceKey";
 
 /** A resource in a stack snapshot. */
-export interface Declared {
+export interface SnapshotResource {
   /** Identifies the resource across snapshots. */
   readonly key: string;
   readonly type: string;
@@ -35,9 +42,9 @@ export interface Declared {
   /** For each input, the keys of the resources that it depends on. */
   readonly sources?: Readonly<Record<string, readonly string[]>>;
   /** The resource options that affect replacement and deletion. The replacement trigger is fingerprinted. */
-  readonly lifecycle?: Lifecycle;
+  readonly lifecycle?: LifecycleOptions;
   /** The provider, if it is explicit or configured. */
-  readonly provider?: Pick<Declared, "key" | "name" | "inputs" | "lifecycle">;
+  readonly provider?: Pick<SnapshotResource, "key" | "name" | "inputs" | "lifecycle">;
   /** True if the provider updates ConfigMap and Secret data in place. */
   readonly changesInPlace?: boolean;
   /** The previous keys from the resource's aliases, excluding inherited aliases. */
@@ -49,10 +56,10 @@ export interface Declared {
 }
 
 /** The resources of a stack on one side of a comparison. */
-export interface Side {
+export interface StackSnapshot {
   readonly project: string;
   readonly stack: string;
-  readonly resources: readonly Declared[];
+  readonly resources: readonly SnapshotResource[];
   /** Fingerprints of the ciphertexts in the stack configuration file, by path. */
   readonly encrypted: Readonly<Record<string, string>>;
   /** The version of this package that the program uses, if known. */
@@ -68,15 +75,15 @@ export interface Side {
 const fingerprintKey = "secret-fingerprint";
 
 /** Returns a keyed hash that stands in for a secret. Use the same random key for both sides of a comparison. */
-export function fingerprint(text: string, key: string): JsonObject {
-  const placeholders = text.match(placeholderText) ?? [];
+export function fingerprintSecret(text: string, key: string): JsonObject {
+  const placeholders = text.match(placeholderPattern) ?? [];
   // Placeholders are compared separately, because an alias can rename them.
-  const rest = text.replace(placeholderText, placeholderPrefix);
-  return secretMark(createHmac("sha256", key).update(rest).digest("hex"), placeholders);
+  const rest = text.replace(placeholderPattern, placeholderPrefix);
+  return createSecretMark(createHmac("sha256", key).update(rest).digest("hex"), placeholders);
 }
 
 /** Creates a stand-in for a secret. Equal marks mean equal values. */
-export function secretMark(mark: string, placeholders: string[] = []): JsonObject {
+export function createSecretMark(mark: string, placeholders: string[] = []): JsonObject {
   return { [fingerprintKey]: mark, made: placeholders };
 }
 
@@ -85,99 +92,111 @@ export function isFingerprint(value: unknown): boolean {
 }
 
 /** Creates a snapshot without secrets from an offline evaluation. */
-export function sideOf(evaluation: Rehearsal, encrypted: JsonObject, key: string): Side {
+export function createSnapshot(
+  evaluation: Evaluation,
+  encrypted: JsonObject,
+  key: string,
+): StackSnapshot {
   const { project, stack, resources, files } = evaluation;
-  const names = new Map(files.map(({ urn, manifest }) => [urn, nameOf(manifest.shown)]));
+  const names = new Map(files.map(({ urn, manifest }) => [urn, getName(manifest.shown)]));
   const convert = createConverter(evaluation, key);
   // Resources that the program only reads have no steps.
   const managed = resources.filter(
     ({ existing, type }) => !existing && type !== "pulumi:pulumi:Stack",
   );
-  const converted = managed.map((resource): Declared => {
-    const isNamed = nameOf(resource.inputs) !== undefined;
+  const converted = managed.map((resource): SnapshotResource => {
+    const isNamed = getName(resource.inputs) !== undefined;
     return { ...convert(resource), generatedName: isNamed ? undefined : names.get(resource.urn) };
   });
   return { project, stack, resources: converted, encrypted: hashCiphertexts(encrypted, key) };
 }
 
 /** Returns a function that converts resources and hides their secrets. Parents and providers must come first. */
-function createConverter(evaluation: Rehearsal, key: string): (resource: Registration) => Declared {
-  const byUrn = new Map<string, Declared>();
+function createConverter(
+  evaluation: Evaluation,
+  key: string,
+): (resource: Registration) => SnapshotResource {
+  const byUrn = new Map<string, SnapshotResource>();
   const fallbackProvider = getDefaultProvider(evaluation, key);
   return (resource) => {
     const { urn, type, name } = resource;
     const parent = byUrn.get(resource.parent);
     const converted = {
-      ...{ key: keyOf(urn), type, name },
+      ...{ key: getResourceKey(urn), type, name },
       inputs: hideSecrets(getComparableInputs(resource, evaluation), key),
       frontEnd: type === componentType ? name : parent?.frontEnd,
       parent: parent?.key,
-      provider: resource.provider === "" ? fallbackProvider : byUrn.get(providerUrn(resource)),
+      provider: resource.provider === "" ? fallbackProvider : byUrn.get(getProviderUrn(resource)),
       lifecycle: getLifecycle(resource, key),
       changesInPlace: resource.changesInPlace,
       sources: Object.fromEntries(
-        Object.entries(resource.sources).map(([input, urns]) => [input, urns.map(keyOf)]),
+        Object.entries(resource.sources).map(([input, urns]) => [input, urns.map(getResourceKey)]),
       ),
-      aliases: formerUrns(resource, evaluation.stack, evaluation.project).map(keyOf),
+      aliases: resolveAliasUrns(resource, evaluation.stack, evaluation.project).map(getResourceKey),
     };
     byUrn.set(urn, converted);
     return converted;
   };
 }
 
-function getDefaultProvider(evaluation: Rehearsal, key: string): Declared["provider"] {
+function getDefaultProvider(evaluation: Evaluation, key: string): SnapshotResource["provider"] {
   const inputs = evaluation.defaultProvider;
   if (Object.keys(inputs).length === 0) return undefined;
-  const compared = getComparableInputs({ type: kubernetesProvider, inputs }, evaluation);
+  const compared = getComparableInputs({ type: kubernetesProviderType, inputs }, evaluation);
   const name = "default";
-  return { key: `${kubernetesProvider}::${name}`, name, inputs: hideSecrets(compared, key) };
+  return { key: `${kubernetesProviderType}::${name}`, name, inputs: hideSecrets(compared, key) };
 }
 
 /** Returns the kind of a Kubernetes object, or the class name of any other resource. */
-export function kindOf({ type, inputs }: Pick<Declared, "type" | "inputs">): string {
-  const name = type.startsWith("pulumi:providers:") ? "Provider" : className(type);
-  return textAt(inputs, "kind") ?? name;
+export function getResourceKind({
+  type,
+  inputs,
+}: Pick<SnapshotResource, "type" | "inputs">): string {
+  const name = type.startsWith("pulumi:providers:") ? "Provider" : getResourceClass(type);
+  return getString(inputs, "kind") ?? name;
 }
 
-function getLifecycle({ custom, lifecycle = {} }: Registration, key: string): Lifecycle {
+function getLifecycle({ custom, lifecycle = {} }: Registration, key: string): LifecycleOptions {
   const { isProtected, isRetained, trigger } = lifecycle;
   // `activeCluster` is derived from the kubeconfig.
-  const ignored = lifecycle.ignored?.flatMap((path) =>
+  const ignored = lifecycle.ignoreChanges?.flatMap((path) =>
     path === "kubeconfig" ? [path, "activeCluster"] : path,
   );
   // Pulumi ignores the other options on a component.
-  if (!custom) return { isProtected, isRetained, ignored };
-  const hashed = trigger === undefined ? trigger : fingerprint(JSON.stringify(trigger), key);
-  return { ...lifecycle, ignored, trigger: hashed };
+  if (!custom) return { isProtected, isRetained, ignoreChanges: ignored };
+  const hashed = trigger === undefined ? trigger : fingerprintSecret(JSON.stringify(trigger), key);
+  return { ...lifecycle, ignoreChanges: ignored, trigger: hashed };
 }
 
 function getComparableInputs(
   { type, inputs }: Pick<Registration, "type" | "inputs">,
-  { projectFolder: directory }: Rehearsal,
+  { projectFolder: directory }: Evaluation,
 ): JsonObject {
   // The provider compares clusters rather than kubeconfigs, which differ by user and token.
-  const isProvider = type === kubernetesProvider;
-  const cluster = isProvider ? activeCluster(asObject(revealed(inputs)), directory) : undefined;
-  const all = cluster ? { ...inputs, activeCluster: marked(cluster) } : inputs;
+  const isProvider = type === kubernetesProviderType;
+  const cluster = isProvider
+    ? findProviderCluster(asObject(revealSecrets(inputs)), directory)
+    : undefined;
+  const all = cluster ? { ...inputs, activeCluster: markSecret(cluster) } : inputs;
   // Each side is checked out in a different directory, which must not count as a change.
   const text = JSON.stringify(all).replaceAll(JSON.stringify(directory).slice(1, -1), ".");
-  return mapObject(JSON.parse(text) as JsonObject, readable);
+  return mapObject(JSON.parse(text) as JsonObject, toReadableValue);
 }
 
 function hideSecrets(inputs: JsonObject, key: string): JsonObject {
-  const isKubernetesSecret = textAt(inputs, "kind") === "Secret";
+  const isKubernetesSecret = getString(inputs, "kind") === "Secret";
   return mapObject(inputs, (value, name) =>
     isKubernetesSecret && (name === "data" || name === "stringData")
-      ? mapScalars(value, [], (_, scalar) => fingerprint(String(scalar), key))
-      : replaced(value, (secret) => fingerprint(JSON.stringify(secret), key)),
+      ? mapScalars(value, [], (_, scalar) => fingerprintSecret(String(scalar), key))
+      : replaceSecrets(value, (secret) => fingerprintSecret(JSON.stringify(secret), key)),
   );
 }
 
 /** Returns hashes of the ciphertexts in a stack configuration, by path. */
 function hashCiphertexts(config: JsonObject, key: string): Record<string, string> {
   const hashes: Record<string, string> = {};
-  replaceIn(config, (part, path) => {
-    const secure = textAt(part, "secure");
+  replaceDeep(config, (part, path) => {
+    const secure = getString(part, "secure");
     if (secure === undefined) return undefined;
     hashes[path.join(".")] = createHmac("sha256", key).update(secure).digest("hex");
     return part;

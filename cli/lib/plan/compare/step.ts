@@ -1,20 +1,20 @@
 import type { FieldChange } from "./fields";
-import { type Declared, kindOf } from "./snapshot";
+import { type SnapshotResource, getResourceKind } from "./snapshot";
 
 /** What an update does to a resource. "rename" means that an alias changes only the name or parent. */
-export type Operation = "create" | "update" | "replace" | "delete" | "rename";
+export type StepOperation = "create" | "update" | "replace" | "delete" | "rename";
 
 /** The change of one resource. */
-export interface Step {
+export interface PlanStep {
   /** The resource's key; the previous key if the resource is deleted. */
   readonly key: string;
-  readonly operation: Operation;
+  readonly operation: StepOperation;
   readonly type: string;
   /** The kind of a Kubernetes object, or the class name of any other resource. */
   readonly kind: string;
   readonly name: string;
-  readonly before?: Declared;
-  readonly after?: Declared;
+  readonly before?: SnapshotResource;
+  readonly after?: SnapshotResource;
   readonly changes: readonly FieldChange[];
   /** The reasons for a replacement, such as the paths of immutable fields. */
   readonly replacedBy: readonly string[];
@@ -26,7 +26,9 @@ export interface Step {
   readonly isRefused?: boolean;
 }
 
-export function subjectOf(resource: Declared): Pick<Step, "key" | "type" | "name" | "kind"> {
+export function getStepIdentity(
+  resource: SnapshotResource,
+): Pick<PlanStep, "key" | "type" | "name" | "kind"> {
   const { key, type, name } = resource;
-  return { key, type, name, kind: kindOf(resource) };
+  return { key, type, name, kind: getResourceKind(resource) };
 }

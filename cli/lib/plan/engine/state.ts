@@ -5,28 +5,28 @@ import {
   asObject,
   isObject,
   mapObject,
-  objectAt,
-  textAt,
+  getObject,
+  getString,
   type Json,
   type JsonObject,
 } from "../../util/json";
-import { segments } from "../compare/fields";
-import { readable } from "../compare/readableValues";
-import { keyOf } from "../compare/resourceKey";
-import { type Declared, secretMark } from "../compare/snapshot";
+import { splitPropertyPath } from "../compare/fields";
+import { toReadableValue } from "../compare/readableValues";
+import { getResourceKey } from "../compare/resourceKey";
+import { type SnapshotResource, createSecretMark } from "../compare/snapshot";
 
-export type End = "before" | "after";
+export type StepSide = "before" | "after";
 
 // The Pulumi engine writes this in place of every secret in its events.
 const maskedValue = "[secret]";
 const autonamedAnnotation = "pulumi.com/autonamed";
 
 /** Converts the old or new state of an engine event to a snapshot resource. */
-export function declaredBy(
+export function toSnapshotResource(
   step: StepEventMetadata,
-  side: End,
+  side: StepSide,
   frontEnd: string | undefined,
-): Declared | undefined {
+): SnapshotResource | undefined {
   const state = side === "before" ? step.old : step.new;
   // The engine sends null where its type declares undefined.
   if (!state) return undefined;
@@ -34,7 +34,7 @@ export function declaredBy(
     sanitizeInputs(asObject(state.inputs), side, listChangedPaths(step)),
   );
   return {
-    ...{ key: keyOf(state.urn), type: state.type, name: getUrnName(state.urn) },
+    ...{ key: getResourceKey(state.urn), type: state.type, name: getUrnName(state.urn) },
     inputs,
     aliases: [],
     lifecycle: { isProtected: state.protect, isRetained: state.retainOnDelete },
@@ -44,14 +44,14 @@ export function declaredBy(
 }
 
 /** Returns the name of the front-end that a resource is or belongs to. */
-export function frontEndOf(
+export function findFrontEndName(
   urn: string,
   states: ReadonlyMap<string, StepEventStateMetadata>,
 ): string | undefined {
   const state = states.get(urn);
   if (state === undefined) return undefined;
   if (state.type === componentType) return getUrnName(urn);
-  return frontEndOf(state.parent, states);
+  return findFrontEndName(state.parent, states);
 }
 
 function getUrnName(urn: string): string {
@@ -59,18 +59,24 @@ function getUrnName(urn: string): string {
 }
 
 /** Replaces the secrets in an event's inputs with marks, and removes the provider's internal fields. */
-function sanitizeInputs(inputs: JsonObject, side: End, changed: readonly string[][]): JsonObject {
+function sanitizeInputs(
+  inputs: JsonObject,
+  side: StepSide,
+  changed: readonly string[][],
+): JsonObject {
   // If a map is encrypted as a whole, only the engine's diff shows which of its keys change.
   const markSecret = (path: readonly string[]): Json => {
     const below = changed.filter((key) => key.length > path.length && overlapsAny(key, [path]));
-    const fields = below.map((other) => [other[path.length] ?? "", secretMark(side)] as const);
+    const fields = below.map(
+      (other) => [other[path.length] ?? "", createSecretMark(side)] as const,
+    );
     return fields.length === 0
-      ? secretMark(overlapsAny(path, changed) ? side : "same")
+      ? createSecretMark(overlapsAny(path, changed) ? side : "same")
       : Object.fromEntries(fields);
   };
   const sanitize = (value: Json, path: readonly string[]): Json => {
     if (isSecret(value)) return markSecret(path);
-    if (value === maskedValue) return secretMark(overlapsAny(path, changed) ? side : "same");
+    if (value === maskedValue) return createSecretMark(overlapsAny(path, changed) ? side : "same");
     if (Array.isArray(value)) return value.map((item, i) => sanitize(item, [...path, String(i)]));
     return isObject(value) ? sanitizeObject(value, path) : value;
   };
@@ -81,10 +87,10 @@ function sanitizeInputs(inputs: JsonObject, side: End, changed: readonly string[
     const kept = Object.entries(value).filter(([key]) => !isDropped(key));
     return mapObject(Object.fromEntries(kept), (item, key) => sanitize(item, [...path, key]));
   };
-  const sanitized = sanitizeObject(mapObject(inputs, readable), []);
+  const sanitized = sanitizeObject(mapObject(inputs, toReadableValue), []);
   // The provider stores as `data` what the program passed as `stringData`.
   const { data, ...rest } = sanitized;
-  const isStringData = textAt(inputs, "kind") === "Secret" && isSecret(inputs["data"]);
+  const isStringData = getString(inputs, "kind") === "Secret" && isSecret(inputs["data"]);
   return isStringData && data !== undefined ? { ...rest, stringData: data } : sanitized;
 }
 
@@ -96,7 +102,7 @@ function isSecret(value: Json | undefined): boolean {
 // to a Secret's `stringData` under `data`.
 function listChangedPaths({ detailedDiff, diffs }: StepEventMetadata): string[][] {
   const listed = detailedDiff ? Object.keys(detailedDiff) : (diffs ?? []);
-  return listed.map(segments).flatMap((path) => {
+  return listed.map(splitPropertyPath).flatMap((path) => {
     const [first, ...rest] = path;
     return first === "data" ? [path, ["stringData", ...rest]] : [path];
   });
@@ -110,9 +116,9 @@ function overlapsAny(path: readonly string[], changed: readonly (readonly string
 }
 
 function extractGeneratedName(inputs: JsonObject): { inputs: JsonObject; generatedName?: string } {
-  const metadata = objectAt(inputs, "metadata");
-  const { [autonamedAnnotation]: generated, ...annotations } = objectAt(metadata, "annotations");
-  const generatedName = textAt(metadata, "name");
+  const metadata = getObject(inputs, "metadata");
+  const { [autonamedAnnotation]: generated, ...annotations } = getObject(metadata, "annotations");
+  const generatedName = getString(metadata, "name");
   if (generated === undefined || generatedName === undefined) return { inputs };
   const { name: _, annotations: __, ...rest } = metadata;
   if (Object.keys(annotations).length > 0) rest["annotations"] = annotations;

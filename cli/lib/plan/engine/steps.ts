@@ -1,13 +1,13 @@
 import type { OpType, StepEventMetadata, StepEventStateMetadata } from "@pulumi/pulumi/automation";
 import { isRenamed } from "../compare/matchResources";
-import { inputChanges, Meanings } from "../compare/normalizeGenerated";
-import { replacingPaths } from "../compare/replacement";
-import type { Declared, Side } from "../compare/snapshot";
-import { type Operation, type Step, subjectOf } from "../compare/step";
-import { declaredBy, type End, frontEndOf } from "./state";
+import { diffInputs, GeneratedNames } from "../compare/normalizeGenerated";
+import { findReplacingPaths } from "../compare/replacement";
+import type { SnapshotResource, StackSnapshot } from "../compare/snapshot";
+import { type StepOperation, type PlanStep, getStepIdentity } from "../compare/step";
+import { toSnapshotResource, type StepSide, findFrontEndName } from "./state";
 
 // The other operations only read resources or clean up the state.
-const operations: Readonly<Partial<Record<OpType, Operation>>> = {
+const operations: Readonly<Partial<Record<OpType, StepOperation>>> = {
   create: "create",
   import: "create",
   update: "update",
@@ -19,20 +19,20 @@ const operations: Readonly<Partial<Record<OpType, Operation>>> = {
 };
 
 /** Converts the events of a Pulumi preview or update to the snapshots and steps that an offline comparison produces. */
-export function engineSteps(
+export function convertEngineSteps(
   project: string,
   stack: string,
   events: readonly StepEventMetadata[],
-): { before: Side; after: Side; steps: Step[] } {
+): { before: StackSnapshot; after: StackSnapshot; steps: PlanStep[] } {
   const changed = mergeEvents(events.filter(isProgramStep));
-  const toSnapshot = (side: End): Side => ({
+  const toSnapshot = (side: StepSide): StackSnapshot => ({
     project,
     stack,
     encrypted: {},
     resources: changed.map((change) => change[side]).filter((resource) => resource !== undefined),
   });
   const [before, after] = [toSnapshot("before"), toSnapshot("after")];
-  const names = new Meanings().add(...changed);
+  const names = new GeneratedNames().add(...changed);
   const replaced = changed.filter(({ operation }) => operation === "replace");
   replaced.forEach(({ after }) => names.replaced.add(after?.key ?? ""));
   return { before, after, steps: changed.flatMap((change) => toStep(change, names)) };
@@ -45,9 +45,9 @@ function isProgramStep({ op, type, urn }: StepEventMetadata): boolean {
 }
 
 interface ResourceChange {
-  readonly operation: Operation | undefined;
-  readonly before?: Declared;
-  readonly after?: Declared;
+  readonly operation: StepOperation | undefined;
+  readonly before?: SnapshotResource;
+  readonly after?: SnapshotResource;
   /** The inputs that the engine reports as the reason for a replacement. */
   readonly keys: readonly string[];
 }
@@ -64,8 +64,16 @@ function mergeEvents(events: readonly StepEventMetadata[]): ResourceChange[] {
   for (const step of events) {
     if (step.op === "read") continue;
     const known = changed.get(step.urn);
-    const before = declaredBy(step, "before", frontEndOf(step.old?.urn ?? "", oldStates));
-    const after = declaredBy(step, "after", frontEndOf(step.new?.urn ?? "", newStates));
+    const before = toSnapshotResource(
+      step,
+      "before",
+      findFrontEndName(step.old?.urn ?? "", oldStates),
+    );
+    const after = toSnapshotResource(
+      step,
+      "after",
+      findFrontEndName(step.new?.urn ?? "", newStates),
+    );
     changed.set(step.urn, {
       before: before ?? known?.before,
       after: after ?? known?.after,
@@ -76,13 +84,13 @@ function mergeEvents(events: readonly StepEventMetadata[]): ResourceChange[] {
   return [...changed.values()];
 }
 
-function toStep(change: ResourceChange, names: Meanings): Step[] {
+function toStep(change: ResourceChange, names: GeneratedNames): PlanStep[] {
   const { before, after, keys } = change;
   const operation = change.operation ?? (isRenamed(change) ? "rename" : undefined);
   const resource = after ?? before;
   if (operation === undefined || resource === undefined) return [];
   const step = {
-    ...{ ...subjectOf(resource), operation },
+    ...{ ...getStepIdentity(resource), operation },
     before: operation === "create" ? undefined : before,
     after: operation === "delete" ? undefined : after,
   };
@@ -90,7 +98,7 @@ function toStep(change: ResourceChange, names: Meanings): Step[] {
   if (before === undefined || after === undefined || hasNoDiff) {
     return [{ ...step, changes: [], replacedBy: [] }];
   }
-  const changes = inputChanges(before, after, names);
-  const paths = operation === "replace" ? replacingPaths(after, changes) : [];
+  const changes = diffInputs(before, after, names);
+  const paths = operation === "replace" ? findReplacingPaths(after, changes) : [];
   return [{ ...step, changes, replacedBy: paths.length > 0 ? paths : keys }];
 }

@@ -1,9 +1,15 @@
-import { inOneLine, visible } from "../../terminal/output";
-import { type Plan, verdictOf } from "../plan";
-import { chapterTitle, dangersLead, enginePart, outlookLead, resourceLines } from "./text";
+import { toSingleLine, escapeControlCharacters } from "../../terminal/output";
+import { type StackPlan, getVerdict } from "../plan";
+import {
+  formatSectionTitle,
+  criticalFindingsHeading,
+  summarizePreview,
+  failoverHeading,
+  formatResourceDiffs,
+} from "./text";
 
 /** Returns the hidden first line that identifies the comment for a scope (project, program and stacks). */
-export function markerOf(scope = ""): string {
+export function getCommentMarker(scope = ""): string {
   const encoded = encodeURIComponent(scope).replaceAll("-", "%2D");
   return ["<!-- opennebula-diff", encoded, "-->"].filter((part) => part !== "").join(" ");
 }
@@ -15,7 +21,7 @@ const headings = {
 };
 
 /** The size limit of a comment. */
-export interface Room {
+export interface CommentLimit {
   readonly bytes: number;
   /** A Markdown link to the full plan. */
   readonly rest?: string;
@@ -30,12 +36,12 @@ interface Section {
 const ranks = { destructive: 0, item: 1, fields: 2 } as const;
 
 /** Renders the plans as one comment. If it is too long, field diffs are dropped first and destructive items last. */
-export function markdownText(
-  plans: readonly Plan[],
-  limit: Room = { bytes: 65_000 },
+export function renderPlanMarkdown(
+  plans: readonly StackPlan[],
+  limit: CommentLimit = { bytes: 65_000 },
   scope = "",
 ): string {
-  const head = `${markerOf(scope)}\n### OpenNebula: ${headings[verdictOf(plans)]}\n\n`;
+  const head = `${getCommentMarker(scope)}\n### OpenNebula: ${headings[getVerdict(plans)]}\n\n`;
   const rest = limit.rest === undefined ? "" : ` See ${limit.rest} for the full plan.`;
   const note = `_The plan is truncated._${rest}\n`;
   const sections = [...plans.flatMap(buildSections), ...plans.flatMap(buildDiffSections)];
@@ -47,7 +53,9 @@ export function markdownText(
       return shown.length === 0 ? "" : `${title}${shown.join("")}\n`;
     })
     .join("");
-  return visible(`${(head + text + (kept.size < all.length ? note : "")).trimEnd()}\n`);
+  return escapeControlCharacters(
+    `${(head + text + (kept.size < all.length ? note : "")).trimEnd()}\n`,
+  );
 }
 
 function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<object> {
@@ -66,15 +74,19 @@ function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<o
   return kept;
 }
 
-function buildSections(plan: Plan): Section[] {
+function buildSections(plan: StackPlan): Section[] {
   const { stack, dangers = [], twin, outlook = [] } = plan;
-  const cloneTitle = `**Stack ${escaped(stack)}, upgrade test on a clone**\n\n`;
+  const cloneTitle = `**Stack ${escapeMarkdown(stack)}, upgrade test on a clone**\n\n`;
   return [
-    buildSection(`**${dangersLead}**\n\n`, formatList("⚠️ ", dangers), "destructive"),
-    buildSection(cloneTitle, twin === undefined ? [] : [`${escaped(twin)}\n`], "destructive"),
+    buildSection(`**${criticalFindingsHeading}**\n\n`, formatList("⚠️ ", dangers), "destructive"),
+    buildSection(
+      cloneTitle,
+      twin === undefined ? [] : [`${escapeMarkdown(twin)}\n`],
+      "destructive",
+    ),
     ...buildItemSections(plan),
     ...buildPreviewSections(plan),
-    buildSection(`**${outlookLead}**\n\n`, formatList("", outlook), "item"),
+    buildSection(`**${failoverHeading}**\n\n`, formatList("", outlook), "item"),
   ];
 }
 
@@ -82,10 +94,11 @@ function buildSection(title: string, texts: readonly string[], rank: keyof typeo
   return { title, parts: texts.map((text) => ({ text, rank: ranks[rank] })) };
 }
 
-function buildPreviewSections(plan: Plan): Section[] {
-  const part = enginePart(plan);
+function buildPreviewSections(plan: StackPlan): Section[] {
+  const part = summarizePreview(plan);
   if (part === undefined) return [];
-  if ("summary" in part) return [buildSection("", [`_${escaped(part.summary)}_\n`], "destructive")];
+  if ("summary" in part)
+    return [buildSection("", [`_${escapeMarkdown(part.summary)}_\n`], "destructive")];
   // The empty part keeps the title even if there are no mismatches.
   const title = "#### Pulumi preview\n\n";
   const texts = ["", ...formatList("≠ ", part.disagreements)];
@@ -93,33 +106,33 @@ function buildPreviewSections(plan: Plan): Section[] {
 }
 
 function formatList(sign: string, texts: readonly string[]): string[] {
-  return texts.map((text) => `- ${sign}${escaped(text)}\n`);
+  return texts.map((text) => `- ${sign}${escapeMarkdown(text)}\n`);
 }
 
-function buildItemSections(plan: Plan): Section[] {
-  if (plan.steps.length === 0 && plan.chapters.length === 0) {
+function buildItemSections(plan: StackPlan): Section[] {
+  if (plan.steps.length === 0 && plan.sections.length === 0) {
     return [buildSection("", [`Stack ${formatCode(plan.stack)}: no changes.\n`], "item")];
   }
-  return plan.chapters.map(({ frontEnd, sentences: items }) => ({
-    title: `**${escaped(chapterTitle(plan, frontEnd))}**\n\n`,
-    parts: items.map(({ grave: destructive, text }) => ({
-      text: `- ${destructive ? "⚠️ " : ""}${escaped(text)}\n`,
+  return plan.sections.map(({ frontEnd, items }) => ({
+    title: `**${escapeMarkdown(formatSectionTitle(plan, frontEnd))}**\n\n`,
+    parts: items.map(({ destructive, text }) => ({
+      text: `- ${destructive ? "⚠️ " : ""}${escapeMarkdown(text)}\n`,
       rank: destructive ? ranks.destructive : ranks.item,
     })),
   }));
 }
 
-function buildDiffSections(plan: Plan): Section[] {
-  const part = enginePart(plan);
+function buildDiffSections(plan: StackPlan): Section[] {
+  const part = summarizePreview(plan);
   const isSummary = part === undefined || "summary" in part;
   const engine = isSummary ? [] : buildFieldSection(part.plan, " in the Pulumi preview");
   return [...buildFieldSection(plan), ...engine];
 }
 
-function buildFieldSection(plan: Plan, suffix = ""): Section[] {
+function buildFieldSection(plan: StackPlan, suffix = ""): Section[] {
   const { steps } = plan;
   if (steps.length === 0) return [];
-  const lines = resourceLines(plan);
+  const lines = formatResourceDiffs(plan);
   const title = `Stack ${escapeHtml(plan.stack)}: field diff of ${String(steps.length)} resources${suffix}`;
   const fence = getFence(lines.join("\n"), 3);
   const opening = ["<details>", `<summary>${title}</summary>`, "", `${fence}diff`];
@@ -134,13 +147,13 @@ function getFence(text: string, minLength: number): string {
 }
 
 function formatCode(text: string): string {
-  const [line, fence] = [inOneLine(text), getFence(text, 1)];
+  const [line, fence] = [toSingleLine(text), getFence(text, 1)];
   return fence === "`" ? `\`${line}\`` : `${fence} ${line} ${fence}`;
 }
 
 /** Escapes text for an HTML element, in which Markdown isn't parsed. */
 function escapeHtml(text: string): string {
-  const escapedText = inOneLine(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  const escapedText = toSingleLine(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;");
   return breakLinks(escapedText.replaceAll(">", "&gt;"));
 }
 
@@ -150,8 +163,8 @@ function breakLinks(text: string): string {
 }
 
 /** Escapes untrusted text for Markdown. Input names in backticks remain code spans. */
-export function escaped(text: string): string {
-  return inOneLine(text)
+export function escapeMarkdown(text: string): string {
+  return toSingleLine(text)
     .split(/((?<!`)`[A-Za-z][\w.]*`(?!`))/)
     .map((part, index) =>
       index % 2 === 1 ? part : breakLinks(part).replace(/[\\`*_[\]<>#|~&]/g, "\\$&"),

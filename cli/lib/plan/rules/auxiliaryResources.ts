@@ -1,49 +1,55 @@
 import { componentType } from "../../../../components/util";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
-import { type Rule, type Sentence, sentence } from "../planItem";
+import type { PlanStep } from "../compare/step";
+import {
+  getFieldChanges,
+  type FrontEndChange,
+  getObjectName,
+  findStep,
+  getInputStrings,
+} from "../frontEndChange";
+import { type PlanRule, type PlanItem, createItem } from "../planItem";
 import { hasChangedInputs } from "./restartReasons";
 
 /** Reports container image builds. */
-export const imageRule: Rule = ({ steps, existed }) =>
+export const imageBuildRule: PlanRule = ({ steps, existed }) =>
   steps
     .filter(({ type, operation }) => type === "docker:index/image:Image" && operation !== "delete")
     .map((step) => {
-      const [before, after = ""] = textsAt(step, ["imageName"]);
-      const isBuilt = before !== after || changesBelow(step, "build").length > 0;
+      const [before, after = ""] = getInputStrings(step, ["imageName"]);
+      const isBuilt = before !== after || getFieldChanges(step, "build").length > 0;
       const text = isBuilt
         ? `Image ${after} is built.${existed ? "" : " The first build takes several minutes."}`
         : `Image ${after} is unchanged, but its push settings change.`;
-      return sentence("ImageChanged", text, [step]);
+      return createItem("ImageChanged", text, [step]);
     });
 
 const endpointKinds = ["Pod", "Job", "Role", "RoleBinding", "ServiceAccount"];
 
 /** Returns the steps for the placeholder pod, which backs the Service until the front-end pod has an IP address. */
-export function placeholderSteps(change: FrontEndChange): Step[] {
-  return endpointKinds.flatMap((kind) => stepAt(change, kind, "-first-endpoint") ?? []);
+export function findPlaceholderSteps(change: FrontEndChange): PlanStep[] {
+  return endpointKinds.flatMap((kind) => findStep(change, kind, "-first-endpoint") ?? []);
 }
 
-export const placeholderRule: Rule = (change) => {
-  const steps = placeholderSteps(change);
-  if (steps.length === 0 || stepAt(change, "StatefulSet") !== undefined) return [];
+export const placeholderRule: PlanRule = (change) => {
+  const steps = findPlaceholderSteps(change);
+  if (steps.length === 0 || findStep(change, "StatefulSet") !== undefined) return [];
   const verb = steps.every(({ operation }) => operation === "delete") ? "is deleted" : "changes";
   const text = `The placeholder pod that waits for the load balancer address ${verb}.`;
-  return [sentence("ResourceChanged", text, steps)];
+  return [createItem("ResourceChanged", text, steps)];
 };
 
 /** Returns the steps for the preflight pod, which is a Job on some clusters. */
-export function testSteps(change: FrontEndChange): Step[] {
-  return ["Pod", "Job"].flatMap((kind) => stepAt(change, kind, "-trial") ?? []);
+export function findPreflightSteps(change: FrontEndChange): PlanStep[] {
+  return ["Pod", "Job"].flatMap((kind) => findStep(change, kind, "-trial") ?? []);
 }
 
 /** Reports the preflight pod if the StatefulSet is unchanged. */
-export const testPodRule: Rule = (change) => {
-  const steps = testSteps(change);
-  if (steps.length === 0 || stepAt(change, "StatefulSet") !== undefined) return [];
+export const preflightPodRule: PlanRule = (change) => {
+  const steps = findPreflightSteps(change);
+  if (steps.length === 0 || findStep(change, "StatefulSet") !== undefined) return [];
   const text = "A preflight pod checks that the images can be pulled.";
   return [
-    !hasChangedInputs(change, "startTimeoutSeconds") && sentence("ImagePullCheck", text, steps),
+    !hasChangedInputs(change, "startTimeoutSeconds") && createItem("ImagePullCheck", text, steps),
   ];
 };
 
@@ -51,20 +57,21 @@ export const testPodRule: Rule = (change) => {
 const contentKinds = ["ConfigMap", "Secret", "Job"];
 
 /** Describes a step that no rule explains. */
-export function plainSentence(step: Step): Sentence {
+export function describeStep(step: PlanStep): PlanItem {
   const { kind, operation, replacedBy, type, changes } = step;
-  const name = `${kind} ${objectName(step)}`;
+  const name = `${kind} ${getObjectName(step)}`;
   // The provider detects the failure from the live object.
   if (replacedBy.some((reason) => reason.includes("pulumi.com/replaceUnready"))) {
-    return sentence("ResourceChanged", `${name} has failed and runs again.`, [step]);
+    return createItem("ResourceChanged", `${name} has failed and runs again.`, [step]);
   }
   const isReleased = operation === "delete" || (operation === "replace" && type.endsWith("Patch"));
-  if (isReleased && isKept(step)) return sentence("ResourceChanged", formatRelease(step), [step]);
+  if (isReleased && isObjectRetained(step))
+    return createItem("ResourceChanged", formatRelease(step), [step]);
   const isContent = contentKinds.includes(kind) || type === componentType;
   const destructive = !isContent && (operation === "delete" || operation === "replace");
   const fields =
     changes.length > 3 ? `${changes.length} fields` : changes.map(({ path }) => path).join(", ");
-  const retained = isKept(step) ? ", and the old object is retained" : "";
+  const retained = isObjectRetained(step) ? ", and the old object is retained" : "";
   const texts = {
     create: `${name} is created.`,
     update: `${name} is updated in place (${fields}).`,
@@ -73,17 +80,17 @@ export function plainSentence(step: Step): Sentence {
     rename: `${name} is renamed.`,
   };
   const code = destructive ? "ResourceDestroyed" : "ResourceChanged";
-  return sentence(code, texts[operation], [step], destructive);
+  return createItem(code, texts[operation], [step], destructive);
 }
 
 /** Returns true if deleting the resource leaves the object in the cluster, as with a patch or `retainOnDelete`. */
-export function isKept({ type, before }: Step): boolean {
+export function isObjectRetained({ type, before }: PlanStep): boolean {
   return type.endsWith("Patch") || before?.lifecycle?.isRetained === true;
 }
 
-function formatRelease(step: Step): string {
+function formatRelease(step: PlanStep): string {
   const { kind, type, operation } = step;
-  const [oldName = step.name, newName = ""] = textsAt(step, ["metadata", "name"]);
+  const [oldName = step.name, newName = ""] = getInputStrings(step, ["metadata", "name"]);
   const location = type.startsWith("kubernetes:") ? " in the cluster" : "";
   const next =
     operation === "delete" || newName === oldName ? "" : ` It manages ${kind} ${newName} instead.`;

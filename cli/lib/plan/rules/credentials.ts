@@ -1,9 +1,9 @@
-import type { Operation, Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
-import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import { isDown } from "./podRestart";
-import { changedArguments, hasChangedInputs } from "./restartReasons";
-import { isForTls } from "./tls";
+import type { StepOperation, PlanStep } from "../compare/step";
+import { getFieldChanges, type FrontEndChange, findStep } from "../frontEndChange";
+import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
+import { causesDowntime } from "./podRestart";
+import { listChangedInputs, hasChangedInputs } from "./restartReasons";
+import { isTlsKey } from "./tls";
 
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";
@@ -34,37 +34,37 @@ const credentials = [
 ];
 
 /** Reports changed passwords and keys. */
-export const keysRule: Rule = (change) => {
+export const credentialsRule: PlanRule = (change) => {
   // The restart, restore and certificate items already cover these keys.
-  const isCovered = (step: Step): boolean =>
-    (isDown(change) && hasChangedInputs(change) && step.operation === "create") ||
+  const isCovered = (step: PlanStep): boolean =>
+    (causesDowntime(change) && hasChangedInputs(change) && step.operation === "create") ||
     hasChangedInputs(change, "restore") ||
-    (isForTls(change, step) && hasChangedInputs(change, "tls"));
+    (isTlsKey(change, step) && hasChangedInputs(change, "tls"));
   const keys = change.steps.filter((step) => step.kind === "PrivateKey" && !isCovered(step));
   return [
     ...credentials.map(({ secretSuffix, field, inputs, name, effect }) => {
-      const secret = stepAt(change, "Secret", secretSuffix);
-      const hasNewInput = inputs.some((input) => changedArguments(change).includes(input));
+      const secret = findStep(change, "Secret", secretSuffix);
+      const hasNewInput = inputs.some((input) => listChangedInputs(change).includes(input));
       const isNew = secret?.operation === "replace" && hasNewInput;
-      if (!secret || (!isNew && changesBelow(secret, field).length === 0)) return undefined;
+      if (!secret || (!isNew && getFieldChanges(secret, field).length === 0)) return undefined;
       const text = `The ${name} changes. ${effect}.`;
-      return { ...sentence("CredentialChanged", text, [secret], true), restartNote: effect };
+      return { ...createItem("CredentialChanged", text, [secret], true), restartNote: effect };
     }),
     ...keys.map(describeKey),
     ...describePasswords(change),
   ];
 };
 
-type TextsByOperation = Readonly<Partial<Record<Operation, string>>>;
+type TextsByOperation = Readonly<Partial<Record<StepOperation, string>>>;
 
-function describeKey(key: Step): Sentence | undefined {
+function describeKey(key: PlanStep): PlanItem | undefined {
   const texts: TextsByOperation = {
     create: `Private key ${key.name} is generated.`,
     replace: `Private key ${key.name} is replaced, and the old key is lost.`,
     delete: `Private key ${key.name} is deleted.`,
   };
   const text = texts[key.operation];
-  return text ? sentence("KeyChanged", text, [key], key.operation !== "create") : undefined;
+  return text ? createItem("KeyChanged", text, [key], key.operation !== "create") : undefined;
 }
 
 /** The users of generated passwords, and the input groups that affect each password. */
@@ -74,11 +74,11 @@ const passwordUsers = {
   oneadmin: { label: "oneadmin", inputs: ["credentials", "keyRotation", "restore"] },
 };
 
-function describePasswords(change: FrontEndChange): Sentences {
+function describePasswords(change: FrontEndChange): PlanItems {
   // The backup and restart items already cover a password that changes because of an input.
-  const isCovered = (step: Step): boolean =>
+  const isCovered = (step: PlanStep): boolean =>
     hasChangedInputs(change, ...passwordUsers[getUser(step)].inputs) &&
-    (isDown(change) || getUser(step) === "backup");
+    (causesDowntime(change) || getUser(step) === "backup");
   const steps = change.steps.filter((step) => step.kind === "RandomPassword" && !isCovered(step));
   const generatedFor = steps.filter((step) => step.operation === "create").map(getUser);
   return steps.map((password) => {
@@ -92,11 +92,11 @@ function describePasswords(change: FrontEndChange): Sentences {
       delete: `The generated password for ${label} is deleted.${note}`,
     };
     const text = texts[password.operation];
-    return text !== undefined && sentence("PasswordChanged", text, [password]);
+    return text !== undefined && createItem("PasswordChanged", text, [password]);
   });
 }
 
-function getUser({ name, before, after }: Step): keyof typeof passwordUsers {
+function getUser({ name, before, after }: PlanStep): keyof typeof passwordUsers {
   const suffix = name.slice((after ?? before)?.frontEnd?.length ?? 0);
   if (/^-(vm-)?backup-/.test(suffix)) return "backup";
   return suffix.startsWith("-database-") ? "database" : "oneadmin";

@@ -1,9 +1,9 @@
-import { valueAt } from "../../util/json";
-import { enumerated } from "../../util/text";
-import { stepAt } from "../frontEndChange";
-import { type Rule, sentence } from "../planItem";
-import { explained } from "./podRestart";
-import { argumentsOf } from "./restartReasons";
+import { getValue } from "../../util/json";
+import { formatList } from "../../util/text";
+import { findStep } from "../frontEndChange";
+import { type PlanRule, createItem } from "../planItem";
+import { explainChange } from "./podRestart";
+import { getComponentInputs } from "./restartReasons";
 
 /** The services that can be disabled, by their key in the `services` input. */
 const optionalServices = [
@@ -17,23 +17,23 @@ const optionalServices = [
 ];
 
 /** Reports services that are enabled or disabled. */
-export const rolesRule: Rule = (change) => {
-  const inputs = argumentsOf(change);
-  const statefulSet = stepAt(change, "StatefulSet");
+export const daemonsRule: PlanRule = (change) => {
+  const inputs = getComponentInputs(change);
+  const statefulSet = findStep(change, "StatefulSet");
   if (inputs === undefined || statefulSet === undefined) return [];
   return [false, true].map((enabled) => {
     const labels = optionalServices.flatMap(({ key, label, isDefault }) => {
       const [before, after] = inputs.map((args) => {
-        const value = valueAt(args, "services", key, "enabled");
+        const value = getValue(args, "services", key, "enabled");
         return value === undefined ? isDefault : value === true;
       });
       return after === enabled && before !== enabled ? [label] : [];
     });
     if (labels.length === 0) return undefined;
     const verb = labels.length === 1 ? "is" : "are";
-    const summary = `${enumerated(labels)} ${verb} ${enabled ? "enabled" : "disabled"}`;
-    const text = explained(change, summary, [], "services");
+    const summary = `${formatList(labels)} ${verb} ${enabled ? "enabled" : "disabled"}`;
+    const text = explainChange(change, summary, [], "services");
     const code = enabled ? "FeatureChanged" : "FeatureDisabled";
-    return { ...sentence(code, text, [statefulSet], !enabled), restartNote: summary };
+    return { ...createItem(code, text, [statefulSet], !enabled), restartNote: summary };
   });
 };

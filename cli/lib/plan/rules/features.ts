@@ -1,8 +1,8 @@
-import type { Step } from "../compare/step";
+import type { PlanStep } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
-import { type Rule, type Sentence, sentence } from "../planItem";
-import { explained } from "./podRestart";
-import { changedArguments, hasChangedInputs } from "./restartReasons";
+import { type PlanRule, type PlanItem, createItem } from "../planItem";
+import { explainChange } from "./podRestart";
+import { listChangedInputs, hasChangedInputs } from "./restartReasons";
 
 type Description = readonly [summary: string, ...details: string[]];
 
@@ -103,25 +103,25 @@ const features: readonly Feature[] = [
 const coreKinds = /^(OpenNebula|StatefulSet|Service|NetworkPolicy|PersistentVolumeClaim)$/;
 
 /** Reports features that are enabled, disabled or reconfigured. */
-export const featuresRule: Rule = (change) =>
+export const featuresRule: PlanRule = (change) =>
   features.map((feature) => describeFeature(change, feature));
 
-function describeFeature(change: FrontEndChange, feature: Feature): Sentence | undefined {
+function describeFeature(change: FrontEndChange, feature: Feature): PlanItem | undefined {
   const steps = findFeatureSteps(change, feature);
   if (steps.length === 0 || !hasChangedInputs(change, ...feature.groups)) return undefined;
   const [transition, description] = classifyChange(change, feature, steps);
   if (description === undefined) return undefined;
   const [summary, ...details] = description;
   const isLoss = transition === feature.loss || transition.endsWith("-");
-  const text = explained(change, summary, details, ...(feature.reasons ?? feature.groups));
+  const text = explainChange(change, summary, details, ...(feature.reasons ?? feature.groups));
   const lossCode = transition === "enabled" ? "BackupRestored" : "FeatureDisabled";
-  const item = sentence(isLoss ? lossCode : "FeatureChanged", text, steps, isLoss);
+  const item = createItem(isLoss ? lossCode : "FeatureChanged", text, steps, isLoss);
   return { ...item, restartNote: summary };
 }
 
 /** Returns "enabled", "disabled" or a key of `feature.changes`, and its description. */
-function classifyChange(change: FrontEndChange, feature: Feature, steps: readonly Step[]) {
-  const inputs = changedArguments(change);
+function classifyChange(change: FrontEndChange, feature: Feature, steps: readonly PlanStep[]) {
+  const inputs = listChangedInputs(change);
   const operations = new Set(steps.map(({ operation }) => operation));
   const sign = operations.has("delete") ? "-" : operations.has("create") ? "+" : "";
   // A feature that stays enabled can also gain and lose objects.
@@ -135,7 +135,7 @@ function classifyChange(change: FrontEndChange, feature: Feature, steps: readonl
   return [key, feature.changes[key]] as const;
 }
 
-function findFeatureSteps({ name, steps }: FrontEndChange, { objects }: Feature): Step[] {
+function findFeatureSteps({ name, steps }: FrontEndChange, { objects }: Feature): PlanStep[] {
   return steps.filter((step) => {
     const suffix = step.name.slice(name.length);
     const isCore = suffix === "" && coreKinds.test(step.kind);

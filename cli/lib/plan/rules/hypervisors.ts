@@ -1,13 +1,13 @@
-import { comparedVersions } from "../../../../components/validation";
-import { isMade } from "../../evaluate/resources/placeholders";
-import { jsonIn, objectsAt, textAt, valueAt } from "../../util/json";
-import { enumerated, enumeratedBriefly } from "../../util/text";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
-import { formatSentences, type Rule, type Sentence, sentence } from "../planItem";
-import { explained, isRestarting } from "./podRestart";
-import { prospectClauses, recoverySteps } from "./recovery";
-import { argumentsOf, hasChangedInputs } from "./restartReasons";
+import { compareVersions } from "../../../../components/validation";
+import { hasPlaceholder } from "../../evaluate/resources/placeholders";
+import { tryParseJson, getObjects, getString, getValue } from "../../util/json";
+import { formatList, formatShortList } from "../../util/text";
+import type { PlanStep } from "../compare/step";
+import { getFieldChanges, type FrontEndChange, findStep, getInputStrings } from "../frontEndChange";
+import { formatSentences, type PlanRule, type PlanItem, createItem } from "../planItem";
+import { explainChange, restartsFrontEnd } from "./podRestart";
+import { describeFailoverChanges, findRecoverySteps } from "./recovery";
+import { getComponentInputs, hasChangedInputs } from "./restartReasons";
 
 const configPath = "data[hypervisors.json]";
 const settingsDigest = "spec.template.spec.containers[hypervisors].env[OPENNEBULA_SETTINGS_DIGEST]";
@@ -24,81 +24,80 @@ const syncTexts = {
 };
 
 /** Reports changes to the hosts, and to what the enrollment Job installs on them. */
-export const hypervisorsRule: Rule = (change) => {
-  const job = stepAt(change, "Job", "-hypervisors");
-  const config = stepAt(change, "ConfigMap", "-hypervisors");
-  const key = stepAt(change, "Secret", "-monitor-key");
+export const hypervisorsRule: PlanRule = (change) => {
+  const job = findStep(change, "Job", "-hypervisors");
+  const config = findStep(change, "ConfigMap", "-hypervisors");
+  const key = findStep(change, "Secret", "-monitor-key");
   if (job === undefined || !change.exists) return [];
   const steps = [job, config, key].filter((step) => step !== undefined);
   if (job.operation === "create" || job.operation === "delete") {
     return [describeJob(change, job.operation, steps)];
   }
   const updates = listHostUpdates(job, config, key);
-  const received = enumerated(updates.map(({ label }) => label));
+  const received = formatList(updates.map(({ label }) => label));
   // Names only the inputs that can cause these updates, or all changed inputs if none of those changed.
   const related = updates.flatMap(({ inputs }) => inputs);
   const reasons = hasChangedInputs(change, ...related) ? related : [];
-  const updateText = explained(change, `hypervisors receive ${received}`, [], ...reasons);
+  const updateText = explainChange(change, `hypervisors receive ${received}`, [], ...reasons);
   const items = [
     describeHosts(change, config, steps),
     updates.length > 0 && {
-      ...sentence("HypervisorsUpdated", updateText, steps),
+      ...createItem("HypervisorsUpdated", updateText, steps),
       restartNote: `hypervisors then receive ${received}`,
     },
     describeHostUpgrade(config, steps),
   ];
   // The Job also reruns after every restart, which needs no item.
-  if (isRestarting(change) || items.some(Boolean)) return items;
+  if (restartsFrontEnd(change) || items.some(Boolean)) return items;
   // A preview treats an address that is still unknown as changed.
-  const isUnknown = job.changes.length > 0 && job.changes.every(({ after }) => isMade(after));
+  const isUnknown =
+    job.changes.length > 0 && job.changes.every(({ after }) => hasPlaceholder(after));
   const verb = isUnknown ? "may run" : "runs";
-  const text = explained(change, `the hypervisor enrollment Job ${verb} again`);
-  return [sentence(isUnknown ? "UnknownValue" : "EnrollmentChanged", text, steps)];
+  const text = explainChange(change, `the hypervisor enrollment Job ${verb} again`);
+  return [createItem(isUnknown ? "UnknownValue" : "EnrollmentChanged", text, steps)];
 };
 
 /** Describes the creation or deletion of the enrollment Job and its supporting objects. */
-function describeJob(change: FrontEndChange, operation: "create" | "delete", steps: Step[]) {
+function describeJob(change: FrontEndChange, operation: "create" | "delete", steps: PlanStep[]) {
   const supporting = change.steps.filter(
     (step) => step.operation === operation && step.name.startsWith(`${change.name}-hypervisors`),
   );
   // Empty inputs are unknown inputs.
-  const listsHosts = (argumentsOf(change) ?? [change.declared]).some(
+  const listsHosts = (getComponentInputs(change) ?? [change.declared]).some(
     (args = {}) => Object.keys(args).length === 0 || args["hypervisors"] !== undefined,
   );
   const restartNote = (listsHosts ? enrollmentTexts : syncTexts)[operation];
   const text = formatSentences(restartNote);
-  return { ...sentence("EnrollmentChanged", text, [...steps, ...supporting]), restartNote };
+  return { ...createItem("EnrollmentChanged", text, [...steps, ...supporting]), restartNote };
 }
 
 /** Describes the hosts that are added, removed or updated. */
-function describeHosts(change: FrontEndChange, config: Step | undefined, steps: Step[]) {
+function describeHosts(change: FrontEndChange, config: PlanStep | undefined, steps: PlanStep[]) {
   const { added, removed, changed } = listHostChanges(config);
-  if (argumentsOf(change)?.[1]["hypervisors"] === undefined && removed.length > 0) {
+  if (getComponentInputs(change)?.[1]["hypervisors"] === undefined && removed.length > 0) {
     const summary = "`up` no longer manages the hosts";
-    const text = explained(change, summary, ["the hosts remain in OpenNebula"], "hypervisors");
-    return sentence("HostsChanged", text, steps);
+    const text = explainChange(change, summary, ["the hosts remain in OpenNebula"], "hypervisors");
+    return createItem("HostsChanged", text, steps);
   }
-  const changes = [...changed].map(([host, fields]) => `${host} (${enumerated(fields)})`);
+  const changes = [...changed].map(([host, fields]) => `${host} (${formatList(fields)})`);
   const parts = Object.entries({ adds: added, removes: removed, updates: changes })
     .filter(([, hosts]) => hosts.length > 0)
-    .map(
-      ([verb, hosts]) => `${verb} host${hosts.length > 1 ? "s" : ""} ${enumeratedBriefly(hosts)}`,
-    );
+    .map(([verb, hosts]) => `${verb} host${hosts.length > 1 ? "s" : ""} ${formatShortList(hosts)}`);
   if (parts.length === 0) return undefined;
   const isLoss = removed.length > 0;
   const subject = removed.length === 1 ? removed.join() : "a removed host";
-  const details = prospectClauses(change);
+  const details = describeFailoverChanges(change);
   if (isLoss) details.unshift(`\`up\` fails while ${subject} has VMs`);
-  const text = explained(change, `OpenNebula ${enumerated(parts)}`, details, "hypervisors");
+  const text = explainChange(change, `OpenNebula ${formatList(parts)}`, details, "hypervisors");
   const code = isLoss ? "HostsRemoved" : "HostsChanged";
-  return sentence(code, text, [...steps, ...recoverySteps(change)], isLoss);
+  return createItem(code, text, [...steps, ...findRecoverySteps(change)], isLoss);
 }
 
-function listHostChanges(config: Step | undefined) {
+function listHostChanges(config: PlanStep | undefined) {
   const added: string[] = [];
   const removed: string[] = [];
   const changed = new Map<string, string[]>();
-  for (const { path, before, after } of changesBelow(config, `${configPath}.hosts`)) {
+  for (const { path, before, after } of getFieldChanges(config, `${configPath}.hosts`)) {
     const [, host = "", field = ""] =
       /^\[([^\]]+)\](.*)$/.exec(path.slice(`${configPath}.hosts`.length)) ?? [];
     if (host === "") continue;
@@ -112,19 +111,19 @@ function listHostChanges(config: Step | undefined) {
 }
 
 /** Lists what the Job sends to every hypervisor, and the input groups that can cause each update. */
-function listHostUpdates(job: Step, config: Step | undefined, key: Step | undefined) {
+function listHostUpdates(job: PlanStep, config: PlanStep | undefined, key: PlanStep | undefined) {
   const hasNewKey = key?.operation === "create" || key?.operation === "replace";
   return [
     !hasNewKey &&
-      changesBelow(job, settingsDigest).length > 0 && {
+      getFieldChanges(job, settingsDigest).length > 0 && {
         label: "new drivers and settings",
         inputs: ["remotes", "tproxy", "settings", "encryptMonitoring"],
       },
-    changesBelow(config, `${configPath}.furtherKeys`).length > 0 && {
+    getFieldChanges(config, `${configPath}.furtherKeys`).length > 0 && {
       label: "the list of authorized keys",
       inputs: ["keyRotation", "credentials"],
     },
-    changesBelow(config, `${configPath}.monitor`).length > 0 && {
+    getFieldChanges(config, `${configPath}.monitor`).length > 0 && {
       label: "the new monitoring address",
       inputs: ["expose", "hostname", "monitorAddress", "monitorPort", "namespace", "replicas"],
     },
@@ -136,17 +135,22 @@ function listHostUpdates(job: Step, config: Step | undefined, key: Step | undefi
 }
 
 /** Describes the package upgrade of existing hosts, which the Job performs if it has root access. */
-function describeHostUpgrade(config: Step | undefined, steps: Step[]): Sentence | undefined {
-  const [before, after] = textsAt(config, ["data", "hypervisors.json"]).map((text = "") =>
-    jsonIn(text),
+function describeHostUpgrade(
+  config: PlanStep | undefined,
+  steps: PlanStep[],
+): PlanItem | undefined {
+  const [before, after] = getInputStrings(config, ["data", "hypervisors.json"]).map((text = "") =>
+    tryParseJson(text),
   );
-  const [oldVersion, newVersion] = [before, after].map((json) => textAt(json, "login", "version"));
-  if (!oldVersion || !newVersion || comparedVersions(oldVersion, newVersion) >= 0) return undefined;
-  const known = objectsAt(before, "hosts").map((host) => textAt(host, "name"));
-  const names = objectsAt(after, "hosts").flatMap((host) => textAt(host, "name") ?? []);
+  const [oldVersion, newVersion] = [before, after].map((json) =>
+    getString(json, "login", "version"),
+  );
+  if (!oldVersion || !newVersion || compareVersions(oldVersion, newVersion) >= 0) return undefined;
+  const known = getObjects(before, "hosts").map((host) => getString(host, "name"));
+  const names = getObjects(after, "hosts").flatMap((host) => getString(host, "name") ?? []);
   const [first, ...others] = names.filter((name) => known.includes(name));
   if (first === undefined) return undefined;
-  const atOnce = Number(valueAt(after, "login", "updatesAtOnce") ?? 1);
+  const atOnce = Number(getValue(after, "login", "updatesAtOnce") ?? 1);
   const rest = others.length === 1 ? others.join() : `${others.length} others`;
   const [subject, pace] =
     others.length === 0
@@ -154,5 +158,5 @@ function describeHostUpgrade(config: Step | undefined, steps: Step[]): Sentence 
       : [`Hosts ${first} and ${rest} are`, `, ${atOnce === 1 ? "one" : atOnce} at a time`];
   const text = `${subject} upgraded to OpenNebula ${newVersion}${pace}. VMs keep running.`;
   const restartNote = `${subject} then upgraded to the same version${pace}`;
-  return { ...sentence("HypervisorsUpdated", text, steps), restartNote };
+  return { ...createItem("HypervisorsUpdated", text, steps), restartNote };
 }

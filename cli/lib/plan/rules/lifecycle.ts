@@ -1,18 +1,18 @@
-import { refusalsOf } from "../../../../components/updateGuards";
+import { listUpdateRejections } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
-import { enumerated } from "../../util/text";
-import type { Step } from "../compare/step";
-import { type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
-import { type Rule, type Sentence, sentence } from "../planItem";
-import { explained } from "./podRestart";
-import { argumentsOf, hasChangedInputs } from "./restartReasons";
+import { formatList } from "../../util/text";
+import type { PlanStep } from "../compare/step";
+import { type FrontEndChange, getObjectName, findStep, getInputStrings } from "../frontEndChange";
+import { type PlanRule, type PlanItem, createItem } from "../planItem";
+import { explainChange } from "./podRestart";
+import { getComponentInputs, hasChangedInputs } from "./restartReasons";
 
 /** Reports a front-end that is created or deleted. */
-export const lifeRule: Rule = ({ name, existed, exists, steps }) => {
+export const lifecycleRule: PlanRule = ({ name, existed, exists, steps }) => {
   if (!existed) {
     const text = `Front-end ${name} is created with ${String(steps.length - 1)} resources.`;
     const created = steps.filter(({ operation }) => operation === "create");
-    return [sentence("FrontEndCreated", text, created)];
+    return [createItem("FrontEndCreated", text, created)];
   }
   if (exists) {
     // Pulumi treats a component with a different parent or type as a new resource, even under the same name.
@@ -20,19 +20,19 @@ export const lifeRule: Rule = ({ name, existed, exists, steps }) => {
       ({ type, operation }) => type === componentType && operation === "delete",
     );
     const text = `Front-end ${name} is deleted and recreated elsewhere in the program. To keep it, add an alias for its previous parent or type.`;
-    return [isMoved && sentence("FrontEndMoved", text, steps, true)];
+    return [isMoved && createItem("FrontEndMoved", text, steps, true)];
   }
   const deleted = steps.filter(({ kind }) => kind !== "PersistentVolumeClaim");
   const text = `Front-end ${name} is deleted. VMs keep running but can't be managed, and hypervisor monitoring data is lost.`;
-  return [sentence("FrontEndDeleted", text, deleted, true)];
+  return [createItem("FrontEndDeleted", text, deleted, true)];
 };
 
 /** Describes a move to another namespace, which recreates all of the front-end's objects. */
-export function namespaceSentence(change: FrontEndChange): Sentence | undefined {
-  const statefulSet = stepAt(change, "StatefulSet");
+export function describeNamespaceMove(change: FrontEndChange): PlanItem | undefined {
+  const statefulSet = findStep(change, "StatefulSet");
   const isMoved = statefulSet?.replacedBy.includes("metadata.namespace") === true;
   if (!isMoved || !hasChangedInputs(change, "namespace")) return undefined;
-  const [before = "", after = ""] = textsAt(statefulSet, ["metadata", "namespace"]);
+  const [before = "", after = ""] = getInputStrings(statefulSet, ["metadata", "namespace"]);
   const details = [
     `it starts with the existing volume in ${after}, or with an empty one`,
     `its current volume remains in ${before}`,
@@ -40,27 +40,27 @@ export function namespaceSentence(change: FrontEndChange): Sentence | undefined 
     "its load balancer address may change",
   ];
   const summary = `the front-end moves from namespace ${before} to ${after}`;
-  const text = explained(change, summary, details, "namespace");
-  return sentence("FrontEndMoved", text, change.steps, true);
+  const text = explainChange(change, summary, details, "namespace");
+  return createItem("FrontEndMoved", text, change.steps, true);
 }
 
 /** Describes the input changes that the update guards reject, using the guards' messages. */
-export function refusalSentences(change: FrontEndChange): Sentence[] {
-  const [oldInputs, newInputs] = argumentsOf(change) ?? [];
+export function describeRejections(change: FrontEndChange): PlanItem[] {
+  const [oldInputs, newInputs] = getComponentInputs(change) ?? [];
   if (oldInputs === undefined || newInputs === undefined || !change.exists) return [];
   // Only a completed deployment has outputs. The base revision is assumed to be deployed.
   const oldOutputs = { imageReference: "deployed" };
-  return refusalsOf({ name: change.name, oldInputs, newInputs, oldOutputs })
+  return listUpdateRejections({ name: change.name, oldInputs, newInputs, oldOutputs })
     .map((message) => `The update will fail without changing anything: ${message}`)
-    .map((text) => sentence("UpdateRejected", text, change.steps, true));
+    .map((text) => createItem("UpdateRejected", text, change.steps, true));
 }
 
 /** Describes protected resources that would be deleted or replaced, which fails the whole update. */
-export function protectionSentence(steps: readonly Step[]): Sentence | undefined {
+export function describeProtected(steps: readonly PlanStep[]): PlanItem | undefined {
   const blocked = steps.filter(({ isRefused }) => isRefused);
   if (blocked.length === 0) return undefined;
-  const names = enumerated(blocked.map((step) => `${step.kind} ${objectName(step)}`));
+  const names = formatList(blocked.map((step) => `${step.kind} ${getObjectName(step)}`));
   const [are, them] = blocked.length === 1 ? ["is", "it"] : ["are", "them"];
   const text = `The update will fail: ${names} ${are} protected from deletion and replacement. Deploy once without \`protect\`, or run \`pulumi state unprotect\` for ${them}.`;
-  return sentence("UpdateRejected", text, [], true);
+  return createItem("UpdateRejected", text, [], true);
 }

@@ -1,27 +1,32 @@
-import { objectsAt, valueAt } from "../../util/json";
-import { enumerated, quoted } from "../../util/text";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, objectName, textsAt } from "../frontEndChange";
-import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import { explained } from "./podRestart";
+import { getObjects, getValue } from "../../util/json";
+import { formatList, quoteValue } from "../../util/text";
+import type { PlanStep } from "../compare/step";
+import {
+  getFieldChanges,
+  type FrontEndChange,
+  getObjectName,
+  getInputStrings,
+} from "../frontEndChange";
+import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
+import { explainChange } from "./podRestart";
 
 /** Reports changes to the front-end's addresses, and to the clients that can connect. */
-export const networkRule: Rule = (change) =>
+export const networkRule: PlanRule = (change) =>
   change.steps.flatMap((step) => [
     ...describeService(change, step),
     ...describeNetworkPolicy(change, step),
   ]);
 
-function describeNetworkPolicy(change: FrontEndChange, policy: Step): Sentences {
+function describeNetworkPolicy(change: FrontEndChange, policy: PlanStep): PlanItems {
   // The other policies follow the database, metrics and ingress features.
   const component = ["spec", "podSelector", "matchLabels", "app.kubernetes.io/component"];
   const isFrontEndPolicy =
-    policy.name === change.name && textsAt(policy, component).includes("front-end");
+    policy.name === change.name && getInputStrings(policy, component).includes("front-end");
   if (policy.kind !== "NetworkPolicy" || !isFrontEndPolicy) return [];
-  const describe = (verb: string, outcome: string, ...reasons: readonly string[]): Sentence => {
-    const summary = `NetworkPolicy ${objectName(policy)} ${verb}`;
-    const text = explained(change, summary, [outcome], "access", ...reasons);
-    return { ...sentence("NetworkPolicyChanged", text, [policy]), restartNote: outcome };
+  const describe = (verb: string, outcome: string, ...reasons: readonly string[]): PlanItem => {
+    const summary = `NetworkPolicy ${getObjectName(policy)} ${verb}`;
+    const text = explainChange(change, summary, [outcome], "access", ...reasons);
+    return { ...createItem("NetworkPolicyChanged", text, [policy]), restartNote: outcome };
   };
   if (policy.operation === "create") {
     const outcome =
@@ -32,7 +37,7 @@ function describeNetworkPolicy(change: FrontEndChange, policy: Step): Sentences 
     return [describe("is deleted", "any client can connect to any port of the pods again")];
   }
   const has = (rules: "ingress" | "egress"): boolean =>
-    changesBelow(policy, `spec.${rules}`).length > 0;
+    getFieldChanges(policy, `spec.${rules}`).length > 0;
   const ingress = hasSamePeers(policy, "ingress", "from") ? "ports" : "clients";
   const egress = hasSamePeers(policy, "egress", "to") ? "ports" : "addresses";
   return [
@@ -43,31 +48,31 @@ function describeNetworkPolicy(change: FrontEndChange, policy: Step): Sentences 
 }
 
 /** Returns true if a policy's rules select the same addresses and pods as before. */
-function hasSamePeers(policy: Step, rules: string, peers: string): boolean {
+function hasSamePeers(policy: PlanStep, rules: string, peers: string): boolean {
   const [before, after] = [policy.before, policy.after].map((resource) =>
-    JSON.stringify(objectsAt(resource?.inputs, "spec", rules).map((rule) => rule[peers] ?? null)),
+    JSON.stringify(getObjects(resource?.inputs, "spec", rules).map((rule) => rule[peers] ?? null)),
   );
   return before === after;
 }
 
-function describeService(change: FrontEndChange, service: Step): Sentences {
+function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
   // The headless Service only provides the pod's DNS name.
-  const isHeadless = textsAt(service, ["spec", "clusterIP"]).includes("None");
+  const isHeadless = getInputStrings(service, ["spec", "clusterIP"]).includes("None");
   const { kind, operation } = service;
   if (kind !== "Service" || (isHeadless && operation === "update")) return [];
-  const name = `Service ${objectName(service)}`;
+  const name = `Service ${getObjectName(service)}`;
   // The other Services follow the database, metrics and ingress features.
   const isCore = ["", "-headless", "-udp"].some((suffix) => service.name === change.name + suffix);
   if (operation === "create") {
-    return [isCore && sentence("ServiceChanged", `${name} is created.`, [service])];
+    return [isCore && createItem("ServiceChanged", `${name} is created.`, [service])];
   }
   if (operation === "delete") {
     const text = `${name} is deleted, and its address is released.`;
-    return [isCore && sentence("ServiceDeleted", text, [service], true)];
+    return [isCore && createItem("ServiceDeleted", text, [service], true)];
   }
   if (operation === "replace") {
     const text = `${name} is deleted and recreated (${service.replacedBy.join(", ")}). Its cluster IP changes, and its load balancer address may change.`;
-    return [sentence("ServiceReplaced", text, [service], true)];
+    return [createItem("ServiceReplaced", text, [service], true)];
   }
   return describeServiceUpdate(change, service);
 }
@@ -78,8 +83,8 @@ const portInputs = [
   ...["monitorPort", "expose"],
 ];
 
-function describeServiceUpdate(change: FrontEndChange, service: Step): Sentences {
-  const [, type = "ClusterIP"] = textsAt(service, ["spec", "type"]);
+function describeServiceUpdate(change: FrontEndChange, service: PlanStep): PlanItems {
+  const [, type = "ClusterIP"] = getInputStrings(service, ["spec", "type"]);
   const isReconfigured = changesLoadBalancer(service) && type === "LoadBalancer";
   const reconfigured = isReconfigured ? "reconfigures its load balancer" : "";
   // Each effect has the inputs that can cause it.
@@ -91,48 +96,48 @@ function describeServiceUpdate(change: FrontEndChange, service: Step): Sentences
     { text: reconfigured, inputs: ["annotations", "expose"] },
   ].filter(({ text }) => text !== "");
   if (effects.length === 0) return [];
-  const summary = `Service ${objectName(service)} ${enumerated(effects.map(({ text }) => text))}`;
+  const summary = `Service ${getObjectName(service)} ${formatList(effects.map(({ text }) => text))}`;
   const warning = "the load balancer address may change";
   const reasons = effects.flatMap(({ inputs }) => inputs);
-  const text = explained(change, summary, isReconfigured ? [warning] : [], ...reasons);
+  const text = explainChange(change, summary, isReconfigured ? [warning] : [], ...reasons);
   const restartNote = isReconfigured && effects.length === 1 ? warning : summary;
-  return [{ ...sentence("ServiceChanged", text, [service]), restartNote }];
+  return [{ ...createItem("ServiceChanged", text, [service]), restartNote }];
 }
 
-function formatTrafficPolicyChange(service: Step): string {
-  const [policy] = changesBelow(service, "spec.externalTrafficPolicy");
+function formatTrafficPolicyChange(service: PlanStep): string {
+  const [policy] = getFieldChanges(service, "spec.externalTrafficPolicy");
   if (policy === undefined) return "";
   return policy.after === "Local"
     ? "preserves client source IPs"
     : "replaces client source IPs with node IPs";
 }
 
-function formatTypeChange(service: Step): string {
-  const [before = "ClusterIP", after = "ClusterIP"] = textsAt(service, ["spec", "type"]);
+function formatTypeChange(service: PlanStep): string {
+  const [before = "ClusterIP", after = "ClusterIP"] = getInputStrings(service, ["spec", "type"]);
   if (before === after) return "";
   if (before === "LoadBalancer") return "releases its load balancer address";
   if (after === "LoadBalancer") return "gets a load balancer address";
   return `changes from ${before} to ${after}`;
 }
 
-function formatRangesChange(service: Step): string {
-  const [ranges] = changesBelow(service, "spec.loadBalancerSourceRanges");
+function formatRangesChange(service: PlanStep): string {
+  const [ranges] = getFieldChanges(service, "spec.loadBalancerSourceRanges");
   if (ranges === undefined) return "";
   const { after } = ranges;
   if (after === undefined) return "allows all clients";
-  return `allows only ${Array.isArray(after) ? enumerated(after.map(String)) : quoted(after)}`;
+  return `allows only ${Array.isArray(after) ? formatList(after.map(String)) : quoteValue(after)}`;
 }
 
-function changesLoadBalancer(service: Step): boolean {
+function changesLoadBalancer(service: PlanStep): boolean {
   const fields = ["metadata.annotations", "spec.loadBalancerIP", "spec.externalIPs"];
-  const changes = fields.flatMap((field) => changesBelow(service, field));
+  const changes = fields.flatMap((field) => getFieldChanges(service, field));
   // Load balancers ignore Pulumi's annotations.
   return changes.some(({ path }) => !path.includes("[pulumi.com/"));
 }
 
 /** Describes a Service's port changes, such as "closes port 2616 (Sunstone)". UDP and TCP ports share a number. */
-function formatPortChanges(service: Step): string[] {
-  const changes = changesBelow(service, "spec.ports")
+function formatPortChanges(service: PlanStep): string[] {
+  const changes = getFieldChanges(service, "spec.ports")
     // The TLS rule covers target ports.
     .filter(({ path }) => !path.endsWith(".targetPort"))
     .map(({ path, before, after }) => {
@@ -140,17 +145,17 @@ function formatPortChanges(service: Step): string[] {
       const isWholePort = path.endsWith("]") && (before === undefined || after === undefined);
       if (!isWholePort) return { verb: "changes", name };
       const verb = before === undefined ? "opens" : "closes";
-      return { verb, name, number: valueAt(before ?? after, "port") };
+      return { verb, name, number: getValue(before ?? after, "port") };
     });
   return ["closes", "changes", "opens"].flatMap((verb) => {
     const matching = changes.filter((port) => port.verb === verb);
     const numbers = [...new Set(matching.map(({ number }) => number))].map((number) => {
       const ports = matching.filter((port) => port.number === number);
       const names = [...new Set(ports.map(({ name }) => name))];
-      if (typeof number !== "number") return enumerated(names);
+      if (typeof number !== "number") return formatList(names);
       const label = names[0] === "fireedge" ? "Sunstone" : names.join();
       return names.length > 1 ? String(number) : `${number} (${label})`;
     });
-    return numbers.length === 0 ? [] : [`${verb} port ${enumerated(numbers)}`];
+    return numbers.length === 0 ? [] : [`${verb} port ${formatList(numbers)}`];
   });
 }

@@ -1,10 +1,10 @@
-import { isObject, type JsonObject, objectsAt, textAt } from "../../util/json";
-import { enumeratedBriefly } from "../../util/text";
-import type { Step } from "../compare/step";
+import { isObject, type JsonObject, getObjects, getString } from "../../util/json";
+import { formatShortList } from "../../util/text";
+import type { PlanStep } from "../compare/step";
 import type { FrontEndChange } from "../frontEndChange";
-import { formatSentences, type Rule, sentence } from "../planItem";
+import { formatSentences, type PlanRule, createItem } from "../planItem";
 import { getNoRestartNote } from "./podRestart";
-import { argumentsOf, findChangedInputs, formatReason } from "./restartReasons";
+import { getComponentInputs, findChangedInputs, formatReason } from "./restartReasons";
 
 /** What happens to a hypervisor's VMs if the hypervisor fails, as far as the inputs show. */
 type FailoverMode = "automatic" | "unfenced" | "singleHost" | "disabled";
@@ -18,9 +18,9 @@ const modeTexts: Readonly<Record<FailoverMode, (hosts: string, isOne: boolean) =
 };
 
 /** Reports changes to VM failover. */
-export const recoveryRule: Rule = (change) => {
-  const steps = recoverySteps(change);
-  const [before, after] = argumentsOf(change) ?? [];
+export const recoveryRule: PlanRule = (change) => {
+  const steps = findRecoverySteps(change);
+  const [before, after] = getComponentInputs(change) ?? [];
   if (steps.length === 0 || before === undefined || after === undefined) return [];
   const [wasEnabled, isEnabled] = [before, after].map((args) => args["recovery"] !== undefined);
   const listHosts = (args: JsonObject) => [...getFailoverModes(args).keys()].sort().join();
@@ -28,20 +28,20 @@ export const recoveryRule: Rule = (change) => {
   if (wasEnabled === isEnabled && listHosts(before) !== listHosts(after)) return [];
   const isLoss = wasEnabled === true && isEnabled === false;
   const code = isLoss ? "FeatureDisabled" : "FailoverChanged";
-  const [first, ...rest] = prospectClauses(change);
+  const [first, ...rest] = describeFailoverChanges(change);
   const reason = formatReason(findChangedInputs(change, "hypervisors", "recovery"));
   const fallback = `Only the pod that monitors the hypervisors restarts${reason}.`;
-  if (first === undefined) return [sentence(code, fallback, steps, isLoss)];
+  if (first === undefined) return [createItem(code, fallback, steps, isLoss)];
   const toggled = `${isEnabled ? "with" : "without"} \`recovery\``;
   const summary = `${wasEnabled === isEnabled ? reason.trim() : toggled}, ${first}`;
   const text = formatSentences(summary, ...rest, ...getNoRestartNote(change));
   const restartNote = formatSentences(summary, ...rest).slice(0, -1);
-  return [{ ...sentence(code, text, steps, isLoss), restartNote }];
+  return [{ ...createItem(code, text, steps, isLoss), restartNote }];
 };
 
 /** Describes the hypervisors whose failover mode changes. */
-export function prospectClauses(change: FrontEndChange): string[] {
-  const [before, after] = (argumentsOf(change) ?? []).map(getFailoverModes);
+export function describeFailoverChanges(change: FrontEndChange): string[] {
+  const [before, after] = (getComponentInputs(change) ?? []).map(getFailoverModes);
   if (before === undefined || after === undefined) return [];
   const changed = [...after].filter(([host, mode]) => before.get(host) !== mode);
   // Without `recovery`, a new host behaves like the existing ones.
@@ -50,7 +50,7 @@ export function prospectClauses(change: FrontEndChange): string[] {
     const names = changed.flatMap(([host, hostMode]) => (hostMode === mode ? [host] : []));
     if (names.length === 0) return [];
     const isAll = mode === "automatic" && names.length === after.size;
-    const list = enumeratedBriefly(names);
+    const list = formatShortList(names);
     const hosts = mode === "unfenced" ? list : list.replace(/ and (?=[^ ]*$)/, " or ");
     return [format(isAll ? "a hypervisor" : hosts, names.length === 1)];
   });
@@ -58,17 +58,17 @@ export function prospectClauses(change: FrontEndChange): string[] {
 
 function getFailoverModes(args: JsonObject): ReadonlyMap<string, FailoverMode> {
   const recovery = args["recovery"];
-  const hosts = objectsAt(args, "hypervisors");
+  const hosts = getObjects(args, "hypervisors");
   const getMode = (host: JsonObject): FailoverMode => {
     if (!isObject(recovery)) return "disabled";
     if (hosts.length === 1) return "singleHost";
     const canFence = recovery["lease"] === true || host["powerControl"] !== undefined;
     return canFence ? "automatic" : "unfenced";
   };
-  return new Map(hosts.map((host) => [textAt(host, "name") ?? "", getMode(host)]));
+  return new Map(hosts.map((host) => [getString(host, "name") ?? "", getMode(host)]));
 }
 
 /** Returns the steps for the pod that monitors the hypervisors. */
-export function recoverySteps({ name, steps }: FrontEndChange): Step[] {
+export function findRecoverySteps({ name, steps }: FrontEndChange): PlanStep[] {
   return steps.filter((step) => step.name === `${name}-recovery`);
 }

@@ -1,28 +1,33 @@
 import { restoreContainerName } from "../../../../components/backup";
-import { comparedVersions } from "../../../../components/validation";
-import { valueAt } from "../../util/json";
-import { enumerated } from "../../util/text";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, stepAt, textsAt } from "../frontEndChange";
-import { createRestartItem, type Restart, type Rule, sentence } from "../planItem";
-import { placeholderSteps, testSteps } from "./auxiliaryResources";
+import { compareVersions } from "../../../../components/validation";
+import { getValue } from "../../util/json";
+import { formatList } from "../../util/text";
+import type { PlanStep } from "../compare/step";
+import { getFieldChanges, type FrontEndChange, findStep, getInputStrings } from "../frontEndChange";
+import { createRestartItem, type RestartForecast, type PlanRule, createItem } from "../planItem";
+import { findPlaceholderSteps, findPreflightSteps } from "./auxiliaryResources";
 import { passwordField } from "./credentials";
-import { isRestarting, podTemplate } from "./podRestart";
-import { argumentsOf, causeOf, findChangedInputs, formatReason } from "./restartReasons";
+import { restartsFrontEnd, podTemplatePath } from "./podRestart";
+import {
+  getComponentInputs,
+  getRestartReason,
+  findChangedInputs,
+  formatReason,
+} from "./restartReasons";
 
 // Typical time from deleting a pod until its replacement is ready. The preflight pod has already pulled the image.
 const defaultRestartSeconds = 20;
 
-type ReplicaForecast = Omit<Restart, "code" | "services">;
+type ReplicaForecast = Omit<RestartForecast, "code" | "services">;
 
 /** Reports a restart of the front-end pods, and its reason. */
-export const restartRule: Rule = (change) => {
-  const statefulSet = stepAt(change, "StatefulSet");
+export const restartRule: PlanRule = (change) => {
+  const statefulSet = findStep(change, "StatefulSet");
   if (statefulSet === undefined) return [];
   const steps = [statefulSet, ...findDependentSteps(change)];
   if (statefulSet.operation !== "update") return [describeReplacement(statefulSet, steps)];
-  const changes = changesBelow(statefulSet, podTemplate);
-  const reason = changes.length === 0 ? undefined : causeOf(change, changes);
+  const changes = getFieldChanges(statefulSet, podTemplatePath);
+  const reason = changes.length === 0 ? undefined : getRestartReason(change, changes);
   const version = formatVersionChange(change);
   const isUpgrade = reason !== undefined && version !== "";
   const services = listAffectedServices(change);
@@ -32,13 +37,13 @@ export const restartRule: Rule = (change) => {
   }
   if (reason === undefined) {
     const text = "The StatefulSet is updated without a pod restart.";
-    return [sentence("ResourceChanged", text, steps)];
+    return [createItem("ResourceChanged", text, steps)];
   }
   const { restartSeconds = defaultRestartSeconds } = change;
   const seconds = Math.max(Math.ceil(restartSeconds / 10), 1) * 10;
-  const restart: Restart = {
+  const restart: RestartForecast = {
     code: isUpgrade ? "FrontEndUpgrade" : "FrontEndRestart",
-    head: `the front-end restarts${version} because ${reason.text}`,
+    summary: `the front-end restarts${version} because ${reason.text}`,
     ...{ inputs: reason.inputs, services, seconds, time: `${seconds} s` },
     ...describeDatabaseUpgrade(change),
   };
@@ -48,9 +53,9 @@ export const restartRule: Rule = (change) => {
 /** Lists the client-facing services that are enabled both before and after the update. */
 function listAffectedServices(change: FrontEndChange): string[] {
   // After an interrupted update, the component's inputs no longer differ.
-  const inputs = argumentsOf(change) ?? [change.declared];
+  const inputs = getComponentInputs(change) ?? [change.declared];
   const ifEnabled = (service: string, label: string): string[] =>
-    inputs.some((args) => valueAt(args, "services", service, "enabled") === false) ? [] : [label];
+    inputs.some((args) => getValue(args, "services", service, "enabled") === false) ? [] : [label];
   return ["API", ...ifEnabled("fireedge", "Sunstone"), ...ifEnabled("onegate", "OneGate"), "SSH"];
 }
 
@@ -58,27 +63,27 @@ function listAffectedServices(change: FrontEndChange): string[] {
  * Returns the steps that follow from a pod change and need no item: the preflight and placeholder pods, the startup
  * Job, the headless Service, and the showback CronJob unless its schedule changes.
  */
-function findDependentSteps(change: FrontEndChange): Step[] {
-  const headless = stepAt(change, "Service", "-headless");
-  const showback = stepAt(change, "CronJob", "-showback");
+function findDependentSteps(change: FrontEndChange): PlanStep[] {
+  const headless = findStep(change, "Service", "-headless");
+  const showback = findStep(change, "CronJob", "-showback");
   const isDependent =
-    showback?.before && showback.after && changesBelow(showback, "spec.schedule").length === 0;
+    showback?.before && showback.after && getFieldChanges(showback, "spec.schedule").length === 0;
   const steps = [
-    ...testSteps(change),
-    stepAt(change, "Job", "-start"),
+    ...findPreflightSteps(change),
+    findStep(change, "Job", "-start"),
     headless?.operation === "update" ? headless : undefined,
     isDependent ? showback : undefined,
-    ...placeholderSteps(change),
+    ...findPlaceholderSteps(change),
   ];
   return steps.filter((step) => step !== undefined);
 }
 
-function describeReplacement({ name, replacedBy, isMoved }: Step, steps: readonly Step[]) {
+function describeReplacement({ name, replacedBy, isMoved }: PlanStep, steps: readonly PlanStep[]) {
   const reason = replacedBy.length === 0 ? "" : ` (${replacedBy.join(", ")})`;
   const text = isMoved
     ? `StatefulSet ${name} is created in the provider's new cluster and then deleted from the old one${reason}. Clients must use the new address.`
     : `StatefulSet ${name} is deleted and recreated${reason}. The API is down until the new pod is ready.`;
-  return sentence("StatefulSetReplaced", text, steps, true);
+  return createItem("StatefulSetReplaced", text, steps, true);
 }
 
 /**
@@ -87,11 +92,11 @@ function describeReplacement({ name, replacedBy, isMoved }: Step, steps: readonl
  */
 function forecastReplicaRestart(
   change: FrontEndChange,
-  statefulSet: Step,
-  reason: ReturnType<typeof causeOf> | undefined,
+  statefulSet: PlanStep,
+  reason: ReturnType<typeof getRestartReason> | undefined,
 ): ReplicaForecast | undefined {
   const [before = 1, after = 1] = [statefulSet.before, statefulSet.after].map((resource) =>
-    Math.max(Number(valueAt(resource?.inputs, "spec", "replicas") ?? 1), 1),
+    Math.max(Number(getValue(resource?.inputs, "spec", "replicas") ?? 1), 1),
   );
   if (before === 1 && after === 1) return undefined;
   if (before === 1 || after === 1) return forecastScaling(change, before, after);
@@ -100,18 +105,18 @@ function forecastReplicaRestart(
   const blockers = listRollingUpdateBlockers(change, statefulSet);
   if (blockers.length === 0 && before === after) {
     return {
-      head: `the ${after} pods restart one at a time because ${text}`,
+      summary: `the ${after} pods restart one at a time because ${text}`,
       time: "5 s per leader election, at most twice",
       ...{ inputs, seconds: 5, work: [], notes: [] },
     };
   }
   return {
-    head:
+    summary:
       before === after
         ? `the ${after} pods restart together because ${text}`
         : `the front-end scales from ${before} to ${after} replicas, which restart together, because ${text}`,
     ...{ inputs, time: "a minute", seconds: 60, work: ["upgrading or copying the database"] },
-    notes: blockers.length === 0 ? [] : [`a rolling update can't apply ${enumerated(blockers)}`],
+    notes: blockers.length === 0 ? [] : [`a rolling update can't apply ${formatList(blockers)}`],
   };
 }
 
@@ -126,25 +131,27 @@ function forecastScaling(change: FrontEndChange, before: number, after: number):
     ? [45, "the new pods copy the first pod's database"]
     : [30, "the other pods' volumes remain if they are retained"];
   const head = `the front-end scales ${direction}${formatReason(inputs)}`;
-  return { head, inputs, time: `${seconds} s`, seconds, work: [], notes: [note] };
+  return { summary: head, inputs, time: `${seconds} s`, seconds, work: [], notes: [note] };
 }
 
 /** Lists the changes that rule out a rolling update, because all replicas' databases must change together. */
-function listRollingUpdateBlockers(change: FrontEndChange, statefulSet: Step): string[] {
+function listRollingUpdateBlockers(change: FrontEndChange, statefulSet: PlanStep): string[] {
   const touches = (part: string): boolean =>
-    changesBelow(statefulSet, podTemplate).some(({ path }) => path.includes(part));
-  const credentials = stepAt(change, "Secret", "-credentials");
+    getFieldChanges(statefulSet, podTemplatePath).some(({ path }) => path.includes(part));
+  const credentials = findStep(change, "Secret", "-credentials");
   return [
     ...(formatVersionChange(change, 2) === "" ? [] : ["a new database schema"]),
-    ...(changesBelow(credentials, passwordField).length === 0 ? [] : ["a new oneadmin password"]),
+    ...(getFieldChanges(credentials, passwordField).length === 0
+      ? []
+      : ["a new oneadmin password"]),
     ...(touches("[OPENNEBULA_SERVERADMIN_GENERATION]") ? ["a new serveradmin password"] : []),
     ...(touches(`ontainers[${restoreContainerName}]`) ? ["a restored backup"] : []),
   ];
 }
 
-function getVersions(change: FrontEndChange): ReturnType<typeof textsAt> {
+function getVersions(change: FrontEndChange): ReturnType<typeof getInputStrings> {
   const label = ["metadata", "labels", "app.kubernetes.io/version"];
-  return textsAt(stepAt(change, "StatefulSet"), label);
+  return getInputStrings(findStep(change, "StatefulSet"), label);
 }
 
 /** Returns " with OpenNebula 7.5.0 instead of 7.4.0" if the first `parts` version components differ, otherwise "". */
@@ -155,10 +162,10 @@ function formatVersionChange(change: FrontEndChange, parts = 3): string {
   return ` with OpenNebula ${after} instead of ${before}`;
 }
 
-function describeDatabaseUpgrade(change: FrontEndChange): Pick<Restart, "work" | "notes"> {
+function describeDatabaseUpgrade(change: FrontEndChange): Pick<RestartForecast, "work" | "notes"> {
   const [before = "", after = ""] = getVersions(change);
   if (formatVersionChange(change) === "") return { work: [], notes: [] };
-  if (comparedVersions(before, after) > 0) {
+  if (compareVersions(before, after) > 0) {
     return { work: [], notes: ["the pod exits with an error if the database schema is newer"] };
   }
   const note = "a rollback requires the database dump that the upgrade saves on the volume";
@@ -166,9 +173,9 @@ function describeDatabaseUpgrade(change: FrontEndChange): Pick<Restart, "work" |
 }
 
 /** Reports a version change that doesn't restart the pod. */
-export const versionRule: Rule = (change) => {
-  const statefulSet = stepAt(change, "StatefulSet");
+export const versionRule: PlanRule = (change) => {
+  const statefulSet = findStep(change, "StatefulSet");
   const version = formatVersionChange(change);
-  if (!statefulSet || version === "" || isRestarting(change)) return [];
-  return [sentence("DeferredUpgrade", `The next pod starts${version}.`, [statefulSet], true)];
+  if (!statefulSet || version === "" || restartsFrontEnd(change)) return [];
+  return [createItem("DeferredUpgrade", `The next pod starts${version}.`, [statefulSet], true)];
 };

@@ -1,20 +1,20 @@
 import { componentType } from "../../../../components/util";
 import { isDefault } from "../../../../components/validation";
 import { isObject, type Json, type JsonObject } from "../../util/json";
-import { enumeratedBriefly } from "../../util/text";
+import { formatShortList } from "../../util/text";
 import type { FieldChange } from "../compare/fields";
 import { isFingerprint } from "../compare/snapshot";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, stepAt } from "../frontEndChange";
+import type { PlanStep } from "../compare/step";
+import { getFieldChanges, type FrontEndChange, findStep } from "../frontEndChange";
 
 /** Returns why the pods restart, as a clause such as "`timeZone` changes", and the inputs that the clause names. */
-export function causeOf(change: FrontEndChange, changes: readonly FieldChange[]) {
-  const names = changedArguments(change).filter((name) => !nonPodGroups.includes(getGroup(name)));
+export function getRestartReason(change: FrontEndChange, changes: readonly FieldChange[]) {
+  const names = listChangedInputs(change).filter((name) => !nonPodGroups.includes(getGroup(name)));
   // VM backup settings affect the pod only if the pod mounts the backup volume.
   const isInPod = changes.some(({ path }) => path.includes("vm-backup"));
   // An interrupted update may or may not have changed the replica count already.
-  const isResized = changesBelow(stepAt(change, "StatefulSet"), "spec.replicas").length > 0;
-  const isMonitored = stepAt(change, "Secret", "-monitor-key") !== undefined;
+  const isResized = getFieldChanges(findStep(change, "StatefulSet"), "spec.replicas").length > 0;
+  const isMonitored = findStep(change, "Secret", "-monitor-key") !== undefined;
   const isUnlikely = (name: string): boolean =>
     indirectInputs.test(name) ||
     hasUnchangedPodFields(name, changes) ||
@@ -23,7 +23,7 @@ export function causeOf(change: FrontEndChange, changes: readonly FieldChange[])
     (name === "keyRotation.monitorKeyGeneration" && !isMonitored);
   const likely = names.filter((name) => !isUnlikely(name));
   const inputs = likely.length > 0 ? likely : names;
-  const text = inputs.length > 0 ? changing(inputs) : formatOtherReason(change, changes);
+  const text = inputs.length > 0 ? formatChangedInputs(inputs) : formatOtherReason(change, changes);
   return { text, inputs };
 }
 
@@ -33,7 +33,7 @@ function formatOtherReason(change: FrontEndChange, changes: readonly FieldChange
   // The cause is a transform, or a release change that the comparison can't see.
   const isImageOnly = changes.every(({ path }) => /ontainers\[[^\]]+\]\.image$/.test(path));
   if (isImageOnly) return "the image changes";
-  return `the pod spec changes (${enumeratedBriefly([...new Set(changes.map(formatPodField))])})`;
+  return `the pod spec changes (${formatShortList([...new Set(changes.map(formatPodField))])})`;
 }
 
 // Input groups that never affect the pod.
@@ -72,7 +72,7 @@ function hasUnchangedPodFields(name: string, changes: readonly FieldChange[]): b
 
 /** Returns the changed inputs that are, or belong to, one of `groups`; all changed inputs if no group is given. */
 export function findChangedInputs(change: FrontEndChange, ...groups: readonly string[]): string[] {
-  return changedArguments(change).filter(
+  return listChangedInputs(change).filter(
     (name) => groups.length === 0 || groups.includes(getGroup(name)) || groups.includes(name),
   );
 }
@@ -82,14 +82,14 @@ export function hasChangedInputs(change: FrontEndChange, ...groups: readonly str
 }
 
 /** Formats input names as a clause, such as "`timeZone` changes". */
-export function changing(names: readonly string[]): string {
+export function formatChangedInputs(names: readonly string[]): string {
   const quoted = names.map((name) => `\`${name}\``);
-  return `${enumeratedBriefly(quoted)} ${names.length === 1 ? "changes" : "change"}`;
+  return `${formatShortList(quoted)} ${names.length === 1 ? "changes" : "change"}`;
 }
 
 /** Returns " because `timeZone` changes", or "" without inputs. */
 export function formatReason(inputs: readonly string[]): string {
-  return inputs.length === 0 ? "" : ` because ${changing(inputs)}`;
+  return inputs.length === 0 ? "" : ` because ${formatChangedInputs(inputs)}`;
 }
 
 function getGroup(name: string): string {
@@ -97,7 +97,7 @@ function getGroup(name: string): string {
 }
 
 /** Returns the component's inputs before and after the update, or undefined if they are unknown. */
-export function argumentsOf(
+export function getComponentInputs(
   change: FrontEndChange,
 ): readonly [before: JsonObject, after: JsonObject] | undefined {
   const { before, after } = findComponentStep(change) ?? {};
@@ -107,7 +107,7 @@ export function argumentsOf(
 }
 
 /** Lists the inputs whose effective value changes, at most two levels deep, such as "expose.type". */
-export function changedArguments(change: FrontEndChange): string[] {
+export function listChangedInputs(change: FrontEndChange): string[] {
   const effective = getInputChanges(change).filter(
     ({ path, before, after }) => !isDefaultValue(path, before) || !isDefaultValue(path, after),
   );
@@ -115,12 +115,12 @@ export function changedArguments(change: FrontEndChange): string[] {
 }
 
 /** Lists the inputs that differ as written, including those that only switch between omitted and the default value. */
-export function writtenArguments(change: FrontEndChange): string[] {
+export function listEditedInputs(change: FrontEndChange): string[] {
   return [...new Set(getInputChanges(change).flatMap(listInputNames))].sort();
 }
 
 function getInputChanges(change: FrontEndChange): readonly FieldChange[] {
-  return (argumentsOf(change) && findComponentStep(change)?.changes) ?? [];
+  return (getComponentInputs(change) && findComponentStep(change)?.changes) ?? [];
 }
 
 /** Returns true if the value has the same effect as omitting the input. */
@@ -135,7 +135,7 @@ function isDefaultValue(path: string, value: Json | undefined): boolean {
 
 const plainGroups = /^(enrolment|expose|raft|scheduling|services(\.\w+)?|showback|storage)$/;
 
-function findComponentStep({ steps }: FrontEndChange): Step | undefined {
+function findComponentStep({ steps }: FrontEndChange): PlanStep | undefined {
   return steps.find(({ type }) => type === componentType);
 }
 

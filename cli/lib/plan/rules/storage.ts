@@ -1,17 +1,29 @@
 import { claimSuffix } from "../../../../components/storage";
-import { amountOf } from "../../../../components/validation";
-import { quoted } from "../../util/text";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, objectName, stepAt, textsAt } from "../frontEndChange";
-import { type PlanItemCode, type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import { isKept } from "./auxiliaryResources";
-import { explained, restartsDatabase } from "./podRestart";
+import { parseQuantity } from "../../../../components/validation";
+import { quoteValue } from "../../util/text";
+import type { PlanStep } from "../compare/step";
+import {
+  getFieldChanges,
+  type FrontEndChange,
+  getObjectName,
+  findStep,
+  getInputStrings,
+} from "../frontEndChange";
+import {
+  type PlanItemCode,
+  type PlanRule,
+  type PlanItem,
+  type PlanItems,
+  createItem,
+} from "../planItem";
+import { isObjectRetained } from "./auxiliaryResources";
+import { explainChange, restartsDatabase } from "./podRestart";
 
 /** Reports changes to the volumes and the database. */
-export const dataRule: Rule = (change) => {
-  const statefulSet = stepAt(change, "StatefulSet");
-  const data = stepAt(change, "PersistentVolumeClaim", claimSuffix.data);
-  const datastores = stepAt(change, "PersistentVolumeClaim", claimSuffix.datastores);
+export const storageRule: PlanRule = (change) => {
+  const statefulSet = findStep(change, "StatefulSet");
+  const data = findStep(change, "PersistentVolumeClaim", claimSuffix.data);
+  const datastores = findStep(change, "PersistentVolumeClaim", claimSuffix.datastores);
   return [
     ...change.steps.flatMap((step) => {
       // The item about copying the datastores covers their new PVC.
@@ -26,15 +38,15 @@ export const dataRule: Rule = (change) => {
 };
 
 /** Describes a restart of the bundled database. */
-function describeDatabaseRestart(change: FrontEndChange): Sentence | undefined {
-  const server = stepAt(change, "StatefulSet", "-database");
+function describeDatabaseRestart(change: FrontEndChange): PlanItem | undefined {
+  const server = findStep(change, "StatefulSet", "-database");
   if (server === undefined || !restartsDatabase(change)) return undefined;
-  const text = explained(change, "the database restarts", [
+  const text = explainChange(change, "the database restarts", [
     "the API and Sunstone return errors until the database is back",
     "VMs keep running",
   ]);
   const restartNote = "the database also restarts";
-  return { ...sentence("DatabaseRestart", text, [server]), restartNote };
+  return { ...createItem("DatabaseRestart", text, [server]), restartNote };
 }
 
 const volumesPath = "spec.template.spec.volumes";
@@ -46,19 +58,19 @@ const switchEffects = {
   data: ". No data is copied, so on an empty volume it starts without users, hosts or images. The old volume is left unchanged.",
 };
 
-function findPvcSwitches(statefulSet: Step | undefined, volume: string) {
-  return changesBelow(statefulSet, `${volumesPath}[${volume}].persistentVolumeClaim.claimName`);
+function findPvcSwitches(statefulSet: PlanStep | undefined, volume: string) {
+  return getFieldChanges(statefulSet, `${volumesPath}[${volume}].persistentVolumeClaim.claimName`);
 }
 
-function describeVolumes(statefulSet: Step): Sentences {
+function describeVolumes(statefulSet: PlanStep): PlanItems {
   const switches = Object.entries(switchEffects).flatMap(([volume, effect]) =>
     findPvcSwitches(statefulSet, volume).map(({ before, after }) => {
-      const pvcs = `from PVC ${quoted(before)} to ${quoted(after)}`;
+      const pvcs = `from PVC ${quoteValue(before)} to ${quoteValue(after)}`;
       const item = warn("VolumeChanged", statefulSet, `The front-end switches ${pvcs}${effect}`);
       return { ...item, restartNote: `no data is copied ${pvcs}` };
     }),
   );
-  const datastores = changesBelow(statefulSet, `${volumesPath}[datastores]`);
+  const datastores = getFieldChanges(statefulSet, `${volumesPath}[datastores]`);
   const text =
     "Images and disks are copied from the data volume to a dedicated volume, which delays the front-end's start. The originals are set aside on the data volume.";
   const copy = datastores.some(({ before }) => before === undefined) && {
@@ -70,81 +82,92 @@ function describeVolumes(statefulSet: Step): Sentences {
 }
 
 /** Creates a destructive item for one step. */
-function warn(code: PlanItemCode, step: Step, text: string): Sentence {
-  return sentence(code, text, [step], true);
+function warn(code: PlanItemCode, step: PlanStep, text: string): PlanItem {
+  return createItem(code, text, [step], true);
 }
 
-function describePvc(change: FrontEndChange, pvc: Step): Sentences {
-  const name = objectName(pvc);
+function describePvc(change: FrontEndChange, pvc: PlanStep): PlanItems {
+  const name = getObjectName(pvc);
   // The item about switching volumes names both PVCs.
-  const isSwitched = findPvcSwitches(stepAt(change, "StatefulSet"), "data").length > 0;
-  if (pvc.operation === "delete" && isKept(pvc) && isSwitched) return [];
+  const isSwitched = findPvcSwitches(findStep(change, "StatefulSet"), "data").length > 0;
+  if (pvc.operation === "delete" && isObjectRetained(pvc) && isSwitched) return [];
   const text = `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`;
   const created = warn("PvcCreated", pvc, text);
   if (pvc.operation === "create") return [change.existed && created];
   if (pvc.operation === "delete" && change.unusedClaims?.includes(name) === true) {
-    return [sentence("ResourceChanged", `PVC ${name}, which was never bound, is deleted.`, [pvc])];
+    return [
+      createItem("ResourceChanged", `PVC ${name}, which was never bound, is deleted.`, [pvc]),
+    ];
   }
   if (pvc.operation === "delete") return [describePvcDeletion(pvc, name)];
   const identityFields = ["metadata.name", "metadata.namespace"];
   if (pvc.isMoved || pvc.changes.some(({ path }) => identityFields.includes(path))) {
-    return [created, describePvcDeletion(pvc, textsAt(pvc, ["metadata", "name"])[0] ?? name)];
+    return [
+      created,
+      describePvcDeletion(pvc, getInputStrings(pvc, ["metadata", "name"])[0] ?? name),
+    ];
   }
   if (pvc.operation === "replace") return [describePvcReplacement(pvc, name)];
   return describeResize(change, pvc);
 }
 
-function describeResize(change: FrontEndChange, pvc: Step): Sentences {
-  const name = objectName(pvc);
-  return changesBelow(pvc, "spec.resources.requests.storage").map(({ before, after }) => {
+function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
+  const name = getObjectName(pvc);
+  return getFieldChanges(pvc, "spec.resources.requests.storage").map(({ before, after }) => {
     if (typeof before !== "string" || typeof after !== "string") return undefined;
-    const [from, to] = [amountOf(before), amountOf(after)];
+    const [from, to] = [parseQuantity(before), parseQuantity(after)];
     if (to < from) {
-      const text = `The update will fail: PVC ${name} can't shrink from ${quoted(before)} to ${quoted(after)}.`;
+      const text = `The update will fail: PVC ${name} can't shrink from ${quoteValue(before)} to ${quoteValue(after)}.`;
       return warn("UpdateRejected", pvc, text);
     }
     // The sizes may be unparsable, or equal in different units.
     if (!(from < to)) return undefined;
     const summary = `PVC ${name} is expanded from ${before} to ${after}`;
     const details = ["its StorageClass must allow volume expansion"];
-    return sentence("PvcExpanded", explained(change, summary, details, getInputGroup(pvc)), [pvc]);
+    return createItem("PvcExpanded", explainChange(change, summary, details, getInputGroup(pvc)), [
+      pvc,
+    ]);
   });
 }
 
 /** Returns the input group that configures a PVC. */
-function getInputGroup({ name }: Step): string {
+function getInputGroup({ name }: PlanStep): string {
   const [, user = ""] = /-(vm-backup|backup|database)(-\d+)?$/.exec(name) ?? [];
   return user === "" ? "storage" : user.replace("vm-backup", "vmBackup");
 }
 
-function describePvcDeletion(pvc: Step, name: string): Sentence {
+function describePvcDeletion(pvc: PlanStep, name: string): PlanItem {
   const released = `The stack no longer manages PVC ${name}, which remains in the cluster with all data.`;
   const deleted = `PVC ${name} is deleted, including the database, keys and images.`;
-  return isKept(pvc) ? warn("PvcReleased", pvc, released) : warn("PvcDeleted", pvc, deleted);
+  return isObjectRetained(pvc)
+    ? warn("PvcReleased", pvc, released)
+    : warn("PvcDeleted", pvc, deleted);
 }
 
-function describePvcReplacement(pvc: Step, name: string): Sentence {
+function describePvcReplacement(pvc: PlanStep, name: string): PlanItem {
   const fields = pvc.replacedBy.join(", ");
   const property = pvc.name.endsWith(claimSuffix.datastores) ? "storage.datastores" : "storage";
   const rejected = `The update will fail: ${fields} of PVC ${name} is immutable. Create a new PVC, copy the data to it and set ${property}.existingClaim.`;
   const replaced = `PVC ${name} is replaced (${fields}), and all of its data is lost.`;
-  return isKept(pvc) ? warn("UpdateRejected", pvc, rejected) : warn("PvcReplaced", pvc, replaced);
+  return isObjectRetained(pvc)
+    ? warn("UpdateRejected", pvc, rejected)
+    : warn("PvcReplaced", pvc, replaced);
 }
 
-function describeDatabaseSwitch(statefulSet: Step): Sentence | undefined {
+function describeDatabaseSwitch(statefulSet: PlanStep): PlanItem | undefined {
   const env = "spec.template.spec.initContainers[prepare].env";
   const findEnvChanges = (name: string) =>
-    changesBelow(statefulSet, `${env}[OPENNEBULA_DB_${name}]`);
+    getFieldChanges(statefulSet, `${env}[OPENNEBULA_DB_${name}]`);
   const changes = ["BACKEND", "HOST", "PORT", "NAME"].flatMap(findEnvChanges);
   if (changes.length === 0) return undefined;
   const [backend] = findEnvChanges("BACKEND");
   const [host] = findEnvChanges("HOST");
   const backends = (["before", "after"] as const).map((side) =>
-    backend && backend[side] === undefined ? "SQLite" : quoted((host ?? backend)?.[side]),
+    backend && backend[side] === undefined ? "SQLite" : quoteValue((host ?? backend)?.[side]),
   );
   const values = backend
     ? [backends.join(" to ")]
-    : changes.map(({ before, after }) => `${quoted(before)} to ${quoted(after)}`);
+    : changes.map(({ before, after }) => `${quoteValue(before)} to ${quoteValue(after)}`);
   const isMigrated = findEnvChanges("MIGRATE_FROM").some(({ after }) => after !== undefined);
   const outcome = isMigrated
     ? "The SQLite data is migrated row by row at startup, and the SQLite file is kept on the volume."

@@ -1,12 +1,12 @@
 import { portTable } from "../../../../components/daemons";
-import { enumerated } from "../../util/text";
-import type { Step } from "../compare/step";
-import { changesBelow, type FrontEndChange, objectName } from "../frontEndChange";
-import { type Rule, type Sentence, type Sentences, sentence } from "../planItem";
-import { explained, isDown } from "./podRestart";
+import { formatList } from "../../util/text";
+import type { PlanStep } from "../compare/step";
+import { getFieldChanges, type FrontEndChange, getObjectName } from "../frontEndChange";
+import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
+import { explainChange, causesDowntime } from "./podRestart";
 
 /** Reports changes to client TLS and its certificate. */
-export const edgeRule: Rule = (change) => {
+export const tlsRule: PlanRule = (change) => {
   const services = change.steps.filter(({ kind }) => kind === "Service");
   return [...services.flatMap(describeProtocol), describeCertificate(change)];
 };
@@ -18,8 +18,8 @@ function isTlsPort(target: unknown): boolean {
   );
 }
 
-function describeProtocol(service: Step): Sentences {
-  const changed = changesBelow(service, "spec.ports").filter(
+function describeProtocol(service: PlanStep): PlanItems {
+  const changed = getFieldChanges(service, "spec.ports").filter(
     ({ path, before, after }) =>
       path.endsWith(".targetPort") && isTlsPort(before) !== isTlsPort(after),
   );
@@ -30,14 +30,14 @@ function describeProtocol(service: Step): Sentences {
     const effect = hasTls
       ? "must now use TLS, and unencrypted connections are rejected"
       : "now connect without TLS and send passwords unencrypted";
-    const text = `Clients of Service ${objectName(service)} ${effect} (${enumerated(ports)}).`;
+    const text = `Clients of Service ${getObjectName(service)} ${effect} (${formatList(ports)}).`;
     const restartNote = hasTls ? "clients must use TLS" : `clients ${effect}`;
-    const item = sentence("ClientTlsChanged", text, [service], true);
+    const item = createItem("ClientTlsChanged", text, [service], true);
     return ports.length > 0 && { ...item, restartNote };
   });
 }
 
-function describeCertificate(change: FrontEndChange): Sentence | undefined {
+function describeCertificate(change: FrontEndChange): PlanItem | undefined {
   const { name, steps } = change;
   const kinds = ["SelfSignedCert", "CertRequest", "LocallySignedCert", "Certificate"];
   const related = [
@@ -52,22 +52,22 @@ function describeCertificate(change: FrontEndChange): Sentence | undefined {
   const hasNewCa = caOperation === "replace" || (isIssued && caOperation === "delete");
   const { summary, action, isRenewal } = classifyCertificateChange(related, caOperation, hasNewCa);
   const details = action === undefined ? [] : [action];
-  if (isRenewal && !isDown(change)) details.push("open connections are unaffected");
-  const text = explained(change, summary, details, "tls");
-  const keys = steps.filter((step) => step.kind === "PrivateKey" && isForTls(change, step));
-  const item = sentence("CertificateChanged", text, [...related, ...keys], hasNewCa);
+  if (isRenewal && !causesDowntime(change)) details.push("open connections are unaffected");
+  const text = explainChange(change, summary, details, "tls");
+  const keys = steps.filter((step) => step.kind === "PrivateKey" && isTlsKey(change, step));
+  const item = createItem("CertificateChanged", text, [...related, ...keys], hasNewCa);
   return { ...item, restartNote: action ?? summary };
 }
 
 /** Returns true if a key belongs to the TLS certificate or its CA. */
-export function isForTls({ name }: FrontEndChange, step: Step): boolean {
+export function isTlsKey({ name }: FrontEndChange, step: PlanStep): boolean {
   return [`${name}-tls`, `${name}-tls-ca`].includes(step.name);
 }
 
 /** Returns what happens to the certificate, and the action that clients must take. */
 function classifyCertificateChange(
-  steps: readonly Step[],
-  caOperation: Step["operation"] | undefined,
+  steps: readonly PlanStep[],
+  caOperation: PlanStep["operation"] | undefined,
   hasNewCa: boolean,
 ): { summary: string; action?: string; isRenewal?: true } {
   if (hasNewCa) {

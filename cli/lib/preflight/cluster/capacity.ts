@@ -1,60 +1,68 @@
-import type { Api } from "../../kubernetes/client";
-import { kindOf, nameOf } from "../../kubernetes/objectMeta";
-import { objectsOf } from "../../pulumi/desiredState";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../util/json";
-import { enumerated, sizeText } from "../../util/text";
-import type { Subject } from "../context";
-import { ok, warning, type Finding } from "../result";
-import { owns, podsOf, type WantedPod } from "./desiredPods";
+import type { KubeApi } from "../../kubernetes/client";
+import { getKind, getName } from "../../kubernetes/objectMeta";
+import { listDesiredObjects } from "../../pulumi/desiredState";
+import { type JsonObject, getObjects, getString, getValue } from "../../util/json";
+import { formatList, formatMebibytes } from "../../util/text";
+import type { PreflightContext } from "../context";
+import { pass, warn, type PreflightFinding } from "../result";
+import { ownsPod, listDesiredPods, type DesiredPod } from "./desiredPods";
 import {
-  acceptsNeighbours,
-  type Amounts,
-  freeOn,
-  isInTerms,
-  isSelected,
-  processorsOf,
-  requestsOf,
-  tolerates,
+  matchesPodAffinity,
+  type ResourceAmounts,
+  getFreeResources,
+  matchesNodeTerms,
+  matchesNodeSelection,
+  listArchitectures,
+  getPodRequests,
+  toleratesTaints,
 } from "./nodes";
 
 /** A node, its free allocatable resources, and the pods that stay on it. */
 interface NodeSlot {
   readonly node: JsonObject;
-  readonly free: Amounts;
+  readonly free: ResourceAmounts;
   readonly pods: readonly JsonObject[];
 }
 
 /** Checks that the nodes have enough capacity for the stack's pods. */
-export async function roomFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const problem = await missingRoom(api, stack);
-  return [problem === undefined ? ok("The nodes can fit the stack's pods.") : warning(problem)];
+export async function checkCapacity({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
+  const problem = await findUnschedulablePod(api, stack);
+  return [problem === undefined ? pass("The nodes can fit the stack's pods.") : warn(problem)];
 }
 
 /**
  * Simulates scheduling, and returns a message about a pod that fits on no node, or undefined if all fit. Running pods,
  * and pods that the update replaces, keep their node.
  */
-export async function missingRoom(api: Api, stack: Subject["stack"]): Promise<string | undefined> {
-  const workloads = ["StatefulSet", "Deployment"].flatMap((kind) => objectsOf(stack, kind));
+export async function findUnschedulablePod(
+  api: KubeApi,
+  stack: PreflightContext["stack"],
+): Promise<string | undefined> {
+  const workloads = ["StatefulSet", "Deployment"].flatMap((kind) =>
+    listDesiredObjects(stack, kind),
+  );
   const [nodes, all] = await Promise.all([api.list("v1", "Node"), api.list("v1", "Pod")]);
   if (workloads.length === 0 || nodes.length === 0) return undefined;
-  const isNew = (workload: JsonObject): boolean => !all.some((pod) => owns(workload, pod));
+  const isNew = (workload: JsonObject): boolean => !all.some((pod) => ownsPod(workload, pod));
   const mismatch = checkArchitecture(workloads.filter(isNew), nodes);
   if (mismatch !== undefined) return mismatch;
   const pods = all.filter((pod) => getNodeName(pod) !== undefined);
-  const isOwned = (pod: JsonObject): boolean => workloads.some((workload) => owns(workload, pod));
+  const isOwned = (pod: JsonObject): boolean =>
+    workloads.some((workload) => ownsPod(workload, pod));
   let slots = listSlots(
     nodes,
     pods.filter((pod) => isLongRunning(pod) && !isOwned(pod)),
   );
-  const waiting: WantedPod[] = [];
+  const waiting: DesiredPod[] = [];
   for (const workload of workloads) {
-    const livePods = new Set(pods.filter((pod) => owns(workload, pod)));
-    const hasIdentity = kindOf(workload) === "StatefulSet";
-    for (const desired of await podsOf(api, workload)) {
-      const live = [...livePods].find((pod) => !hasIdentity || nameOf(pod) === nameOf(desired.pod));
+    const livePods = new Set(pods.filter((pod) => ownsPod(workload, pod)));
+    const hasIdentity = getKind(workload) === "StatefulSet";
+    for (const desired of await listDesiredPods(api, workload)) {
+      const live = [...livePods].find(
+        (pod) => !hasIdentity || getName(pod) === getName(desired.pod),
+      );
       if (live) livePods.delete(live);
-      const slot = live && slots.find(({ node }) => nameOf(node) === getNodeName(live));
+      const slot = live && slots.find(({ node }) => getName(node) === getNodeName(live));
       if (slot && keepsNode(desired, live, slot)) slots = assignPod(slots, slot, desired);
       else waiting.push(desired);
     }
@@ -66,53 +74,53 @@ export async function missingRoom(api: Api, stack: Subject["stack"]): Promise<st
 
 /** Returns a message if no node has the image's CPU architecture. */
 function checkArchitecture(workloads: JsonObject[], nodes: JsonObject[]): string | undefined {
-  const available = processorsOf(nodes);
+  const available = listArchitectures(nodes);
   const path = ["spec", "template", "spec", "nodeSelector", "kubernetes.io/arch"];
-  const desired = workloads.flatMap((workload) => textAt(workload, ...path) ?? []);
+  const desired = workloads.flatMap((workload) => getString(workload, ...path) ?? []);
   const missing = desired.find((architecture) => !available.includes(architecture));
   if (missing === undefined || available[0] === undefined) return undefined;
-  return `The image is built for ${missing}, but the nodes are ${enumerated(available)}. Set \`image.build.platform\` to linux/${available[0]}, or use another cluster.`;
+  return `The image is built for ${missing}, but the nodes are ${formatList(available)}. Set \`image.build.platform\` to linux/${available[0]}, or use another cluster.`;
 }
 
 /** Returns false for terminating, finished and Job pods, whose resources are freed soon. */
 function isLongRunning(pod: JsonObject): boolean {
-  const isTerminating = valueAt(pod, "metadata", "deletionTimestamp") !== undefined;
-  const isDone = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase") ?? "");
-  const owners = objectsAt(pod, "metadata", "ownerReferences");
+  const isTerminating = getValue(pod, "metadata", "deletionTimestamp") !== undefined;
+  const isDone = ["Succeeded", "Failed"].includes(getString(pod, "status", "phase") ?? "");
+  const owners = getObjects(pod, "metadata", "ownerReferences");
   return !isTerminating && !isDone && !owners.some(({ kind }) => kind === "Job");
 }
 
 function getNodeName(pod: JsonObject): string | undefined {
-  return textAt(pod, "spec", "nodeName");
+  return getString(pod, "spec", "nodeName");
 }
 
 function listSlots(nodes: readonly JsonObject[], pods: readonly JsonObject[]): NodeSlot[] {
-  const byNode = new Map(nodes.map((node) => [nameOf(node), [] as JsonObject[]]));
+  const byNode = new Map(nodes.map((node) => [getName(node), [] as JsonObject[]]));
   for (const pod of pods) byNode.get(getNodeName(pod))?.push(pod);
-  return nodes.map((node) => createSlot(node, byNode.get(nameOf(node)) ?? []));
+  return nodes.map((node) => createSlot(node, byNode.get(getName(node)) ?? []));
 }
 
 function createSlot(node: JsonObject, pods: readonly JsonObject[]): NodeSlot {
-  return { node, free: freeOn(node, pods), pods };
+  return { node, free: getFreeResources(node, pods), pods };
 }
 
-function keepsNode({ pod }: WantedPod, live: JsonObject, { free }: NodeSlot): boolean {
-  const requests = requestsOf(pod);
-  return [requestsOf(live), free].some((limit) => listExceeded(requests, limit).length === 0);
+function keepsNode({ pod }: DesiredPod, live: JsonObject, { free }: NodeSlot): boolean {
+  const requests = getPodRequests(pod);
+  return [getPodRequests(live), free].some((limit) => listExceeded(requests, limit).length === 0);
 }
 
-function assignPod(slots: readonly NodeSlot[], chosen: NodeSlot, { pod }: WantedPod): NodeSlot[] {
+function assignPod(slots: readonly NodeSlot[], chosen: NodeSlot, { pod }: DesiredPod): NodeSlot[] {
   return slots.map((slot) => (slot === chosen ? createSlot(slot.node, [...slot.pods, pod]) : slot));
 }
 
 /** Assigns pods to nodes and describes the first misfit. `order` 1 prefers the fullest node, -1 the emptiest. */
 function schedulePods(
-  waiting: WantedPod[],
+  waiting: DesiredPod[],
   initial: NodeSlot[],
   order: 1 | -1,
 ): string | undefined {
   let slots = initial;
-  const listFitting = (pod: WantedPod) => slots.filter((slot) => !findObstacle(pod, slot, slots));
+  const listFitting = (pod: DesiredPod) => slots.filter((slot) => !findObstacle(pod, slot, slots));
   const getFreeCpu = (slot: NodeSlot): number => slot.free["cpu"] ?? 0;
   const choices = waiting.map((pod) => ({ pod, count: listFitting(pod).length }));
   // Schedule the most constrained pods first.
@@ -126,22 +134,24 @@ function schedulePods(
 
 /** Returns why a node can't run a pod, as a clause that follows the node's name, or "" if it can. */
 function findObstacle(
-  desired: WantedPod,
+  desired: DesiredPod,
   { node, free }: NodeSlot,
   slots: readonly NodeSlot[],
 ): string {
   const { pod } = desired;
-  const reachesVolumes = desired.places.every((affinity) => isInTerms(affinity, node));
-  if (!isSelected(pod, node)) return "doesn't match `scheduling`";
+  const reachesVolumes = desired.volumeAffinities.every((affinity) =>
+    matchesNodeTerms(affinity, node),
+  );
+  if (!matchesNodeSelection(pod, node)) return "doesn't match `scheduling`";
   if (!reachesVolumes) return "can't access the pod's volume";
-  if (!tolerates(pod, node)) return "has an untolerated taint";
-  if (!acceptsNeighbours(pod, node, slots)) return "doesn't match the pod's affinity rules";
-  const lacking = listExceeded(requestsOf(pod), free).map((name) => formatAmount(name, free));
-  return lacking.length === 0 ? "" : `has only ${enumerated(lacking)} free`;
+  if (!toleratesTaints(pod, node)) return "has an untolerated taint";
+  if (!matchesPodAffinity(pod, node, slots)) return "doesn't match the pod's affinity rules";
+  const lacking = listExceeded(getPodRequests(pod), free).map((name) => formatAmount(name, free));
+  return lacking.length === 0 ? "" : `has only ${formatList(lacking)} free`;
 }
 
 /** Lists the resources whose request exceeds the free amount. */
-function listExceeded(requests: Amounts, free: Amounts): string[] {
+function listExceeded(requests: ResourceAmounts, free: ResourceAmounts): string[] {
   // Allow for floating-point errors in sums of millicores.
   return Object.keys(requests).filter(
     (name) => (requests[name] ?? 0) > Math.max(0, (free[name] ?? 0) * (1 + 1e-9)),
@@ -150,18 +160,18 @@ function listExceeded(requests: Amounts, free: Amounts): string[] {
 
 const maxListedNodes = 3;
 
-function describeUnschedulable(desired: WantedPod, slots: readonly NodeSlot[]): string {
+function describeUnschedulable(desired: DesiredPod, slots: readonly NodeSlot[]): string {
   const reasons = slots
     .slice(0, maxListedNodes)
-    .map((slot) => `${nameOf(slot.node) ?? ""} ${findObstacle(desired, slot, slots)}`);
+    .map((slot) => `${getName(slot.node) ?? ""} ${findObstacle(desired, slot, slots)}`);
   const more = slots.length - maxListedNodes;
   if (more > 0) reasons.push(`${more} more nodes are unsuitable`);
-  const amounts = ["cpu", "memory"].map((name) => formatAmount(name, requestsOf(desired.pod)));
-  return `Pod ${nameOf(desired.pod) ?? ""} requests ${enumerated(amounts)} and fits on no node (${reasons.join("; ")}). Free up capacity or add a node, unless the cluster autoscales.`;
+  const amounts = ["cpu", "memory"].map((name) => formatAmount(name, getPodRequests(desired.pod)));
+  return `Pod ${getName(desired.pod) ?? ""} requests ${formatList(amounts)} and fits on no node (${reasons.join("; ")}). Free up capacity or add a node, unless the cluster autoscales.`;
 }
 
-function formatAmount(name: string, amounts: Amounts): string {
+function formatAmount(name: string, amounts: ResourceAmounts): string {
   const left = Math.max(0, amounts[name] ?? 0);
   if (name === "cpu") return `${Math.round(left * 1000) / 1000} CPU`;
-  return name === "memory" ? `${sizeText(left)} of memory` : `${left} ${name}`;
+  return name === "memory" ? `${formatMebibytes(left)} of memory` : `${left} ${name}`;
 }

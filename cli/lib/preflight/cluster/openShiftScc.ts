@@ -1,4 +1,4 @@
-import type { Api } from "../../kubernetes/client";
+import type { KubeApi } from "../../kubernetes/client";
 import type { JsonObject } from "../../util/json";
 import { usesHostNetwork } from "../context";
 
@@ -10,7 +10,7 @@ function getRequiredScc(hostNetwork: boolean): string {
 }
 
 /** Explains an OpenShift SCC rejection, and gives the command that fixes it. */
-export function constraintText(namespace: string, pod: string, hostNetwork: boolean): string {
+export function describeSccRejection(namespace: string, pod: string, hostNetwork: boolean): string {
   const reason = hostNetwork
     ? "OpenShift forbids host networking"
     : "OpenShift assigns a UID other than oneadmin's";
@@ -19,8 +19,8 @@ export function constraintText(namespace: string, pod: string, hostNetwork: bool
 }
 
 /** Returns the SCC problem, if any, of a namespace that doesn't exist yet and so allows no dry run. */
-export async function constraintBefore(
-  api: Api,
+export async function checkSccAccess(
+  api: KubeApi,
   namespace: string,
   statefulSet: JsonObject,
 ): Promise<string | undefined> {
@@ -30,5 +30,5 @@ export async function constraintBefore(
   const name = getRequiredScc(hostNetwork);
   const access = { verb: "use", group, resource: sccResource.name, name, namespace };
   const mayUse = await api.as(`system:serviceaccount:${namespace}:default`).isAllowed(access);
-  return mayUse ? undefined : constraintText(namespace, "the pod", hostNetwork);
+  return mayUse ? undefined : describeSccRejection(namespace, "the pod", hostNetwork);
 }

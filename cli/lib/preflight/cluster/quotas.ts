@@ -1,22 +1,26 @@
-import type { Api } from "../../kubernetes/client";
-import { kindOf, nameOf } from "../../kubernetes/objectMeta";
-import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
-import { errorText } from "../../util/errors";
-import type { Subject } from "../context";
-import { fails, type Finding } from "../result";
+import type { KubeApi } from "../../kubernetes/client";
+import { getKind, getName } from "../../kubernetes/objectMeta";
+import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
+import { getErrorMessage } from "../../util/errors";
+import type { PreflightContext } from "../context";
+import { fail, type PreflightFinding } from "../result";
 
 /** Reports the objects that a ResourceQuota or LimitRange rejects. */
-export async function limitFindings({ api, stack }: Subject): Promise<Finding[]> {
-  return (await beyondLimits(api, stack)).map(fails);
+export async function checkQuotas({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
+  return (await findQuotaViolations(api, stack)).map(fail);
 }
 
 /** Dry-runs the stack's Services and PVCs against ResourceQuotas and LimitRanges, which a preview doesn't check. */
-export async function beyondLimits(api: Api, stack: RehearsedStack): Promise<string[]> {
-  const objects = ["Service", "PersistentVolumeClaim"].flatMap((kind) => objectsOf(stack, kind));
+export async function findQuotaViolations(api: KubeApi, stack: DesiredState): Promise<string[]> {
+  const objects = ["Service", "PersistentVolumeClaim"].flatMap((kind) =>
+    listDesiredObjects(stack, kind),
+  );
   const violations = objects.map(async (object) => {
-    const reason = await api.dryRunApply(object, "opennebula-kubernetes").then(() => "", errorText);
+    const reason = await api
+      .dryRunApply(object, "opennebula-kubernetes")
+      .then(() => "", getErrorMessage);
     if (!/exceeded quota|(maximum|minimum) \S+ usage/.test(reason)) return [];
-    return `The cluster rejects ${kindOf(object)} ${nameOf(object) ?? ""}: ${reason}. Request less, or have the limit raised.`;
+    return `The cluster rejects ${getKind(object)} ${getName(object) ?? ""}: ${reason}. Request less, or have the limit raised.`;
   });
   return (await Promise.all(violations)).flat();
 }

@@ -1,30 +1,40 @@
-import type { Access, Api } from "../../kubernetes/client";
-import { enumerated } from "../../util/text";
-import type { Subject } from "../context";
-import { ok, fails, warning, type Finding } from "../result";
-import { givenRights, neededRights, type Right } from "./requiredPermissions";
+import type { ResourceAccess, KubeApi } from "../../kubernetes/client";
+import { formatList } from "../../util/text";
+import type { PreflightContext } from "../context";
+import { pass, fail, warn, type PreflightFinding } from "../result";
+import {
+  listGrantedPermissions,
+  listRequiredPermissions,
+  type RequiredPermission,
+} from "./requiredPermissions";
 
 const hint = "Ask the cluster administrator for a role with these permissions";
 
 /** Checks the user's RBAC permissions, with one finding for each kind in the stack and one for its Roles. */
-export async function accessFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const kinds = new Map<string, Right[]>();
-  for (const permission of neededRights(stack)) {
+export async function checkPermissions({
+  api,
+  stack,
+}: PreflightContext): Promise<PreflightFinding[]> {
+  const kinds = new Map<string, RequiredPermission[]>();
+  for (const permission of listRequiredPermissions(stack)) {
     const kind = `${permission.kind} ${permission.apiVersion}`;
     kinds.set(kind, [...(kinds.get(kind) ?? []), permission]);
   }
   const sorted = [...kinds].sort(([a], [b]) => (a < b ? -1 : 1));
   return Promise.all([
     ...sorted.map(([, permissions]) => checkKind(api, permissions)),
-    ...(givenRights(stack).length === 0 ? [] : [checkRoles(api, stack)]),
+    ...(listGrantedPermissions(stack).length === 0 ? [] : [checkRoles(api, stack)]),
   ]);
 }
 
-async function checkKind(api: Api, permissions: readonly Right[]): Promise<Finding> {
+async function checkKind(
+  api: KubeApi,
+  permissions: readonly RequiredPermission[],
+): Promise<PreflightFinding> {
   const [{ apiVersion, kind } = { apiVersion: "", kind: "" }] = permissions;
   const resource = await api.resource(apiVersion, kind);
   if (resource === undefined) {
-    return fails(
+    return fail(
       `The cluster doesn't serve ${kind} (${apiVersion}). Upgrade the cluster, or install the CRD.`,
     );
   }
@@ -38,31 +48,37 @@ async function checkKind(api: Api, permissions: readonly Right[]): Promise<Findi
   const namespaces = formatUnique(permissions.map(({ namespace }) => namespace ?? "default"));
   const scope = namespaced ? `${kind} in namespace ${namespaces}` : kind;
   return denied.length === 0
-    ? ok(`${scope}: ${formatUnique(permissions.map(({ verb }) => verb))}.`)
-    : fails(`${scope}: you may not ${formatUnique(denied.map(({ verb }) => verb))}. ${hint}.`);
+    ? pass(`${scope}: ${formatUnique(permissions.map(({ verb }) => verb))}.`)
+    : fail(`${scope}: you may not ${formatUnique(denied.map(({ verb }) => verb))}. ${hint}.`);
 }
 
 /** Checks the stack's Roles. To grant a permission, the user needs that permission, or `escalate` and `bind`. */
-async function checkRoles(api: Api, stack: Subject["stack"]): Promise<Finding> {
-  const lacking = await filterDenied(api, givenRights(stack));
+async function checkRoles(
+  api: KubeApi,
+  stack: PreflightContext["stack"],
+): Promise<PreflightFinding> {
+  const lacking = await filterDenied(api, listGrantedPermissions(stack));
   const roles = { group: "rbac.authorization.k8s.io", resource: "roles", name: undefined };
   const needed = lacking.flatMap(({ namespace }) =>
     ["escalate", "bind"].map((verb) => ({ ...roles, verb, namespace })),
   );
   const limited = (await filterDenied(api, needed)).map(({ namespace }) => namespace);
   const denied = lacking.filter(({ namespace }) => limited.includes(namespace));
-  if (denied.length === 0) return ok("The stack's Roles grant only permissions that you have.");
+  if (denied.length === 0) return pass("The stack's Roles grant only permissions that you have.");
   const missing = formatUnique(denied.map(({ verb, resource }) => `${verb} ${resource}`));
-  return warning(
+  return warn(
     `The stack's Roles grant permissions that you don't have (${missing}), so the API server will reject them. ${hint}, or with escalate and bind on roles.`,
   );
 }
 
-async function filterDenied<T extends Access>(api: Api, permissions: readonly T[]): Promise<T[]> {
+async function filterDenied<T extends ResourceAccess>(
+  api: KubeApi,
+  permissions: readonly T[],
+): Promise<T[]> {
   const isAllowed = await Promise.all(permissions.map((permission) => api.isAllowed(permission)));
   return permissions.filter((_, i) => isAllowed[i] !== true);
 }
 
 function formatUnique(texts: readonly string[]): string {
-  return enumerated([...new Set(texts)]);
+  return formatList([...new Set(texts)]);
 }

@@ -7,34 +7,37 @@ import {
 } from "../../../../components/replicas";
 import { describeBundledDatabase, findReplicas } from "../../frontend/replicas";
 import { ApiError } from "../../kubernetes/client";
-import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
+import { getName, getNamespace } from "../../kubernetes/objectMeta";
 import { isReady } from "../../kubernetes/podStatus";
-import { frontEndsOf, objectsOf } from "../../pulumi/desiredState";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../util/json";
-import { enumeratedBriefly } from "../../util/text";
-import type { Subject } from "../context";
-import { fails, type Finding, ok, warning } from "../result";
-import { isSelected, tolerates } from "./nodes";
+import { listFrontEndStatefulSets, listDesiredObjects } from "../../pulumi/desiredState";
+import { type JsonObject, getObject, getObjects, getString, getValue } from "../../util/json";
+import { formatShortList } from "../../util/text";
+import type { PreflightContext } from "../context";
+import { fail, type PreflightFinding, pass, warn } from "../result";
+import { matchesNodeSelection, toleratesTaints } from "./nodes";
 
 /** Checks that all replicas are available, and that no single node's failure would stop the API. */
-export async function checkAvailability({ api, stack }: Subject): Promise<Finding[]> {
-  const findings = frontEndsOf(stack).map(async (statefulSet) => {
-    const name = nameOf(statefulSet) ?? "";
-    const replicas = await findReplicas(api, name, namespaceOf(statefulSet));
-    const count = Number(valueAt(statefulSet, "spec", "replicas") ?? 1);
+export async function checkAvailability({
+  api,
+  stack,
+}: PreflightContext): Promise<PreflightFinding[]> {
+  const findings = listFrontEndStatefulSets(stack).map(async (statefulSet) => {
+    const name = getName(statefulSet) ?? "";
+    const replicas = await findReplicas(api, name, getNamespace(statefulSet));
+    const count = Number(getValue(statefulSet, "spec", "replicas") ?? 1);
     const live = checkLiveReplicas(replicas);
     if (count < 2) return live;
     const nodes = await api.list("v1", "Node").catch(allowForbidden);
-    const hasDatabase = objectsOf(stack, "StatefulSet").some(
-      (workload) => nameOf(workload) === `${name}-database`,
+    const hasDatabase = listDesiredObjects(stack, "StatefulSet").some(
+      (workload) => getName(workload) === `${name}-database`,
     );
     const problems = [
       ...live,
       ...(nodes === undefined ? [] : checkNodes(statefulSet, count, nodes, replicas)),
-      ...(hasDatabase ? [warning(describeBundledDatabase(name))] : []),
+      ...(hasDatabase ? [warn(describeBundledDatabase(name))] : []),
     ];
     if (problems.length > 0 || (nodes === undefined && replicas.length < 2)) return problems;
-    return [ok(`${name} survives the failure of any one node.`)];
+    return [pass(`${name} survives the failure of any one node.`)];
   });
   return (await Promise.all(findings)).flat();
 }
@@ -44,15 +47,15 @@ function allowForbidden(error: unknown): undefined {
   throw error;
 }
 
-function checkLiveReplicas(replicas: readonly Replica[]): Finding[] {
+function checkLiveReplicas(replicas: readonly Replica[]): PreflightFinding[] {
   const outages = replicas.flatMap((replica) => {
     const text = describeOutage(replica);
     if (text === undefined) return [];
     // `up` may repair a pod, but can't repair a node.
-    if (replica.outage?.cause === "nodeDown") return [fails(text)];
-    return replicas.length < 2 ? [] : [warning(text)];
+    if (replica.outage?.cause === "nodeDown") return [fail(text)];
+    return replicas.length < 2 ? [] : [warn(text)];
   });
-  return [...outages, ...describeCriticalDomains(replicas).map(warning)];
+  return [...outages, ...describeCriticalDomains(replicas).map(warn)];
 }
 
 /** Checks the nodes that can run the replicas. */
@@ -61,18 +64,18 @@ function checkNodes(
   count: number,
   all: readonly JsonObject[],
   replicas: readonly Replica[],
-): Finding[] {
-  const name = nameOf(statefulSet) ?? "";
-  const pod = objectAt(statefulSet, "spec", "template");
+): PreflightFinding[] {
+  const name = getName(statefulSet) ?? "";
+  const pod = getObject(statefulSet, "spec", "template");
   const nodes = all.filter(
-    (node) => isSelected(pod, node) && tolerates(pod, omitTransientTaints(node)),
+    (node) => matchesNodeSelection(pod, node) && toleratesTaints(pod, omitTransientTaints(node)),
   );
   const problems = [
     describeShortage(name, count, nodes.length),
     describeSpareNodes(nodes, replicas),
     describeUnusedZones(name, nodes, replicas),
   ];
-  return problems.filter((text) => text !== undefined).map(warning);
+  return problems.filter((text) => text !== undefined).map(warn);
 }
 
 function describeShortage(name: string, replicas: number, nodes: number): string | undefined {
@@ -87,9 +90,9 @@ function describeSpareNodes(
   replicas: readonly Replica[],
 ): string | undefined {
   const used = new Set(replicas.map(({ node }) => node));
-  const down = nodes.filter((node) => !isReady(node) && !used.has(nameOf(node)));
+  const down = nodes.filter((node) => !isReady(node) && !used.has(getName(node)));
   if (down.length === 0) return undefined;
-  const names = enumeratedBriefly(down.flatMap((node) => nameOf(node) ?? []));
+  const names = formatShortList(down.flatMap((node) => getName(node) ?? []));
   return `These nodes are NotReady: ${names}. Repair or remove them.`;
 }
 
@@ -99,7 +102,7 @@ function describeUnusedZones(
   replicas: readonly Replica[],
 ): string | undefined {
   const zones = new Set(
-    nodes.flatMap((node) => textAt(node, "metadata", "labels", zoneLabel) ?? []),
+    nodes.flatMap((node) => getString(node, "metadata", "labels", zoneLabel) ?? []),
   );
   const [zone, ...others] = new Set(replicas.map((replica) => replica.zone));
   const isOneZone = replicas.length > 1 && others.length === 0;
@@ -109,8 +112,8 @@ function describeUnusedZones(
 
 /** Removes the taints of a node that is cordoned, NotReady or under pressure. */
 function omitTransientTaints(node: JsonObject): JsonObject {
-  const taints = objectsAt(node, "spec", "taints").filter(
-    (taint) => textAt(taint, "key")?.startsWith("node.kubernetes.io/") !== true,
+  const taints = getObjects(node, "spec", "taints").filter(
+    (taint) => getString(taint, "key")?.startsWith("node.kubernetes.io/") !== true,
   );
   return { ...node, spec: { taints } };
 }

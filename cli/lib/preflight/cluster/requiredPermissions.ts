@@ -1,10 +1,10 @@
-import type { Access } from "../../kubernetes/client";
-import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
-import type { DeclaredResource, RehearsedStack } from "../../pulumi/desiredState";
-import { objectsAt, textAt, textsAt } from "../../util/json";
+import type { ResourceAccess } from "../../kubernetes/client";
+import { getName, getNamespace } from "../../kubernetes/objectMeta";
+import type { DesiredResource, DesiredState } from "../../pulumi/desiredState";
+import { getObjects, getString, getStrings } from "../../util/json";
 
 /** An RBAC permission that `up` needs. */
-export interface Right {
+export interface RequiredPermission {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespace: string | undefined;
@@ -25,21 +25,30 @@ const watchedKinds: Readonly<Record<string, readonly [apiVersion: string, kind: 
 };
 
 /** Lists the permissions that Pulumi's Kubernetes provider needs to deploy a stack. */
-export function neededRights({ resources }: RehearsedStack): Right[] {
-  const namespaces = resources.map(({ object = {} }) => namespaceOf(object));
+export function listRequiredPermissions({ resources }: DesiredState): RequiredPermission[] {
+  const namespaces = resources.map(({ object = {} }) => getNamespace(object));
   const defaultNamespace = namespaces.find((name) => name !== undefined);
   const all = resources.flatMap((resource) => listResourcePermissions(resource, defaultNamespace));
   return [...new Map(all.map((permission) => [JSON.stringify(permission), permission])).values()];
 }
 
-function listResourcePermissions(resource: DeclaredResource, defaultNamespace?: string): Right[] {
+function listResourcePermissions(
+  resource: DesiredResource,
+  defaultNamespace?: string,
+): RequiredPermission[] {
   const { type, existing, object = {}, isUnnamed } = resource;
   const [, version = "", className = ""] = type.split(":");
   const apiVersion = version.replace(/^core\//, "");
   const kind = className.replace(/Patch$/, "");
-  const namespace = namespaceOf(object) ?? defaultNamespace;
-  const name = isUnnamed ? undefined : nameOf(object);
-  const toPermission = (verb: string): Right => ({ apiVersion, kind, namespace, name, verb });
+  const namespace = getNamespace(object) ?? defaultNamespace;
+  const name = isUnnamed ? undefined : getName(object);
+  const toPermission = (verb: string): RequiredPermission => ({
+    apiVersion,
+    kind,
+    namespace,
+    name,
+    verb,
+  });
   if (existing) return [toPermission("get")];
   const watched = watchedKinds[kind] ?? [];
   const kinds = watched.length > 0 ? [[apiVersion, kind] as const, ...watched] : [];
@@ -55,18 +64,18 @@ function listResourcePermissions(resource: DeclaredResource, defaultNamespace?: 
 }
 
 /** Lists the permissions that the stack's Roles grant. */
-export function givenRights({ resources }: RehearsedStack): Access[] {
+export function listGrantedPermissions({ resources }: DesiredState): ResourceAccess[] {
   const roles = resources.flatMap(({ object }) =>
-    object && /^(Cluster)?Role$/.test(textAt(object, "kind") ?? "") ? [object] : [],
+    object && /^(Cluster)?Role$/.test(getString(object, "kind") ?? "") ? [object] : [],
   );
   return roles.flatMap((role) =>
-    objectsAt(role, "rules").flatMap((rule) => {
-      const names = textsAt(rule, "resourceNames");
-      return textsAt(rule, "apiGroups").flatMap((group) =>
-        textsAt(rule, "resources").flatMap((resource) =>
-          textsAt(rule, "verbs").flatMap((verb) =>
+    getObjects(role, "rules").flatMap((rule) => {
+      const names = getStrings(rule, "resourceNames");
+      return getStrings(rule, "apiGroups").flatMap((group) =>
+        getStrings(rule, "resources").flatMap((resource) =>
+          getStrings(rule, "verbs").flatMap((verb) =>
             (names.length === 0 ? [undefined] : names).map((name) => ({
-              ...{ verb, group, resource, name, namespace: namespaceOf(role) },
+              ...{ verb, group, resource, name, namespace: getNamespace(role) },
             })),
           ),
         ),

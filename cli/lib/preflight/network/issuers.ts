@@ -1,9 +1,9 @@
-import type { Api } from "../../kubernetes/client";
-import { namespaceOf } from "../../kubernetes/objectMeta";
-import { objectsOf } from "../../pulumi/desiredState";
-import { type JsonObject, objectAt, textAt, textsAt, valueAt } from "../../util/json";
-import { conditionOf, type Subject } from "../context";
-import { ok, fails, warning, type Finding } from "../result";
+import type { KubeApi } from "../../kubernetes/client";
+import { getNamespace } from "../../kubernetes/objectMeta";
+import { listDesiredObjects } from "../../pulumi/desiredState";
+import { type JsonObject, getObject, getString, getStrings, getValue } from "../../util/json";
+import { readCondition, type PreflightContext } from "../context";
+import { pass, fail, warn, type PreflightFinding } from "../result";
 
 const certManager = "cert-manager.io";
 
@@ -20,56 +20,56 @@ interface IssuerRef {
 }
 
 /** Checks that the issuers of the stack's certificates exist and are ready. */
-export async function issuerFindings({ api, stack }: Subject): Promise<Finding[]> {
+export async function checkIssuers({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
   const used = [
-    ...objectsOf(stack, "Certificate").map(getCertificateIssuer),
-    ...objectsOf(stack, "Ingress").flatMap(listIngressIssuers),
+    ...listDesiredObjects(stack, "Certificate").map(getCertificateIssuer),
+    ...listDesiredObjects(stack, "Ingress").flatMap(listIngressIssuers),
   ];
   const distinct = new Map(used.map((issuer) => [JSON.stringify(issuer), issuer]));
   return Promise.all([...distinct.values()].map((issuer) => checkIssuer(api, issuer)));
 }
 
 function getCertificateIssuer(certificate: JsonObject): IssuerRef {
-  const issuer = objectAt(certificate, "spec", "issuerRef");
+  const issuer = getObject(certificate, "spec", "issuerRef");
   return {
-    name: textAt(issuer, "name") ?? "",
-    kind: textAt(issuer, "kind") ?? "Issuer",
-    group: textAt(issuer, "group") ?? certManager,
-    namespace: namespaceOf(certificate),
+    name: getString(issuer, "name") ?? "",
+    kind: getString(issuer, "kind") ?? "Issuer",
+    group: getString(issuer, "group") ?? certManager,
+    namespace: getNamespace(certificate),
     property: "tls.issuer",
-    signsInternal: textsAt(certificate, "spec", "dnsNames").includes("localhost"),
+    signsInternal: getStrings(certificate, "spec", "dnsNames").includes("localhost"),
   };
 }
 
 function listIngressIssuers(ingress: JsonObject): IssuerRef[] {
   const getAnnotation = (key: string): string | undefined =>
-    textAt(ingress, "metadata", "annotations", `${certManager}/${key}`);
+    getString(ingress, "metadata", "annotations", `${certManager}/${key}`);
   const clusterIssuer = getAnnotation("cluster-issuer");
   const name = clusterIssuer ?? getAnnotation("issuer");
   if (name === undefined) return [];
   const kind = clusterIssuer ? "ClusterIssuer" : (getAnnotation("issuer-kind") ?? "Issuer");
   const group = getAnnotation("issuer-group") ?? certManager;
-  const namespace = namespaceOf(ingress);
+  const namespace = getNamespace(ingress);
   return [{ name, kind, group, namespace, property: "ingress.issuer", signsInternal: false }];
 }
 
-async function checkIssuer(api: Api, issuer: IssuerRef): Promise<Finding> {
+async function checkIssuer(api: KubeApi, issuer: IssuerRef): Promise<PreflightFinding> {
   const { name, kind, group, property, signsInternal } = issuer;
   const apiVersion = `${certManager}/v1`;
   if ((await api.resource(apiVersion, "Certificate")) === undefined) {
-    return fails(`${property} needs cert-manager, which isn't installed. Install cert-manager.`);
+    return fail(`${property} needs cert-manager, which isn't installed. Install cert-manager.`);
   }
-  if (group !== certManager) return ok(`Skipped external issuer ${kind} ${name} (${group}).`);
+  if (group !== certManager) return pass(`Skipped external issuer ${kind} ${name} (${group}).`);
   const namespace = kind === "ClusterIssuer" ? undefined : issuer.namespace;
   const title = `${kind} ${name}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
   const found = await api.find({ apiVersion, kind, name, namespace });
-  if (!found) return fails(`${title} was not found. Create it, or correct ${property}.`);
-  if (signsInternal && valueAt(found, "spec", "acme") !== undefined) {
-    return fails(
+  if (!found) return fail(`${title} was not found. Create it, or correct ${property}.`);
+  if (signsInternal && getValue(found, "spec", "acme") !== undefined) {
+    return fail(
       `${title} uses a public CA (ACME), which can't sign cluster-internal names. Set tls.publicNames: true.`,
     );
   }
-  const { isTrue, message } = conditionOf(found, "Ready");
+  const { isTrue, message } = readCondition(found, "Ready");
   const effect = "`up` fails if no certificate is issued within tls.timeoutSeconds.";
-  return isTrue ? ok(`${title} is ready.`) : warning(`${title} isn't ready${message}. ${effect}`);
+  return isTrue ? pass(`${title} is ready.`) : warn(`${title} isn't ready${message}. ${effect}`);
 }

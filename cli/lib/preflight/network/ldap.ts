@@ -1,12 +1,12 @@
-import { program } from "../../frontend/inlineScript";
-import { commandingPod } from "../../kubernetes/frontEndLabels";
-import { frontEndsOf } from "../../pulumi/desiredState";
-import { errorText } from "../../util/errors";
-import type { Subject } from "../context";
-import { ok, fails, warning, type Finding } from "../result";
+import { buildInlineRubyCommand } from "../../frontend/inlineScript";
+import { findCommandPod } from "../../kubernetes/frontEndLabels";
+import { listFrontEndStatefulSets } from "../../pulumi/desiredState";
+import { getErrorMessage } from "../../util/errors";
+import type { PreflightContext } from "../context";
+import { pass, fail, warn, type PreflightFinding } from "../result";
 
 /** The result of connecting to an LDAP server, as printed by the image's doctor/login.rb. */
-export interface Attempt {
+export interface LdapTestResult {
   /** The server's name in ldap_auth.conf. */
   readonly name: string;
   readonly host: string;
@@ -18,37 +18,47 @@ export interface Attempt {
 }
 
 /** Tests the LDAP servers from inside each front-end's pod. */
-export async function ldapFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const findings = frontEndsOf(stack).map(async (statefulSet) => {
-    const pod = await commandingPod(api, statefulSet);
+export async function checkLdap({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
+  const findings = listFrontEndStatefulSets(stack).map(async (statefulSet) => {
+    const pod = await findCommandPod(api, statefulSet);
     const { name } = pod;
     try {
-      return attemptFindings(name, await api.exec(pod, "oned", program("library/doctor/login.rb")));
+      return parseLdapResults(
+        name,
+        await api.exec(pod, "oned", buildInlineRubyCommand("library/doctor/login.rb")),
+      );
     } catch (error) {
-      const reason = errorText(error).split("\n")[0] ?? "";
-      return [warning(`Skipped: pod ${name} can't run the test (${reason}). Run \`up\` first.`)];
+      const reason = getErrorMessage(error).split("\n")[0] ?? "";
+      return [warn(`Skipped: pod ${name} can't run the test (${reason}). Run \`up\` first.`)];
     }
   });
   return (await Promise.all(findings)).flat();
 }
 
 /** Converts each line of the pod's output to a finding. */
-export function attemptFindings(pod: string, output: string): Finding[] {
+export function parseLdapResults(pod: string, output: string): PreflightFinding[] {
   const lines = output.split("\n").filter((line) => line !== "");
   if (lines.length === 0) {
-    return [warning(`Pod ${pod} has no LDAP server. Set login.ldap and run \`up\`.`)];
+    return [warn(`Pod ${pod} has no LDAP server. Set login.ldap and run \`up\`.`)];
   }
-  return lines.map((line) => toFinding(JSON.parse(line) as Attempt));
+  return lines.map((line) => toFinding(JSON.parse(line) as LdapTestResult));
 }
 
-function toFinding({ name, host, port, base, failed, reason = "" }: Attempt): Finding {
+function toFinding({
+  name,
+  host,
+  port,
+  base,
+  failed,
+  reason = "",
+}: LdapTestResult): PreflightFinding {
   const server = `${name} (${host}:${port})`;
-  if (failed === undefined) return ok(`The front-end can search ${base} on ${server}.`);
+  if (failed === undefined) return pass(`The front-end can search ${base} on ${server}.`);
   const messages = {
     connection: `The pod can't reach ${server}: ${reason}. Start the server, or correct hosts, port and encryption in login.ldap.`,
     certificate: `The certificate of ${server} isn't trusted: ${reason}. Set caCertificate to its CA certificate, and hosts to a name in the certificate.`,
     login: `The bind to ${server} failed: ${reason}. Correct user and password in login.ldap.`,
     base: `Searching ${base} on ${server} failed: ${reason}. Correct base, or specify a user with read access.`,
   };
-  return fails(messages[failed]);
+  return fail(messages[failed]);
 }

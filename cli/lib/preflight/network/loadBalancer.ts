@@ -1,27 +1,31 @@
-import { addressesOf } from "../../kubernetes/frontEndLabels";
-import { nameOf } from "../../kubernetes/objectMeta";
-import { objectsOf } from "../../pulumi/desiredState";
-import { type JsonObject, objectsAt, textAt } from "../../util/json";
-import type { Subject } from "../context";
-import { ok, warning, type Finding } from "../result";
+import { getLoadBalancerAddresses } from "../../kubernetes/frontEndLabels";
+import { getName } from "../../kubernetes/objectMeta";
+import { listDesiredObjects } from "../../pulumi/desiredState";
+import { type JsonObject, getObjects, getString } from "../../util/json";
+import type { PreflightContext } from "../context";
+import { pass, warn, type PreflightFinding } from "../result";
 
 /** Checks that the cluster has a load balancer, if the stack needs one. */
-export async function balancerFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const desired = objectsOf(stack, "Service").filter(isLoadBalancer);
-  if (desired.length === 0) return [ok("Not needed: no Service has type LoadBalancer.")];
-  const mixed = desired.filter(hasBothProtocols).map(nameOf).join(", ");
+export async function checkLoadBalancer({
+  api,
+  stack,
+}: PreflightContext): Promise<PreflightFinding[]> {
+  const desired = listDesiredObjects(stack, "Service").filter(isLoadBalancer);
+  if (desired.length === 0) return [pass("Not needed: no Service has type LoadBalancer.")];
+  const mixed = desired.filter(hasBothProtocols).map(getName).join(", ");
   const services = api.list("v1", "Service").then(
     (all) => checkAddresses(all.filter(isLoadBalancer)),
-    () => warning("You may not list all Services, so only `up` can test the load balancer."),
+    () => warn("You may not list all Services, so only `up` can test the load balancer."),
   );
   const hint = `Must support UDP and TCP in one Service (${mixed}). If it doesn't, set expose.layout: split.`;
-  return [...(mixed === "" ? [] : [ok(hint)]), await services];
+  return [...(mixed === "" ? [] : [pass(hint)]), await services];
 }
 
-function checkAddresses(services: readonly JsonObject[]): Finding {
-  const count = services.filter((service) => addressesOf(service).length > 0).length;
-  if (count > 0) return ok(`${count} of ${services.length} LoadBalancer Services have an address.`);
-  return warning(
+function checkAddresses(services: readonly JsonObject[]): PreflightFinding {
+  const count = services.filter((service) => getLoadBalancerAddresses(service).length > 0).length;
+  if (count > 0)
+    return pass(`${count} of ${services.length} LoadBalancer Services have an address.`);
+  return warn(
     services.length === 0
       ? "No Service uses a load balancer yet, so only `up` can show whether one exists. See docs/configuration/networking.md for the options."
       : `LoadBalancer Services without an address: ${services.length}. Run kubectl describe svc for the reason, and see docs/configuration/networking.md for the settings.`,
@@ -29,10 +33,10 @@ function checkAddresses(services: readonly JsonObject[]): Finding {
 }
 
 export function isLoadBalancer(service: JsonObject): boolean {
-  return textAt(service, "spec", "type") === "LoadBalancer";
+  return getString(service, "spec", "type") === "LoadBalancer";
 }
 
 function hasBothProtocols(service: JsonObject): boolean {
-  const protocols = objectsAt(service, "spec", "ports").map((port) => port["protocol"] ?? "TCP");
+  const protocols = getObjects(service, "spec", "ports").map((port) => port["protocol"] ?? "TCP");
   return new Set(protocols).size > 1;
 }

@@ -1,35 +1,42 @@
-import type { Api } from "../../kubernetes/client";
-import { nameOf, namespaceOf } from "../../kubernetes/objectMeta";
-import { objectsOf, type RehearsedStack } from "../../pulumi/desiredState";
-import { type JsonObject, objectAt, objectsAt, textsAt, valueAt } from "../../util/json";
-import { isChosen } from "../cluster/nodes";
-import { type Subject, usesHostNetwork } from "../context";
-import { fails, type Finding, ok } from "../result";
+import type { KubeApi } from "../../kubernetes/client";
+import { getName, getNamespace } from "../../kubernetes/objectMeta";
+import { listDesiredObjects, type DesiredState } from "../../pulumi/desiredState";
+import { type JsonObject, getObject, getObjects, getStrings, getValue } from "../../util/json";
+import { matchesLabelSelector } from "../cluster/nodes";
+import { type PreflightContext, usesHostNetwork } from "../context";
+import { fail, type PreflightFinding, pass } from "../result";
 
 type Direction = "Ingress" | "Egress";
 
 /** Checks that no existing NetworkPolicy isolates the stack's pods. */
-export async function closedFindings({ api, stack }: Subject): Promise<Finding[]> {
-  const blocked = await closedConnections(api, stack);
-  return blocked.length > 0 ? blocked.map(fails) : [ok("No NetworkPolicy isolates the front-end.")];
+export async function checkNetworkPolicies({
+  api,
+  stack,
+}: PreflightContext): Promise<PreflightFinding[]> {
+  const blocked = await findBlockedTraffic(api, stack);
+  return blocked.length > 0
+    ? blocked.map(fail)
+    : [pass("No NetworkPolicy isolates the front-end.")];
 }
 
 /**
  * Describes the default-deny NetworkPolicies that block all ingress to the front-end, or all egress from the stack's
  * pods. Without egress the front-end never becomes ready, because its Jobs call the API server.
  */
-export async function closedConnections(api: Api, stack: RehearsedStack): Promise<string[]> {
-  const frontEnds = objectsOf(stack, "StatefulSet").filter((object) => !usesHostNetwork(object));
+export async function findBlockedTraffic(api: KubeApi, stack: DesiredState): Promise<string[]> {
+  const frontEnds = listDesiredObjects(stack, "StatefulSet").filter(
+    (object) => !usesHostNetwork(object),
+  );
   const problems = frontEnds.map(async (frontEnd) => {
-    const namespace = namespaceOf(frontEnd) ?? "default";
+    const namespace = getNamespace(frontEnd) ?? "default";
     const isInNamespace = (object: JsonObject): boolean =>
-      (namespaceOf(object) ?? "default") === namespace;
-    const desired = objectsOf(stack, "NetworkPolicy").filter(isInNamespace);
+      (getNamespace(object) ?? "default") === namespace;
+    const desired = listDesiredObjects(stack, "NetworkPolicy").filter(isInNamespace);
     const live = await api.list("networking.k8s.io/v1", "NetworkPolicy", namespace);
-    const foreign = live.filter((policy) => !desired.map(nameOf).includes(nameOf(policy)));
+    const foreign = live.filter((policy) => !desired.map(getName).includes(getName(policy)));
     const findPolicy = (direction: Direction, workloads: readonly JsonObject[]) =>
       workloads.map((item) => findIsolatingPolicy(direction, item, foreign, desired)).find(Boolean);
-    const jobs = objectsOf(stack, "Job").filter(isInNamespace);
+    const jobs = listDesiredObjects(stack, "Job").filter(isInNamespace);
     const ingress = findPolicy("Ingress", [frontEnd]);
     const egress = findPolicy("Egress", [frontEnd, ...jobs]);
     return [
@@ -49,24 +56,24 @@ function findIsolatingPolicy(
   foreign: readonly JsonObject[],
   desired: readonly JsonObject[],
 ): string | undefined {
-  const pod = objectAt(workload, "spec", "template");
+  const pod = getObject(workload, "spec", "template");
   const applies = (policy: JsonObject): boolean =>
     getPolicyTypes(policy).includes(direction) &&
-    isChosen(valueAt(policy, "spec", "podSelector"), pod);
+    matchesLabelSelector(getValue(policy, "spec", "podSelector"), pod);
   const allowsTraffic = (policy: JsonObject): boolean =>
-    objectsAt(policy, "spec", direction.toLowerCase()).some((rule) => !isDnsRule(rule));
+    getObjects(policy, "spec", direction.toLowerCase()).some((rule) => !isDnsRule(rule));
   const isAllowed = [...foreign, ...desired].filter(applies).some(allowsTraffic);
-  return isAllowed ? undefined : nameOf(foreign.find(applies) ?? {});
+  return isAllowed ? undefined : getName(foreign.find(applies) ?? {});
 }
 
 /** Returns true if a rule allows only DNS, as many default-deny setups do. */
 function isDnsRule(rule: JsonObject): boolean {
-  const ports = objectsAt(rule, "ports").map(({ port }) => JSON.stringify(port ?? ""));
+  const ports = getObjects(rule, "ports").map(({ port }) => JSON.stringify(port ?? ""));
   return ports.length > 0 && ports.every((port) => /^"?(53|5353|dns(-tcp)?)"?$/.test(port));
 }
 
 function getPolicyTypes(policy: JsonObject): readonly string[] {
-  const types = textsAt(policy, "spec", "policyTypes");
-  const hasEgress = valueAt(policy, "spec", "egress") !== undefined;
+  const types = getStrings(policy, "spec", "policyTypes");
+  const hasEgress = getValue(policy, "spec", "egress") !== undefined;
   return types.length > 0 ? types : ["Ingress", ...(hasEgress ? ["Egress"] : [])];
 }

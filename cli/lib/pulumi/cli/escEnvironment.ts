@@ -2,33 +2,36 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { importsEnvironment } from "../../evaluate/config/stackConfig";
-import { placeOf } from "../../evaluate/runtime/languages";
-import { absoluteKubeconfig } from "../../kubernetes/auth/kubeconfig";
+import { resolveEntryPoint } from "../../evaluate/runtime/languages";
+import { withAbsoluteKubeconfig } from "../../kubernetes/auth/kubeconfig";
 import { readProject } from "../../yaml/projectFile";
-import { failureOf, type Place, type Pulumi } from "./runner";
+import { toPulumiError, type ExecOptions, type PulumiCli } from "./runner";
 
 /** What Pulumi prints in place of a secret that it doesn't decrypt. */
-export const hiddenValue = "[secret]";
+export const secretPlaceholder = "[secret]";
 
 /** Returns the environment variables, such as KUBECONFIG, that the stack's ESC environments set. */
-export async function environmentVariables(
-  pulumi: Pulumi,
+export async function readEscVariables(
+  pulumi: PulumiCli,
   stack: string,
-  execOptions: Place,
+  execOptions: ExecOptions,
 ): Promise<NodeJS.ProcessEnv> {
-  const project = readProject(execOptions.folder);
+  const project = readProject(execOptions.cwd);
   if (!importsEnvironment(project, stack)) return {};
   const escOptions = {
-    folder: execOptions.folder,
+    cwd: execOptions.cwd,
     env: { ...execOptions.env, TMPDIR: getTempDir() },
   };
   const query = (...options: string[]) =>
-    pulumi.ask(["config", "--open", "--stack", stack, ...options], escOptions);
+    pulumi.query(["config", "--open", "--stack", stack, ...options], escOptions);
   const withSecrets = await query("--show-secrets");
   // Decrypting secrets may require the stack's passphrase. Without it, fall back to the plaintext values.
   const result = withSecrets.code === 0 ? withSecrets : await query();
-  if (result.code !== 0) throw failureOf(result);
-  return absoluteKubeconfig(variablesIn(result.stdout), placeOf(project).folder);
+  if (result.code !== 0) throw toPulumiError(result);
+  return withAbsoluteKubeconfig(
+    parseEscVariables(result.stdout),
+    resolveEntryPoint(project).folder,
+  );
 }
 
 let tempDir: string | undefined;
@@ -47,7 +50,7 @@ function getTempDir(): string {
 }
 
 /** Parses the variables from the table that `pulumi config` prints. The JSON output omits them. */
-export function variablesIn(output: string): NodeJS.ProcessEnv {
+export function parseEscVariables(output: string): NodeJS.ProcessEnv {
   const lines = output.split(/\r?\n/);
   const header = lines.findIndex((line) => /^ENVIRONMENT VARIABLE +VALUE$/.test(line));
   if (header < 0) return {};

@@ -3,34 +3,34 @@ import { StringDecoder } from "node:string_decoder";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 
 /** Tails the engine's event log, which has one JSON document per line. */
-export class EventLog {
+export class EventLogReader {
   private position = 0;
   private decoder = new StringDecoder();
-  private begun = "";
+  private partialLine = "";
 
   constructor(
     private readonly file: string,
-    private readonly hear: (event: EngineEvent) => void,
+    private readonly onEvent: (event: EngineEvent) => void,
   ) {}
 
   /** Passes each new event to `onEvent`. */
   read(): void {
-    const lines = (this.begun + this.newText()).split("\n");
-    this.begun = lines.pop() ?? "";
+    const lines = (this.partialLine + this.readNewText()).split("\n");
+    this.partialLine = lines.pop() ?? "";
     for (const line of lines) {
       const event = parseEvent(line);
-      if (event !== undefined) this.hear(event);
+      if (event !== undefined) this.onEvent(event);
     }
   }
 
-  private newText(): string {
+  private readNewText(): string {
     if (!existsSync(this.file)) return "";
     const file = openSync(this.file, "r");
     try {
       const { size } = fstatSync(file);
       // `pulumi up` truncates the file between its preview and the update.
       if (size < this.position) {
-        [this.position, this.begun, this.decoder] = [0, "", new StringDecoder()];
+        [this.position, this.partialLine, this.decoder] = [0, "", new StringDecoder()];
       }
       const bytes = Buffer.alloc(size - this.position);
       const length = readSync(file, bytes, 0, bytes.length, this.position);

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
-import { jsonIn, textAt } from "../../util/json";
-import { installedFirst, isExecutable } from "../../util/pulumiBinaries";
+import { tryParseJson, getString } from "../../util/json";
+import { preferInstalledCommands, isExecutable } from "../../util/pulumiBinaries";
 
 /** How to start the Pulumi CLI. */
 export interface Executable {
@@ -17,7 +17,7 @@ export interface Executable {
  * bypassed, because it forwards no signals: it would exit on Ctrl-C and leave the update running.
  */
 export function findPulumi(baseEnv: NodeJS.ProcessEnv): Executable {
-  const path = installedFirst(baseEnv["PATH"]);
+  const path = preferInstalledCommands(baseEnv["PATH"]);
   const onPath = { file: "pulumi", env: { ...baseEnv, PATH: path } };
   const launcherVersion = readLauncherVersion(path);
   if (launcherVersion === undefined) return { ...onPath, needsDownload: false };
@@ -41,7 +41,7 @@ function readLauncherVersion(path: string): string | undefined {
   const manifest = packages
     .map((packageDir) => join(packageDir, "package.json"))
     .filter((file) => existsSync(file))
-    .map((file) => jsonIn(readFileSync(file, "utf8")))
-    .find((json) => textAt(json, "name") === "pulumi");
-  return textAt(manifest, "version");
+    .map((file) => tryParseJson(readFileSync(file, "utf8")))
+    .find((json) => getString(json, "name") === "pulumi");
+  return getString(manifest, "version");
 }

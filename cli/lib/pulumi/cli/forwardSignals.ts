@@ -5,7 +5,7 @@ import type { ChildProcess } from "node:child_process";
  * terminates on the second; the third kills it. A command that isn't detached gets Ctrl-C from the terminal. Returns a function that
  * stops forwarding.
  */
-export function passSignals(child: ChildProcess, isDetached: boolean): () => void {
+export function forwardSignals(child: ChildProcess, isDetached: boolean): () => void {
   let count = 0;
   const forward = (received: NodeJS.Signals): void => {
     count += 1;

@@ -10,54 +10,58 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
-import { comparedVersions } from "../../../../components/util";
+import { compareVersions } from "../../../../components/util";
 import { warn } from "../../terminal/output";
 import type { Json } from "../../util/json";
-import { EventLog } from "./eventLog";
+import { EventLogReader } from "./eventLog";
 import { findPulumi } from "./executable";
 import { findValue, parseCommandLine } from "./flags";
-import { passSignals } from "./forwardSignals";
+import { forwardSignals } from "./forwardSignals";
 
 /** The working directory and environment of a subprocess. */
-export interface Place {
-  readonly folder: string;
+export interface ExecOptions {
+  readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
 }
 
 /** The exit code and captured output of a subprocess. */
-export interface Result {
+export interface ProcessResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Runs the Pulumi CLI. */
-export interface Pulumi {
+export interface PulumiCli {
   /** Runs a command non-interactively and captures its output. `input` is written to stdin. */
-  ask(args: readonly string[], execOptions: Place, input?: string): Promise<Result>;
+  query(args: readonly string[], execOptions: ExecOptions, input?: string): Promise<ProcessResult>;
   /** Runs a command in the foreground, and returns its exit code. */
-  run(args: readonly string[], execOptions: Place): Promise<number>;
+  run(args: readonly string[], execOptions: ExecOptions): Promise<number>;
   /** Runs a preview or an update, and streams its engine events. */
-  observe(args: readonly string[], execOptions: Place, options: Watch): Promise<Observed>;
+  observe(
+    args: readonly string[],
+    execOptions: ExecOptions,
+    options: ObserveOptions,
+  ): Promise<ObserveResult>;
 }
 
-export interface Watch {
-  readonly hear?: (event: EngineEvent) => void;
+export interface ObserveOptions {
+  readonly onEvent?: (event: EngineEvent) => void;
   /** Captures Pulumi's output in the result instead of showing it. */
-  readonly isHidden?: boolean;
+  readonly captureOutput?: boolean;
   /** Transforms each output line, unless stdout is a terminal. */
-  readonly shown?: ((line: string) => string) | undefined;
+  readonly formatLine?: ((line: string) => string) | undefined;
 }
 
-export interface Observed {
+export interface ObserveResult {
   readonly code: number;
   /** Pulumi's output with `captureOutput`, and "" otherwise. */
   readonly output: string;
 }
 
 /** The `pulumi` command on PATH: an installed CLI if there is one, otherwise that of the npm package `pulumi`. */
-export const pulumi: Pulumi = {
-  ask: async (args, execOptions, input) => {
+export const pulumi: PulumiCli = {
+  query: async (args, execOptions, input) => {
     await ensureDownloaded(execOptions);
     return query(args, execOptions, input);
   },
@@ -67,23 +71,23 @@ export const pulumi: Pulumi = {
     return (await run(args, execOptions)).code;
   },
 
-  observe: async (args, { folder: cwd, env }, { hear: onEvent = () => undefined, ...options }) => {
-    await ensureDownloaded({ folder: cwd, env });
+  observe: async (args, { cwd, env }, { onEvent = () => undefined, ...options }) => {
+    await ensureDownloaded({ cwd, env });
     const tempDir = mkdtempSync(join(tmpdir(), "opennebula-events-"));
     const userLog = findValue(parseCommandLine(args).flags, "--event-log");
     const log = userLog ?? join(tempDir, "events");
     const file = resolve(cwd, log);
     // Remove the events of a previous run, which would be read before Pulumi truncates the file.
     rmSync(file, { force: true });
-    const events = new EventLog(file, onEvent);
+    const events = new EventLogReader(file, onEvent);
     const timer = setInterval(() => {
       events.read();
     }, 200);
     try {
       // This variable enables --event-log. Pulumi's Automation API sets it as well.
-      const execOptions = { folder: cwd, env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } };
+      const execOptions = { cwd: cwd, env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } };
       const argv = userLog === undefined ? [...args, "--event-log", log] : args;
-      const result = await (options.isHidden === true
+      const result = await (options.captureOutput === true
         ? runHidden(argv, execOptions, join(tempDir, "output"))
         : run(argv, execOptions, options));
       events.read();
@@ -99,7 +103,7 @@ export const pulumi: Pulumi = {
 const downloads = new Map<string | undefined, Promise<unknown>>();
 
 /** Downloads the Pulumi CLI once, if necessary. Concurrent downloads would silently overwrite each other's files. */
-function ensureDownloaded(execOptions: Place): Promise<unknown> {
+function ensureDownloaded(execOptions: ExecOptions): Promise<unknown> {
   const path = execOptions.env["PATH"];
   const download =
     downloads.get(path) ??
@@ -108,7 +112,7 @@ function ensureDownloaded(execOptions: Place): Promise<unknown> {
   return download;
 }
 
-function downloadPulumi(execOptions: Place): Promise<unknown> {
+function downloadPulumi(execOptions: ExecOptions): Promise<unknown> {
   warn(
     "Pulumi isn't installed. Downloading it once, which can take minutes on a slow connection.\n",
   );
@@ -116,9 +120,13 @@ function downloadPulumi(execOptions: Place): Promise<unknown> {
   return query(["version"], execOptions).catch(() => undefined);
 }
 
-function query(args: readonly string[], execOptions: Place, input?: string): Promise<Result> {
+function query(
+  args: readonly string[],
+  execOptions: ExecOptions,
+  input?: string,
+): Promise<ProcessResult> {
   const { file, env } = findPulumi(execOptions.env);
-  const options = { cwd: execOptions.folder, env, maxBuffer: Infinity };
+  const options = { cwd: execOptions.cwd, env, maxBuffer: Infinity };
   return new Promise((resolve, reject) => {
     const argv = [...args, "--non-interactive"];
     const child = execFile(file, argv, options, (error, stdout, stderr) => {
@@ -133,9 +141,9 @@ function query(args: readonly string[], execOptions: Place, input?: string): Pro
 
 function run(
   args: readonly string[],
-  execOptions: Place,
-  { shown: formatLine }: Pick<Watch, "shown"> = {},
-): Promise<Observed> {
+  execOptions: ExecOptions,
+  { formatLine }: Pick<ObserveOptions, "formatLine"> = {},
+): Promise<ObserveResult> {
   const isPiped = formatLine !== undefined && !process.stdout.isTTY;
   const running = start(args, execOptions, ["inherit", isPiped ? "pipe" : "inherit", "inherit"]);
   if (running.child.stdout !== null) {
@@ -152,9 +160,9 @@ function run(
  */
 async function runHidden(
   args: readonly string[],
-  execOptions: Place,
+  execOptions: ExecOptions,
   file: string,
-): Promise<Observed> {
+): Promise<ObserveResult> {
   const output = openSync(file, "w");
   try {
     const code = await start(args, execOptions, ["inherit", output, output], true).code;
@@ -166,15 +174,15 @@ async function runHidden(
 
 function start(
   args: readonly string[],
-  execOptions: Place,
+  execOptions: ExecOptions,
   stdio: StdioOptions,
   detached = false,
 ): { readonly child: ChildProcess; readonly code: Promise<number> } {
   const { file, env } = findPulumi(execOptions.env);
   // In its own process group, Pulumi gets each signal exactly once, whether from the terminal or from another process.
-  const options = { cwd: execOptions.folder, env, stdio, detached };
+  const options = { cwd: execOptions.cwd, env, stdio, detached };
   const child = spawn(file, args, options);
-  const release = passSignals(child, detached);
+  const release = forwardSignals(child, detached);
   const code = new Promise<number>((resolve, reject) => {
     child.on("error", (error) => {
       reject(toSpawnError(error));
@@ -189,7 +197,7 @@ function start(
 const installUrl = "https://www.pulumi.com/docs/install/";
 
 /** Pulumi isn't installed, can't be started, or is too old. */
-export class MissingPulumi extends Error {
+export class PulumiUnavailableError extends Error {
   constructor(
     reason: string,
     hint = `install Pulumi (${installUrl}), or run npm install pulumi here: that package downloads it`,
@@ -199,17 +207,17 @@ export class MissingPulumi extends Error {
 }
 
 /** Returns the Pulumi CLI version. Throws if it doesn't satisfy `required`, such as ">=3.248.0". */
-export async function engineVersion(
-  pulumi: Pulumi,
-  execOptions: Place,
+export async function checkPulumiVersion(
+  pulumi: PulumiCli,
+  execOptions: ExecOptions,
   required: string | undefined,
 ): Promise<string> {
-  const result = await pulumi.ask(["version"], execOptions);
+  const result = await pulumi.query(["version"], execOptions);
   const version = /^v?([0-9]+\.[0-9]+\.[0-9]+)/m.exec(result.stdout)?.[1];
-  if (result.code !== 0 || version === undefined) throw failureOf(result);
+  if (result.code !== 0 || version === undefined) throw toPulumiError(result);
   const minimum = /^>=\s*([0-9]+\.[0-9]+\.[0-9]+)$/.exec(required ?? "")?.[1] ?? "0.0.0";
-  if (comparedVersions(version, minimum) >= 0) return version;
-  throw new MissingPulumi(
+  if (compareVersions(version, minimum) >= 0) return version;
+  throw new PulumiUnavailableError(
     `Pulumi ${version} is older than ${minimum}, which Pulumi.yaml requires`,
     `upgrade it (${installUrl}), or remove it from PATH to use the npm package pulumi`,
   );
@@ -218,16 +226,18 @@ export async function engineVersion(
 function toSpawnError({
   code,
   message,
-}: Pick<ExecFileException, "code" | "message">): MissingPulumi {
-  return new MissingPulumi(code === "ENOENT" ? "there is no pulumi command on PATH" : message);
+}: Pick<ExecFileException, "code" | "message">): PulumiUnavailableError {
+  return new PulumiUnavailableError(
+    code === "ENOENT" ? "there is no pulumi command on PATH" : message,
+  );
 }
 
 /** Converts a failed command's result to an error with Pulumi's message. */
-export function failureOf({ stderr, stdout, code }: Result): Error {
+export function toPulumiError({ stderr, stdout, code }: ProcessResult): Error {
   // The npm package `pulumi` uses this prefix instead of "error:" if its download fails.
   const download = /^pulumi: (.+)$/m.exec(stderr)?.[1];
   if (download !== undefined) {
-    return new MissingPulumi(
+    return new PulumiUnavailableError(
       `Pulumi isn't installed, and can't be downloaded (${download})`,
       `connect to the internet, or install Pulumi (${installUrl})`,
     );
@@ -237,7 +247,7 @@ export function failureOf({ stderr, stdout, code }: Result): Error {
 }
 
 /** Parses the JSON document that a command printed. */
-export function jsonOf({ stdout }: Result): Json {
+export function parseJsonOutput({ stdout }: ProcessResult): Json {
   // If the npm package `pulumi` downloads Pulumi, the output of the download comes first.
   return JSON.parse(stdout.slice(Math.max(0, stdout.search(/^[[{]/m)))) as Json;
 }

@@ -6,8 +6,8 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
-import { errorText } from "../../util/errors";
-import type { Place } from "./runner";
+import { getErrorMessage } from "../../util/errors";
+import type { ExecOptions } from "./runner";
 
 /** A subprocess exited with an error. `reason` is the end of its stderr, or its exit code. */
 export class SubprocessError extends Error {
@@ -19,16 +19,24 @@ export class SubprocessError extends Error {
   }
 }
 
+/** Returns why a subprocess failed, without its command line. */
+export function getFailureReason(error: unknown): string {
+  return error instanceof SubprocessError ? error.reason : getErrorMessage(error);
+}
+
 /** Runs subprocesses with a fixed working directory and environment. The abort signal kills the running subprocess. */
-export class Shell {
+export class ProcessRunner {
   constructor(
-    private readonly place: Place,
+    private readonly execOptions: ExecOptions,
     private readonly signal?: AbortSignal,
   ) {}
 
   /** Returns a copy with additional environment variables. */
-  withVariables(variables: NodeJS.ProcessEnv): Shell {
-    return new Shell({ ...this.place, env: { ...this.place.env, ...variables } }, this.signal);
+  withVariables(variables: NodeJS.ProcessEnv): ProcessRunner {
+    return new ProcessRunner(
+      { ...this.execOptions, env: { ...this.execOptions.env, ...variables } },
+      this.signal,
+    );
   }
 
   /** Runs a command and returns its trimmed stdout. */
@@ -51,7 +59,7 @@ export class Shell {
       try {
         await pipeline(stdout, createGzip(), createWriteStream(file));
       } catch (error) {
-        throw new Error(`Failed to write ${file}: ${errorText(error)}`, { cause: error });
+        throw new Error(`Failed to write ${file}: ${getErrorMessage(error)}`, { cause: error });
       }
     });
   }
@@ -63,7 +71,7 @@ export class Shell {
     read: (stdout: Readable) => Promise<T>,
     onLine: (text: string) => void = () => undefined,
   ): Promise<T> {
-    const { folder: cwd, env } = this.place;
+    const { cwd, env } = this.execOptions;
     const child = spawn(command, args, { cwd, env, signal: this.signal });
     // Ignore EPIPE: a command may exit before it reads its input.
     child.stdin.on("error", () => undefined).end(input);

@@ -1,20 +1,20 @@
 import type { ProviderSettings } from "../../kubernetes/auth/kubeconfig";
-import { asObject, type JsonObject, objectAt, objectsAt, textAt } from "../../util/json";
+import { asObject, type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { readProject } from "../../yaml/projectFile";
-import { environmentVariables, hiddenValue } from "../cli/escEnvironment";
-import { withoutAgents } from "../cli/prefetch";
+import { readEscVariables, secretPlaceholder } from "../cli/escEnvironment";
+import { omitAgentVariables } from "../cli/prefetch";
 import {
-  engineVersion,
-  failureOf,
-  jsonOf,
-  type Place,
-  type Pulumi,
-  type Result,
+  checkPulumiVersion,
+  toPulumiError,
+  parseJsonOutput,
+  type ExecOptions,
+  type PulumiCli,
+  type ProcessResult,
 } from "../cli/runner";
-import { stateFolder, statePlaces } from "./localBackend";
+import { getLocalStateDir, listBackendCandidates } from "./localBackend";
 
 /** A stack's configuration, as an update sees it. */
-export interface Configuration {
+export interface StackConfiguration {
   /** Configuration values, as merged by Pulumi. */
   readonly values: JsonObject;
   /** The process environment plus the variables from the stack's ESC environments. */
@@ -24,43 +24,43 @@ export interface Configuration {
 /** Runs Pulumi commands on a stack in a specific state backend. */
 export class Backend {
   constructor(
-    readonly pulumi: Pulumi,
+    readonly pulumi: PulumiCli,
     readonly stack: string,
     /** Includes the environment variables that select the backend. */
-    readonly place: Place,
+    readonly execOptions: ExecOptions,
     /** Undefined if the stack doesn't exist yet. */
-    readonly configuration?: Configuration,
+    readonly configuration?: StackConfiguration,
   ) {}
 
-  at(execOptions: Place): Backend {
+  withExecOptions(execOptions: ExecOptions): Backend {
     return new Backend(this.pulumi, this.stack, execOptions, this.configuration);
   }
 
   /** Runs a Pulumi command with --stack and captures its output. */
-  ask(args: readonly string[], input?: string): Promise<Result> {
-    return this.pulumi.ask([...args, "--stack", this.stack], this.place, input);
+  query(args: readonly string[], input?: string): Promise<ProcessResult> {
+    return this.pulumi.query([...args, "--stack", this.stack], this.execOptions, input);
   }
 
   /** Runs a Pulumi command with --stack. Throws Pulumi's error if it fails. */
-  async succeed(args: readonly string[], input?: string): Promise<Result> {
-    const result = await this.ask(args, input);
-    if (result.code !== 0) throw failureOf(result);
+  async queryOrThrow(args: readonly string[], input?: string): Promise<ProcessResult> {
+    const result = await this.query(args, input);
+    if (result.code !== 0) throw toPulumiError(result);
     return result;
   }
 
   /** Returns the output of `pulumi stack export`. */
-  async state(...options: readonly string[]): Promise<JsonObject> {
-    return objectAt(jsonOf(await this.succeed(["stack", "export", ...options])));
+  async exportState(...options: readonly string[]): Promise<JsonObject> {
+    return getObject(parseJsonOutput(await this.queryOrThrow(["stack", "export", ...options])));
   }
 
   /** Replaces the stack's state atomically, and clears its pending operations. */
   async importState(
     state: JsonObject,
-    resources = objectsAt(state, "deployment", "resources"),
+    resources = getObjects(state, "deployment", "resources"),
   ): Promise<void> {
-    const deployment = { ...objectAt(state, "deployment"), resources, pending_operations: [] };
+    const deployment = { ...getObject(state, "deployment"), resources, pending_operations: [] };
     // The state contains secrets, so pass it on stdin instead of in a file.
-    await this.succeed(["stack", "import"], JSON.stringify({ ...state, deployment }));
+    await this.queryOrThrow(["stack", "import"], JSON.stringify({ ...state, deployment }));
   }
 }
 
@@ -69,20 +69,20 @@ export class Backend {
  * undefined.
  */
 export async function findBackend(
-  pulumi: Pulumi,
+  pulumi: PulumiCli,
   stack: string,
-  execOptions: Place,
+  execOptions: ExecOptions,
 ): Promise<Backend | undefined> {
-  const env = withoutAgents(execOptions.env);
+  const env = omitAgentVariables(execOptions.env);
   const found = await readConfiguration(new Backend(pulumi, stack, { ...execOptions, env }));
   if (typeof found === "object") return new Backend(pulumi, stack, execOptions, found);
-  const [, local] = statePlaces(execOptions);
+  const [, local] = listBackendCandidates(execOptions);
   const localResult = local && (await readConfiguration(new Backend(pulumi, stack, local)));
   const configuration = typeof localResult === "object" ? localResult : undefined;
   if (found === "no login") return local && new Backend(pulumi, stack, local, configuration);
   if (configuration === undefined) return new Backend(pulumi, stack, execOptions);
   throw new Error(
-    `The state of stack "${stack}" is in ${stateFolder(execOptions)}, but Pulumi uses another backend, which has no such stack. ` +
+    `The state of stack "${stack}" is in ${getLocalStateDir(execOptions)}, but Pulumi uses another backend, which has no such stack. ` +
       "That backend is selected by a login, PULUMI_BACKEND_URL or backend.url in Pulumi.yaml. Deselect it (pulumi logout), or move the directory away to start with an empty state.",
   );
 }
@@ -94,9 +94,9 @@ const exitCodeStackNotFound = 6;
 /** Reads the configuration that Pulumi merges from the stack configuration file, ESC environments and Pulumi.yaml. */
 async function readConfiguration(
   backend: Backend,
-): Promise<Configuration | "no login" | "no stack"> {
-  const { pulumi, stack, place: execOptions } = backend;
-  const result = await backend.ask(["config", "--json", "--open"]);
+): Promise<StackConfiguration | "no login" | "no stack"> {
+  const { pulumi, stack, execOptions } = backend;
+  const result = await backend.query(["config", "--json", "--open"]);
   if (result.code === exitCodeStackNotFound) return "no stack";
   // Other errors share this exit code, such as a stack that the user isn't allowed to read.
   if (
@@ -106,24 +106,26 @@ async function readConfiguration(
     return "no login";
   }
   if (result.code !== 0) {
-    await engineVersion(pulumi, execOptions, readProject(execOptions.folder).requiredEngine);
-    throw failureOf(result);
+    await checkPulumiVersion(pulumi, execOptions, readProject(execOptions.cwd).requiredEngine);
+    throw toPulumiError(result);
   }
-  const variables = await environmentVariables(pulumi, stack, execOptions);
-  return { values: asObject(jsonOf(result)), env: { ...execOptions.env, ...variables } };
+  const variables = await readEscVariables(pulumi, stack, execOptions);
+  return { values: asObject(parseJsonOutput(result)), env: { ...execOptions.env, ...variables } };
 }
 
 /** Returns the settings of the default Kubernetes provider from the stack configuration. */
-export async function configuredProvider(backend: Backend): Promise<ProviderSettings> {
+export async function readProviderSettings(backend: Backend): Promise<ProviderSettings> {
   const { values = {}, env = {} } = backend.configuration ?? {};
   const settings = ["kubeconfig", "context", "cluster"].map(async (name) => {
     const key = `kubernetes:${name}`;
     const setting = asObject(values[key]);
-    if (setting["secret"] !== true) return { [name]: textAt(setting, "value") };
-    const result = await backend.ask(["config", "get", key, "--json"]);
-    return result.code === 0 ? { [name]: textAt(jsonOf(result), "value") } : { isEncrypted: true };
+    if (setting["secret"] !== true) return { [name]: getString(setting, "value") };
+    const result = await backend.query(["config", "get", key, "--json"]);
+    return result.code === 0
+      ? { [name]: getString(parseJsonOutput(result), "value") }
+      : { isEncrypted: true };
   });
   const found = Object.assign({}, ...(await Promise.all(settings))) as ProviderSettings;
-  const isSecret = found.kubeconfig === undefined && env["KUBECONFIG"]?.endsWith(hiddenValue);
+  const isSecret = found.kubeconfig === undefined && env["KUBECONFIG"]?.endsWith(secretPlaceholder);
   return isSecret ? { isEncrypted: true } : found;
 }

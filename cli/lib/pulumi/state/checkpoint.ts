@@ -1,9 +1,9 @@
-import { type ProviderSettings, settingsBy } from "../../kubernetes/auth/kubeconfig";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../util/json";
+import { type ProviderSettings, collectProviderSettings } from "../../kubernetes/auth/kubeconfig";
+import { type Json, type JsonObject, getObjects, getString, getValue } from "../../util/json";
 import type { Backend } from "./backend";
 
 /** A Kubernetes provider that has objects in a stack's state. */
-export interface RecordedProvider {
+export interface StateProvider {
   /** The reference by which resources name the provider: "URN::ID". */
   readonly reference: string;
   /** True for the default provider, which Pulumi creates from the stack configuration. */
@@ -12,9 +12,9 @@ export interface RecordedProvider {
 }
 
 /** The parts of a stack's state that concern the cluster. */
-export interface State {
+export interface StackState {
   readonly resources: readonly JsonObject[];
-  readonly providers: readonly RecordedProvider[];
+  readonly providers: readonly StateProvider[];
   /** True if the state has pending operations from an interrupted command. */
   readonly isInterrupted: boolean;
   /** True if a pending operation has an unknown outcome that requires a refresh. */
@@ -22,19 +22,19 @@ export interface State {
 }
 
 /** Reads a stack's state, and decrypts the provider settings if necessary. */
-export async function readState(backend: Backend): Promise<State> {
-  const state = await backend.state();
-  const resources = objectsAt(state, "deployment", "resources");
+export async function readState(backend: Backend): Promise<StackState> {
+  const state = await backend.exportState();
+  const resources = getObjects(state, "deployment", "resources");
   const encrypted = listUsedProviders(resources);
   const isEncrypted = JSON.stringify(encrypted).includes('"ciphertext"');
-  const decrypted = isEncrypted ? await backend.state("--show-secrets") : state;
-  const providersInUse = listUsedProviders(objectsAt(decrypted, "deployment", "resources"));
+  const decrypted = isEncrypted ? await backend.exportState("--show-secrets") : state;
+  const providersInUse = listUsedProviders(getObjects(decrypted, "deployment", "resources"));
   const providers = providersInUse.map((provider) => ({
     reference: getProviderReference(provider),
-    isDefault: /::default[^:]*$/.test(textAt(provider, "urn") ?? ""),
-    settings: settingsBy((name) => plain(valueAt(provider, "inputs", name))),
+    isDefault: /::default[^:]*$/.test(getString(provider, "urn") ?? ""),
+    settings: collectProviderSettings((name) => unwrapString(getValue(provider, "inputs", name))),
   }));
-  const pending = objectsAt(state, "deployment", "pending_operations");
+  const pending = getObjects(state, "deployment", "pending_operations");
   const isUncertain = !pending.every(isInterruptedJob);
   return { resources, providers, isInterrupted: pending.length > 0, isUncertain };
 }
@@ -44,7 +44,7 @@ export async function readState(backend: Backend): Promise<State> {
  * time.
  */
 function isInterruptedJob(operation: JsonObject): boolean {
-  const type = textAt(operation, "resource", "type");
+  const type = getString(operation, "resource", "type");
   return operation["type"] === "creating" && type === "kubernetes:batch/v1:Job";
 }
 
@@ -52,9 +52,9 @@ function isInterruptedJob(operation: JsonObject): boolean {
  * Removes pending Job creations from the state, where they would cause a warning on every later command. Does nothing
  * if other operations are pending too. Returns the number of removed operations.
  */
-export async function forgetInterruptedJobs(backend: Backend): Promise<number> {
-  const state = await backend.state();
-  const pending = objectsAt(state, "deployment", "pending_operations");
+export async function clearInterruptedJobs(backend: Backend): Promise<number> {
+  const state = await backend.exportState();
+  const pending = getObjects(state, "deployment", "pending_operations");
   // An import drops all pending operations, but Pulumi must still warn about the others.
   if (pending.length === 0 || !pending.every(isInterruptedJob)) return 0;
   await backend.importState(state);
@@ -71,12 +71,12 @@ function listUsedProviders(resources: readonly JsonObject[]): JsonObject[] {
 }
 
 function getProviderReference(provider: JsonObject): string {
-  return `${textAt(provider, "urn") ?? ""}::${textAt(provider, "id") ?? ""}`;
+  return `${getString(provider, "urn") ?? ""}::${getString(provider, "id") ?? ""}`;
 }
 
 /** Returns a non-empty string from the state, unwrapping a decrypted secret, whose plaintext is JSON-encoded. */
-export function plain(value: Json | undefined): string | undefined {
-  const secret = textAt(value, "plaintext");
+export function unwrapString(value: Json | undefined): string | undefined {
+  const secret = getString(value, "plaintext");
   const text = secret === undefined ? value : (JSON.parse(secret) as Json);
   return typeof text === "string" && text !== "" ? text : undefined;
 }

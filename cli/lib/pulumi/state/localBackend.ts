@@ -4,47 +4,47 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { commandName } from "../../args/parse";
 import { warn } from "../../terminal/output";
-import { isConfirmed } from "../../terminal/prompt";
-import type { Place } from "../cli/runner";
+import { confirm } from "../../terminal/prompt";
+import type { ExecOptions } from "../cli/runner";
 
 const notLoggedIn = "Pulumi isn't logged in to a backend";
 
 /** The error message for a workstation on which Pulumi has no backend. */
-export const loginAdvice = `${notLoggedIn}. Run ${commandName} pulumi login, or ${commandName} up --local-state.`;
+export const loginHint = `${notLoggedIn}. Run ${commandName} pulumi login, or ${commandName} up --local-state.`;
 
 /** Returns the directory of the project's local backend. */
-export function stateFolder({ folder: cwd }: Place): string {
+export function getLocalStateDir({ cwd }: ExecOptions): string {
   return join(cwd, ".pulumi");
 }
 
 /** Adds the environment variables that select the project's local backend. */
-function useLocalBackend({ folder: cwd, env }: Place): Place {
+function useLocalBackend({ cwd, env }: ExecOptions): ExecOptions {
   const file = getPassphraseFile(env);
   const usesGenerated = !hasPassphrase(env) && existsSync(file);
   const passphrase = usesGenerated ? { PULUMI_CONFIG_PASSPHRASE_FILE: file } : {};
-  return { folder: cwd, env: { ...env, PULUMI_BACKEND_URL: `file://${cwd}`, ...passphrase } };
+  return { cwd, env: { ...env, PULUMI_BACKEND_URL: `file://${cwd}`, ...passphrase } };
 }
 
 /**
  * Returns the options for each backend that may hold a stack: the current login, then the local backend if it exists.
  */
-export function statePlaces(execOptions: Place): Place[] {
-  return existsSync(stateFolder(execOptions))
+export function listBackendCandidates(execOptions: ExecOptions): ExecOptions[] {
+  return existsSync(getLocalStateDir(execOptions))
     ? [execOptions, useLocalBackend(execOptions)]
     : [execOptions];
 }
 
 /** Returns true if the options select the project's local backend. */
-export function isOwnState({ folder: cwd, env }: Place): boolean {
+export function isLocalBackend({ cwd, env }: ExecOptions): boolean {
   return env["PULUMI_BACKEND_URL"] === `file://${cwd}`;
 }
 
 /** Returns a message that explains why Pulumi will prompt, if the local backend's generated passphrase is missing. */
-export function missingPassphrase({ folder: cwd, env }: Place): string | undefined {
-  if (!isOwnState({ folder: cwd, env }) || hasPassphrase(env)) return undefined;
+export function describeMissingPassphrase({ cwd, env }: ExecOptions): string | undefined {
+  if (!isLocalBackend({ cwd, env }) || hasPassphrase(env)) return undefined;
   const file = getPassphraseFile(env);
   return (
-    `The passphrase for the state in ${stateFolder({ folder: cwd, env })} isn't in ${file}, so Pulumi will prompt for it. ` +
+    `The passphrase for the state in ${getLocalStateDir({ cwd, env })} isn't in ${file}, so Pulumi will prompt for it. ` +
     `Restore the file, or set PULUMI_CONFIG_PASSPHRASE. If the passphrase is lost, run ${commandName} up --new-passphrase.`
   );
 }
@@ -53,8 +53,11 @@ export function missingPassphrase({ folder: cwd, env }: Place): string | undefin
  * Creates the project's local backend, and generates a passphrase unless one is set. Prompts first, unless
  * `isApproved`.
  */
-export async function makeLocalState(execOptions: Place, isApproved: boolean): Promise<Place> {
-  const [state, file] = [stateFolder(execOptions), getPassphraseFile(execOptions.env)];
+export async function createLocalBackend(
+  execOptions: ExecOptions,
+  isApproved: boolean,
+): Promise<ExecOptions> {
+  const [state, file] = [getLocalStateDir(execOptions), getPassphraseFile(execOptions.env)];
   if (!isApproved) {
     await confirmLocalBackend(`the state in ${state}, and a passphrase for its secrets in ${file}`);
   }
@@ -64,18 +67,18 @@ export async function makeLocalState(execOptions: Place, isApproved: boolean): P
 }
 
 /** Selects the project's local backend, and generates a passphrase if there is none. */
-export function withPassphrase(execOptions: Place): Place {
+export function withPassphrase(execOptions: ExecOptions): ExecOptions {
   const file = getPassphraseFile(execOptions.env);
   if (!hasPassphrase(execOptions.env) && !existsSync(file)) generatePassphrase(file);
   return useLocalBackend(execOptions);
 }
 
 /** Replaces the passphrase in the environment with the generated one. Returns undefined unless both exist. */
-export function withKeptPassphrase({ folder: cwd, env }: Place): Place | undefined {
+export function withGeneratedPassphrase({ cwd, env }: ExecOptions): ExecOptions | undefined {
   const file = getPassphraseFile(env);
   if (!hasPassphrase(env) || !existsSync(file)) return undefined;
   const { PULUMI_CONFIG_PASSPHRASE: _, ...others } = env;
-  return { folder: cwd, env: { ...others, PULUMI_CONFIG_PASSPHRASE_FILE: file } };
+  return { cwd, env: { ...others, PULUMI_CONFIG_PASSPHRASE_FILE: file } };
 }
 
 function getPassphraseFile(env: NodeJS.ProcessEnv): string {
@@ -96,7 +99,7 @@ async function confirmLocalBackend(choice: string): Promise<void> {
       `${notLoggedIn}. Run ${commandName} pulumi login, or ${commandName} up --local-state to keep ${choice}.`,
     );
   }
-  if (!(await isConfirmed(`${notLoggedIn}. Keep ${choice}?`))) {
+  if (!(await confirm(`${notLoggedIn}. Keep ${choice}?`))) {
     throw new Error(`Run ${commandName} pulumi login, then try again.`);
   }
 }

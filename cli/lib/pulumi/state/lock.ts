@@ -2,10 +2,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, sep } from "node:path";
 import { commandName } from "../../args/parse";
-import { jsonIn, textAt, valueAt } from "../../util/json";
+import { tryParseJson, getString, getValue } from "../../util/json";
 
 /** The process that holds a lock on a stack's state, as recorded by Pulumi. */
-export interface Lock {
+export interface StackLock {
   readonly host: string;
   readonly pid: number;
   readonly user: string;
@@ -13,7 +13,7 @@ export interface Lock {
 }
 
 /** Reads a stack's locks from the file backend at `url`, which several projects may share. */
-export function locksAt(url: string | undefined, stack: string, project?: string): Lock[] {
+export function readLocks(url: string | undefined, stack: string, project?: string): StackLock[] {
   const [, directory] = /^file:\/\/(\/.*)$/.exec(url ?? "") ?? [];
   const locks = join(directory ?? "", ".pulumi", "locks");
   if (directory === undefined || !existsSync(locks)) return [];
@@ -26,17 +26,17 @@ export function locksAt(url: string | undefined, stack: string, project?: string
       return name.endsWith(".json") && lockStack === stack && matchesProject;
     })
     .map((file) => {
-      const lock = jsonIn(readFileSync(join(locks, file), "utf8"));
+      const lock = tryParseJson(readFileSync(join(locks, file), "utf8"));
       const [host = "", user = "", time = ""] = ["hostname", "username", "timestamp"].map((key) =>
-        textAt(lock, key),
+        getString(lock, key),
       );
       // Drop the fractional seconds.
-      return { host, user, time: time.replace(/\.\d+/, ""), pid: Number(valueAt(lock, "pid")) };
+      return { host, user, time: time.replace(/\.\d+/, ""), pid: Number(getValue(lock, "pid")) };
     });
 }
 
 /** Parses the locks from Pulumi's "stack is currently locked" error. */
-export function locksIn(output: string): Lock[] {
+export function parseLocks(output: string): StackLock[] {
   const matches = output.matchAll(/: created by (\S*)@(\S*) \(pid (\d+)\) at (\S+)/g);
   return [...matches].map(([, user = "", host = "", pid, time = ""]) => {
     return { user, host, time, pid: Number(pid) };
@@ -44,7 +44,7 @@ export function locksIn(output: string): Lock[] {
 }
 
 /** Returns true if the lock holder may still be running. A process on another host can't be checked. */
-export function mayRun({ host, pid }: Lock): boolean {
+export function mayBeActive({ host, pid }: StackLock): boolean {
   if (host !== hostname()) return true;
   try {
     process.kill(pid, 0);
@@ -58,13 +58,13 @@ export function mayRun({ host, pid }: Lock): boolean {
 }
 
 /** Returns a message that names the lock holder and what to do, or undefined if there is no lock. */
-export function lockText(locks: readonly Lock[]): string | undefined {
-  const lock = locks.find(mayRun) ?? locks[0];
+export function describeLocks(locks: readonly StackLock[]): string | undefined {
+  const lock = locks.find(mayBeActive) ?? locks[0];
   if (lock === undefined) return undefined;
   const { host, pid, user, time } = lock;
   const holder = `process ${String(pid)} of ${user}`;
   const release = `${commandName} pulumi cancel`;
-  if (!mayRun(lock)) {
+  if (!mayBeActive(lock)) {
     return `The stack has a stale lock: ${holder} on ${host} locked it at ${time} and is no longer running. Unless another host has the same name, run \`${release}\` and try again.`;
   }
   return host === hostname()

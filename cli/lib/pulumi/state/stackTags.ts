@@ -1,50 +1,50 @@
-import type { Result } from "../cli/runner";
+import type { ProcessResult } from "../cli/runner";
 import type { Backend } from "./backend";
 
 /** The number of plan items in all of a stack's updates, and how many of them matched the update. */
-export interface PlanRecord {
-  readonly announced: number;
-  readonly right: number;
+export interface PlanTotals {
+  readonly planned: number;
+  readonly matched: number;
 }
 
 // Stack tags are stored in the backend, so all users of the stack share them.
 const totalsTag = "opennebula-kubernetes:plans";
 
 /** Reads the plan accuracy totals. Returns undefined if no update has recorded them yet. */
-export async function readRecord(backend: Backend): Promise<PlanRecord | undefined> {
-  const { code, stdout } = await backend.ask(["stack", "tag", "get", totalsTag]);
+export async function readPlanTotals(backend: Backend): Promise<PlanTotals | undefined> {
+  const { code, stdout } = await backend.query(["stack", "tag", "get", totalsTag]);
   const [, matched, planned] = /^(\d+)\/(\d+)$/m.exec(stdout.trim()) ?? [];
   if (code !== 0 || planned === undefined) return undefined;
-  return { right: Number(matched), announced: Number(planned) };
+  return { matched: Number(matched), planned: Number(planned) };
 }
 
 // Stored in a tag because `twin` and `up` may be run by different users.
 const forecastTag = "opennebula-kubernetes:outages";
 
 /** API downtime in seconds, by front-end name. */
-export type Forecasts = Readonly<Record<string, number>>;
+export type DowntimeSeconds = Readonly<Record<string, number>>;
 
 /** Stores the downtimes that `twin` measured, for the next update. */
-export async function writeForecasts(backend: Backend, forecasts: Forecasts): Promise<void> {
-  await backend.ask(["stack", "tag", "set", forecastTag, formatDowntimes(forecasts)]);
+export async function writeForecasts(backend: Backend, forecasts: DowntimeSeconds): Promise<void> {
+  await backend.query(["stack", "tag", "set", forecastTag, formatDowntimes(forecasts)]);
 }
 
-function formatDowntimes(forecasts: Forecasts): string {
+function formatDowntimes(forecasts: DowntimeSeconds): string {
   return Object.entries(forecasts)
     .map(([name, seconds]) => `${name}=${Math.round(seconds)}`)
     .join(" ");
 }
 
-function parseDowntimes({ code, stdout }: Result): Forecasts {
+function parseDowntimes({ code, stdout }: ProcessResult): DowntimeSeconds {
   if (code !== 0) return {};
   const found = [...stdout.matchAll(/(?<=^|\s)([a-z0-9-]+)=(\d+)(?=\s|$)/g)];
   return Object.fromEntries(found.map(([, name = "", seconds]) => [name, Number(seconds)]));
 }
 
 /** Reads and removes the downtimes that `twin` measured, because they apply to one update only. */
-export async function takeForecasts(backend: Backend): Promise<Forecasts> {
-  const found = parseDowntimes(await backend.ask(["stack", "tag", "get", forecastTag]));
-  if (Object.keys(found).length > 0) await backend.ask(["stack", "tag", "rm", forecastTag]);
+export async function takeForecasts(backend: Backend): Promise<DowntimeSeconds> {
+  const found = parseDowntimes(await backend.query(["stack", "tag", "get", forecastTag]));
+  if (Object.keys(found).length > 0) await backend.query(["stack", "tag", "rm", forecastTag]);
   return found;
 }
 
@@ -52,25 +52,25 @@ export async function takeForecasts(backend: Backend): Promise<Forecasts> {
 const restartTag = "opennebula-kubernetes:restarts";
 
 /** Reads the duration of each front-end's last restart. */
-export async function readRestarts(backend: Backend): Promise<Forecasts> {
-  return parseDowntimes(await backend.ask(["stack", "tag", "get", restartTag]));
+export async function readRestarts(backend: Backend): Promise<DowntimeSeconds> {
+  return parseDowntimes(await backend.query(["stack", "tag", "get", restartTag]));
 }
 
 /** Stores restart durations for later plans, keeping those of other front-ends. */
-export async function noteRestarts(backend: Backend, seconds: Forecasts): Promise<void> {
+export async function recordRestarts(backend: Backend, seconds: DowntimeSeconds): Promise<void> {
   if (Object.keys(seconds).length === 0) return;
   const text = formatDowntimes({ ...(await readRestarts(backend)), ...seconds });
-  await backend.ask(["stack", "tag", "set", restartTag, text]);
+  await backend.query(["stack", "tag", "set", restartTag, text]);
 }
 
 /** Adds the plan items of one update to the totals. */
-export async function addToRecord(
+export async function addPlanTotals(
   backend: Backend,
-  { announced: planned, right: matched }: PlanRecord,
+  { planned, matched }: PlanTotals,
 ): Promise<void> {
-  const previous = (await readRecord(backend)) ?? { announced: 0, right: 0 };
-  const sum = `${previous.right + matched}/${previous.announced + planned}`;
-  await backend.ask(["stack", "tag", "set", totalsTag, sum]);
+  const previous = (await readPlanTotals(backend)) ?? { planned: 0, matched: 0 };
+  const sum = `${previous.matched + matched}/${previous.planned + planned}`;
+  await backend.query(["stack", "tag", "set", totalsTag, sum]);
 }
 
 // An update records a front-end's new inputs first. After an interruption, the state no longer shows which of them
@@ -79,10 +79,10 @@ const unfinishedTag = "opennebula-kubernetes:unfinished";
 const maxTagBytes = 256;
 
 /** Changed input paths, such as "labels.team", by front-end name. */
-export type ChangedArguments = Readonly<Record<string, readonly string[]>>;
+export type ChangedInputs = Readonly<Record<string, readonly string[]>>;
 
 /** Stores the inputs that an update is about to change, as many as fit in a tag. */
-export async function noteOpen(backend: Backend, changed: ChangedArguments): Promise<void> {
+export async function recordUnfinished(backend: Backend, changed: ChangedInputs): Promise<void> {
   const entries = Object.entries(changed).flatMap(([name, paths]) =>
     paths.map((path) => `${name}=${path}`),
   );
@@ -90,13 +90,13 @@ export async function noteOpen(backend: Backend, changed: ChangedArguments): Pro
     (_, index) => Buffer.byteLength(entries.slice(0, index + 1).join(" ")) <= maxTagBytes,
   );
   if (fits.length > 0) {
-    await backend.succeed(["stack", "tag", "set", unfinishedTag, fits.join(" ")]);
+    await backend.queryOrThrow(["stack", "tag", "set", unfinishedTag, fits.join(" ")]);
   }
 }
 
 /** Reads the inputs that interrupted updates have changed since the last successful update. */
-export async function readOpen(backend: Backend): Promise<ChangedArguments> {
-  const { code, stdout } = await backend.ask(["stack", "tag", "get", unfinishedTag]);
+export async function readUnfinished(backend: Backend): Promise<ChangedInputs> {
+  const { code, stdout } = await backend.query(["stack", "tag", "get", unfinishedTag]);
   const found: Record<string, string[]> = {};
   for (const [, name = "", path = ""] of stdout.matchAll(/(?<=^|\s)([^\s=]+)=(\S+)/g)) {
     (found[name] ??= []).push(path);
@@ -105,8 +105,8 @@ export async function readOpen(backend: Backend): Promise<ChangedArguments> {
 }
 
 /** Removes the record of unfinished changes after a successful update. */
-export async function forgetOpen(backend: Backend): Promise<void> {
-  await backend.ask(["stack", "tag", "rm", unfinishedTag]);
+export async function clearUnfinished(backend: Backend): Promise<void> {
+  await backend.query(["stack", "tag", "rm", unfinishedTag]);
 }
 
 // If the kubeconfig's current context selects the cluster, the state doesn't identify it.
@@ -114,22 +114,19 @@ const clusterTag = "opennebula-kubernetes:cluster";
 
 /** A cluster's unique ID, and its API server URL for messages. */
 export interface KnownCluster {
-  readonly number: string;
+  readonly id: string;
   readonly server: string;
 }
 
 /** Stores the cluster that the stack is deployed to. */
-export async function noteCluster(
-  backend: Backend,
-  { number: id, server }: KnownCluster,
-): Promise<void> {
+export async function recordCluster(backend: Backend, { id, server }: KnownCluster): Promise<void> {
   const text = `${id} ${server}`.slice(0, maxTagBytes);
-  await backend.succeed(["stack", "tag", "set", clusterTag, text]);
+  await backend.queryOrThrow(["stack", "tag", "set", clusterTag, text]);
 }
 
 /** Reads the cluster that the stack was last deployed to. Returns undefined if only older releases have deployed it. */
 export async function readCluster(backend: Backend): Promise<KnownCluster | undefined> {
-  const { code, stdout } = await backend.ask(["stack", "tag", "get", clusterTag]);
+  const { code, stdout } = await backend.query(["stack", "tag", "get", clusterTag]);
   const [, id = "", server = ""] = /^(\S+) (\S+)$/m.exec(stdout.trim()) ?? [];
-  return code === 0 && id !== "" ? { number: id, server } : undefined;
+  return code === 0 && id !== "" ? { id, server } : undefined;
 }

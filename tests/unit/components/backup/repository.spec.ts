@@ -1,7 +1,7 @@
 import { rootCertificates } from "node:tls";
 import { expect } from "chai";
 import {
-  resticRepository,
+  getResticLocation,
   type Repository,
   resolveRepository,
 } from "../../../../components/backup/repository";
@@ -31,7 +31,7 @@ describe("getResticLocation", () => {
   for (const [location, repository] of locations) {
     it(`formats the location ${location}`, async () => {
       const resolved = resolveRepository(new Problems(), "backup.repository", repository);
-      expect(await valueOf(resticRepository(resolved))).to.equal(location);
+      expect(await valueOf(getResticLocation(resolved))).to.equal(location);
     });
   }
 });

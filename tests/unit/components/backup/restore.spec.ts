@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { restoreRequest, snapshotRule } from "../../../../components/backup/restoreSettings";
+import { formatRestoreRequest, snapshotRule } from "../../../../components/backup/restoreSettings";
 import { resolveSettings } from "../../../../components/resolve";
-import { itDecides } from "../../../support/ruleTable";
+import { describeRule } from "../../../support/ruleTable";
 import { valueOf } from "../../../support/settle";
 import { describeValidation } from "../../../support/validation";
 
@@ -53,12 +53,12 @@ it("the restore request stays the same when the backup repository changes", asyn
     const image = { reference: "registry.example.net/opennebula:7.4.0" };
     const { restore } = resolveSettings("one", { version: "7.4.0", image, restore: {}, backup });
     expect(restore).to.include({ host: "old/one" });
-    const request = restore && (await valueOf(restoreRequest(restore, "old/one")));
+    const request = restore && (await valueOf(formatRestoreRequest(restore, "old/one")));
     expect(request).to.equal("latest of old/one in its own backups");
   }
 });
 
-itDecides("snapshotRule", snapshotRule, {
+describeRule("snapshotRule", snapshotRule, {
   allowed: ["latest", "0a1b2c3d", "a".repeat(64), "2026-01-31T12:00:00Z"],
   refused: ["", "Latest", "0a1b2c", "0A1B2C3D", "2026-01-31", "2026-13-31T12:00:00Z"],
 });

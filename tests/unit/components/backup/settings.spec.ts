@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { resolveRetention, retentionOptions } from "../../../../components/backup/retention";
-import { hostRule } from "../../../../components/backup/settings";
+import { resolveRetention, formatRetentionFlags } from "../../../../components/backup/retention";
+import { snapshotHostRule } from "../../../../components/backup/settings";
 import { Problems } from "../../../../components/validation/problems";
 import type { Retention } from "../../../../index";
-import { itDecides } from "../../../support/ruleTable";
+import { describeRule } from "../../../support/ruleTable";
 import { describeValidation } from "../../../support/validation";
 
 describe("backup retention", () => {
   it("uses the default policy unless a custom policy replaces it", () => {
     const formatFlags = (retention?: Retention): string =>
-      retentionOptions(resolveRetention(new Problems(), retention));
+      formatRetentionFlags(resolveRetention(new Problems(), retention));
     expect(formatFlags()).to.equal(
       "--keep-last 30 --keep-hourly 48 --keep-daily 14 --keep-weekly 8 --keep-monthly 6",
     );
@@ -34,7 +34,7 @@ describeValidation("backup", (backup) => ({ backup }), {
   ],
 });
 
-itDecides("snapshotHostRule", hostRule, {
+describeRule("snapshotHostRule", snapshotHostRule, {
   allowed: ["one", "cloud/one", "Prod_1.example-net"],
   refused: ["", "/one", "one/", "a b", "a,b", 'a"b'],
 });

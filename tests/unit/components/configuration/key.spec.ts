@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { keyOf, keyRule } from "../../../../components/configuration/key";
+import { parseOnecfgKey, onecfgKeyRule } from "../../../../components/configuration/key";
 
 describe("onecfg key", () => {
   for (const [path, levels, token] of [
@@ -17,8 +17,8 @@ describe("onecfg key", () => {
     ["größe/wert", ["größe", "wert"], "größe/wert"],
   ] as const) {
     it(`parses and formats ${path}`, () => {
-      expect(keyOf(path)).to.deep.equal({ levels, word: token });
-      expect(keyRule(true)(path)).to.equal(undefined);
+      expect(parseOnecfgKey(path)).to.deep.equal({ levels, word: token });
+      expect(onecfgKeyRule(true)(path)).to.equal(undefined);
     });
   }
 
@@ -26,14 +26,14 @@ describe("onecfg key", () => {
     ...["", "/", "//", '""', " ", " A", "A ", "A\nB", "A\tB", "A\u00a0B", "a \\b", "x".repeat(257)],
   ]) {
     it(`rejects ${JSON.stringify(path).slice(0, 20)}`, () => {
-      expect(keyRule(true)(path)).to.match(/^is not a valid onecfg key/);
+      expect(onecfgKeyRule(true)(path)).to.match(/^is not a valid onecfg key/);
     });
   }
 
   it("allows quoted names only in files with oned.conf syntax", () => {
     for (const path of ['"server 1"/:host', 'a/"b"', '"a"b']) {
-      expect(keyRule(false)(path), path).to.match(/^has quotes around part of the key/);
+      expect(onecfgKeyRule(false)(path), path).to.match(/^has quotes around part of the key/);
     }
-    expect(keyRule(false)('"server 1/:host"')).to.equal(undefined);
+    expect(onecfgKeyRule(false)('"server 1/:host"')).to.equal(undefined);
   });
 });

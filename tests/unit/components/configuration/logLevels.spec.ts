@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { openSettings } from "../../../../components/configuration/logLevels";
-import { settingLine } from "../../../../components/configuration/settings";
+import { listPublicSettings } from "../../../../components/configuration/logLevels";
+import { formatSetting } from "../../../../components/configuration/settings";
 import type { Services } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { describeValidation } from "../../../support/validation";
 
 const formatLogSettings = (services: Services): string[] =>
-  openSettings(settingsOf({ services })).map((setting) =>
-    settingLine(setting, typeof setting.value === "string" ? setting.value : undefined),
+  listPublicSettings(settingsOf({ services })).map((setting) =>
+    formatSetting(setting, typeof setting.value === "string" ? setting.value : undefined),
   );
 
 const daemons = [

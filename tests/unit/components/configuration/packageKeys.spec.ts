@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { packageKeyViolation } from "../../../../components/configuration/packageKeys";
+import { checkReservedKey } from "../../../../components/configuration/packageKeys";
 
 const [oned, monitord] = ["/etc/one/oned.conf", "/etc/one/monitord.conf"];
 const [flow, gate] = ["/etc/one/oneflow-server.conf", "/etc/one/onegate-server.conf"];
@@ -52,7 +52,7 @@ describe("reserved configuration keys", () => {
   for (const [file, fragment, paths] of reserved) {
     it(`are rejected in ${file}: ${paths.join(" ")}`, () => {
       for (const path of paths) {
-        expect(packageKeyViolation(file, path), path)
+        expect(checkReservedKey(file, path), path)
           .to.contain(`in ${file} `)
           .and.to.contain(fragment)
           .and.to.match(/\. (Use `\w+`|Remove it)\.$/);
@@ -62,14 +62,14 @@ describe("reserved configuration keys", () => {
 
   it("don't include keys that only resemble them", () => {
     for (const [file, paths] of Object.entries(allowed)) {
-      for (const path of paths) expect(packageKeyViolation(file, path), path).to.equal(undefined);
+      for (const path of paths) expect(checkReservedKey(file, path), path).to.equal(undefined);
     }
   });
 
   it("include the Raft timeouts if there are multiple replicas", () => {
     for (const path of ["RAFT/ELECTION_TIMEOUT_MS", "raft/XMLRPC_TIMEOUT_MS", "RAFT"]) {
-      expect(packageKeyViolation(oned, path, true)).to.match(/Use `raft\.election\w+Milliseconds`/);
+      expect(checkReservedKey(oned, path, true)).to.match(/Use `raft\.election\w+Milliseconds`/);
     }
-    expect(packageKeyViolation(oned, "RAFT/LOG_RETENTION", true)).to.equal(undefined);
+    expect(checkReservedKey(oned, "RAFT/LOG_RETENTION", true)).to.equal(undefined);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { unknownSettings } from "../../../../components/configuration/settings";
+import { warnAboutUnknownSettings } from "../../../../components/configuration/settings";
 
 const oned = "/etc/one/oned.conf";
 const [flow, gate] = ["/etc/one/oneflow-server.conf", "/etc/one/onegate-server.conf"];
@@ -8,7 +8,9 @@ const fireedge = "/etc/one/fireedge-server.conf";
 /** Returns the warning about a setting, or "" if there is none. */
 function getWarning(version: string, file: string, path = "A"): string {
   const setting = { file, path, value: "1", action: "set", secret: false } as const;
-  return unknownSettings(version, [setting], { services: { oneks: { enabled: true } } }).join();
+  return warnAboutUnknownSettings(version, [setting], {
+    services: { oneks: { enabled: true } },
+  }).join();
 }
 
 describe("warnings about unknown settings", () => {

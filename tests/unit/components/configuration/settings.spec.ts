@@ -3,8 +3,8 @@ import { expect } from "chai";
 import {
   resolveSettingList,
   type Setting,
-  settingLine,
-  settingLines,
+  formatSetting,
+  formatSettings,
 } from "../../../../components/configuration/settings";
 import { Problems } from "../../../../components/validation/problems";
 import { isKnown, unknownUntilUpdate, valueOf } from "../../../support/settle";
@@ -16,7 +16,7 @@ const network = "/var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf";
 const ldap = "/etc/one/auth/ldap_auth.conf";
 
 const resolve = (...settings: Setting[]) => resolveSettingList(new Problems(), settings);
-const formatLines = (...settings: Setting[]) => settingLines(resolve(...settings));
+const formatLines = (...settings: Setting[]) => formatSettings(resolve(...settings));
 
 describe("settings", () => {
   it("are formatted as onecfg patch lines, in the given order", async () => {
@@ -88,7 +88,7 @@ describe("the value of a setting", () => {
   for (const [file, value, formatted] of formats) {
     it(`${JSON.stringify(value)} is formatted as ${formatted} in ${file}`, () => {
       const [setting] = resolve({ file, path: "A", value });
-      expect(setting && settingLine(setting, value)).to.equal(`${file} set A ${formatted}`);
+      expect(setting && formatSetting(setting, value)).to.equal(`${file} set A ${formatted}`);
     });
   }
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { rotates } from "../../../../components/credentials/keyRotation";
+import { isRotatingKeys } from "../../../../components/credentials/keyRotation";
 import type { KeyRotation } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
@@ -15,7 +15,7 @@ describe("isRotatingKeys", () => {
   ];
   for (const [expected, keyRotation] of cases) {
     it(`returns ${expected} for ${JSON.stringify(keyRotation)}`, () => {
-      expect(rotates(settingsOf({ keyRotation }).keyRotation)).to.equal(expected);
+      expect(isRotatingKeys(settingsOf({ keyRotation }).keyRotation)).to.equal(expected);
     });
   }
 });

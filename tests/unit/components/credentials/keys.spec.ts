@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import sshpk from "sshpk";
-import { passwordRule } from "../../../../components/credentials/credentials";
+import { oneadminPasswordRule } from "../../../../components/credentials/credentials";
 import {
   privateKeyInput,
   privateKeyRule,
   publicKeyRule,
 } from "../../../../components/credentials/sshKeys";
-import { itDecides } from "../../../support/ruleTable";
+import { describeRule } from "../../../support/ruleTable";
 import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
 
 const key = sampleKeys.pkcs1.privateKey;
@@ -18,7 +18,7 @@ const publicKey = publicKeyNamed("kvm1");
 const crlfKey = key.replaceAll("\n", "\r\n");
 
 describe("credential validation", () => {
-  itDecides("oneadminPasswordRule", passwordRule, {
+  describeRule("oneadminPasswordRule", oneadminPasswordRule, {
     allowed: [
       ...["a-b.c_d/e", "'\"\\$#!%&~", "p".repeat(256), "correct-horse", "opennebula-7f3a"],
       ...["Grüße-Schlüssel", "пароль-облака", "密码密码密码密码", "ü".repeat(128)],
@@ -31,7 +31,7 @@ describe("credential validation", () => {
       ...["opennebula", "OpenNebula", "oneadmin", "password", "Password", "12345678", "changeme"],
     ],
   });
-  itDecides("privateKeyRule", privateKeyRule, {
+  describeRule("privateKeyRule", privateKeyRule, {
     allowed: [
       ...[key, key.trim(), crlfKey, `\uFEFF${crlfKey}`, `\n${key}\n\n`],
       ...[sampleKeys.openssh.privateKey, sampleKeys.pkcs8.privateKey, sampleKeys.sec1.privateKey],
@@ -49,15 +49,15 @@ describe("credential validation", () => {
   });
   it("privateKeyInput normalizes line endings for OpenSSH", () => {
     for (const input of [key, key.trim(), crlfKey, `\uFEFF${crlfKey}`]) {
-      expect(privateKeyInput.written?.(input)).to.equal(key);
+      expect(privateKeyInput.normalize?.(input)).to.equal(key);
     }
   });
   it("privateKeyInput restores line breaks that YAML folding removed", () => {
     const folded = key.trim().replaceAll("\n", " ");
     expect(privateKeyRule(folded)).to.equal(undefined);
-    expect(privateKeyInput.written?.(folded)).to.equal(key);
+    expect(privateKeyInput.normalize?.(folded)).to.equal(key);
   });
-  itDecides("publicKeyRule", publicKeyRule, {
+  describeRule("publicKeyRule", publicKeyRule, {
     allowed: [
       publicKey,
       `${publicKey} one@example`,

@@ -1,18 +1,18 @@
 import { expect } from "chai";
-import { publicKeyOf } from "../../../../components/credentials/publicKey";
+import { derivePublicKey } from "../../../../components/credentials/publicKey";
 import { sampleKeys } from "../../../support/sampleKeys";
 
 describe("derivePublicKey", () => {
   for (const format of ["pkcs1", "pkcs8", "sec1", "openssh"] as const) {
     it(`derives the public key from the ${format} format`, () => {
       const { privateKey, publicKey } = sampleKeys[format];
-      expect(publicKeyOf(privateKey)).to.equal(publicKey);
+      expect(derivePublicKey(privateKey)).to.equal(publicKey);
     });
   }
 
   it("returns undefined for an invalid or truncated key", () => {
     for (const text of ["any", "", sampleKeys.openssh.privateKey.slice(0, 90)]) {
-      expect(publicKeyOf(text)).to.equal(undefined);
+      expect(derivePublicKey(text)).to.equal(undefined);
     }
   });
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import {
   defaultMonitorPort,
-  listeningPorts,
+  getListeningPorts,
   type PortSettings,
   portTable,
 } from "../../../../components/daemons";
@@ -13,7 +13,7 @@ const resolved = { monitorPort: defaultMonitorPort, services: {}, tls: {} };
 const all = { ...resolved, services: { oneform: { enabled: true }, oneks: { enabled: true } } };
 
 const listPortNames = (version: string, settings: Omit<PortSettings, "version"> = all): string[] =>
-  listeningPorts({ version, ...settings }).map(({ name }) => name);
+  getListeningPorts({ version, ...settings }).map(({ name }) => name);
 
 /** Lists the ports that the Dockerfile exposes, such as "2633 TCP". */
 function listExposedPorts(): string[] {

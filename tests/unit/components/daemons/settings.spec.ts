@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import {
   daemons,
-  enabledDaemons,
+  listEnabledDaemons,
   resolveDaemons,
   type Services,
 } from "../../../../components/daemons";
@@ -11,7 +11,7 @@ import { describeValidation } from "../../../support/validation";
 const resolve = (services?: Services): Services => resolveDaemons(new Problems(), services);
 const tls = { names: [], publicNames: false, timeoutSeconds: 60 };
 const listRunning = (services: Services, hasTls = false): string[] =>
-  enabledDaemons({ services, ...(hasTls ? { tls } : {}) }).map(({ name }) => name);
+  listEnabledDaemons({ services, ...(hasTls ? { tls } : {}) }).map(({ name }) => name);
 
 const defaultDaemons = daemons.filter(({ optIn }) => optIn !== true).map(({ name }) => name);
 const without = (daemon: string): string[] => defaultDaemons.filter((name) => name !== daemon);

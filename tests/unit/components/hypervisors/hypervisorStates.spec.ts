@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  attemptOf,
-  hostsThat,
-  statesOf,
+  getEnrollmentAttempt,
+  listHostsByStatus,
+  parseHypervisorStates,
 } from "../../../../components/hypervisors/hypervisorStates";
 
 describe("the enrollment result", () => {
@@ -11,7 +11,7 @@ describe("the enrollment result", () => {
       { name: "kvm1", id: 0, state: "on", lastMonitored: "2026-01-01T00:00:00Z", error: null },
       { name: "kvm2", id: 1, state: "err", hasSshKeys: false, error: "no route to host" },
     ];
-    expect(statesOf({ hypervisors: JSON.stringify(hosts) })).to.deep.equal([
+    expect(parseHypervisorStates({ hypervisors: JSON.stringify(hosts) })).to.deep.equal([
       { name: "kvm1", id: 0, state: "on", lastMonitored: "2026-01-01T00:00:00Z" },
       { name: "kvm2", id: 1, state: "err", hasSshKeys: false, error: "no route to host" },
     ]);
@@ -24,13 +24,17 @@ describe("the enrollment result", () => {
       { name: "kvm3", missed: true, version: "7.4.0", error: "can't be reached" },
     ];
     const data = { hypervisors: JSON.stringify(hosts) };
-    expect(hostsThat(data, "waiting")).to.deep.equal([{ name: "kvm2" }]);
+    expect(listHostsByStatus(data, "waiting")).to.deep.equal([{ name: "kvm2" }]);
     const missed = { name: "kvm3", version: "7.4.0", error: "can't be reached" };
-    expect(hostsThat(data, "missed")).to.deep.equal([missed]);
-    expect(attemptOf(data)).to.equal(2);
+    expect(listHostsByStatus(data, "missed")).to.deep.equal([missed]);
+    expect(getEnrollmentAttempt(data)).to.equal(2);
   });
 
   it("is empty before the Job has run", () => {
-    expect([statesOf(undefined), hostsThat({}, "waiting"), attemptOf({})]).to.eql([[], [], 0]);
+    expect([
+      parseHypervisorStates(undefined),
+      listHostsByStatus({}, "waiting"),
+      getEnrollmentAttempt({}),
+    ]).to.eql([[], [], 0]);
   });
 });

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { prepareCommand } from "../../../../components/hypervisors/hostScript";
+import { buildPrepareCommand } from "../../../../components/hypervisors/hostScript";
 import { runCommand } from "../../../support/command";
 import { libvirt, PlainMachine } from "../../../support/plainMachine";
 import { valueOf } from "../../../support/settle";
@@ -179,7 +179,7 @@ describe("the KVM host setup script", () => {
   it("can be wrapped in a one-line command", async () => {
     const { stdout } = await runCommand("sh", [
       "-c",
-      await valueOf(prepareCommand("echo 'a line'\n")),
+      await valueOf(buildPrepareCommand("echo 'a line'\n")),
     ]);
     expect(stdout).to.equal("a line\n");
   });

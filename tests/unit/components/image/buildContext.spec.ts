@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import {
-  ownBuildContext,
+  getPackagedBuildContext,
   readBuildContext,
   stageBuildContext,
 } from "../../../../components/image/buildContext";
@@ -26,9 +26,9 @@ describe("the Docker build context", () => {
   const stage = (): string => stageBuildContext(readBuildContext(source), program);
 
   it("is the package's docker/ directory", () => {
-    const paths = ownBuildContext().files.map((file) => file.path);
+    const paths = getPackagedBuildContext().files.map((file) => file.path);
     expect(paths).to.include.members(["Dockerfile", "entrypoint"]);
-    expect(ownBuildContext().digest).to.equal(getDigest(join(packageRoot(), "docker")));
+    expect(getPackagedBuildContext().digest).to.equal(getDigest(join(packageRoot(), "docker")));
   });
 
   it("lists files in sorted order", () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { publishedImage } from "../../../../components/image";
-import { migratorsViolation } from "../../../../components/preflight/migrators";
+import { findPublishedImage } from "../../../../components/image";
+import { findMigratorsFailure } from "../../../../components/preflight/migrators";
 
 const [old, first, second] = ["a", "b", "c"].map((digit) => `sha256:${digit.repeat(64)}`);
 const images = {
@@ -10,16 +10,16 @@ const images = {
 
 describe("findPublishedImage", () => {
   it("returns the digest of the exact version, or of the newest patch release", () => {
-    expect(publishedImage("7.4", images)).to.equal(`${images.name}@${second}`);
-    expect(publishedImage("7.4.2", images)).to.equal(`${images.name}@${first}`);
+    expect(findPublishedImage("7.4", images)).to.equal(`${images.name}@${second}`);
+    expect(findPublishedImage("7.4.2", images)).to.equal(`${images.name}@${first}`);
   });
 
   it("returns undefined for unpublished versions and before the first release", () => {
     for (const version of ["7", "7.4.1", "7.40", "17.4", ""]) {
       const expected = version === "7" ? `${images.name}@${second}` : undefined;
-      expect(publishedImage(version, images), version).to.equal(expected);
+      expect(findPublishedImage(version, images), version).to.equal(expected);
     }
-    expect(publishedImage("7.4", { name: "a", digests: {} })).to.equal(undefined);
+    expect(findPublishedImage("7.4", { name: "a", digests: {} })).to.equal(undefined);
   });
 });
 
@@ -35,7 +35,7 @@ describe("the preflight check of an upgrade with the published image", () => {
   const downloadFailure = "interface 2\nmigrators Could not connect to downloads.opennebula.io\n";
 
   it("rejects the upgrade if the database migrators cannot be downloaded", () => {
-    const violation = migratorsViolation(
+    const violation = findMigratorsFailure(
       terminatedPod(downloadFailure),
       inputs("7.2.0"),
       inputs("7.4.0"),
@@ -45,12 +45,12 @@ describe("the preflight check of an upgrade with the published image", () => {
 
   it("passes if the version is unchanged, the front-end is new, or the migrators are available", () => {
     expect(
-      migratorsViolation(terminatedPod(downloadFailure), inputs("7.4.0"), inputs("7.4.0")),
+      findMigratorsFailure(terminatedPod(downloadFailure), inputs("7.4.0"), inputs("7.4.0")),
     ).to.equal(undefined);
-    expect(migratorsViolation(terminatedPod(downloadFailure), undefined, inputs("7.4.0"))).to.equal(
-      undefined,
-    );
+    expect(
+      findMigratorsFailure(terminatedPod(downloadFailure), undefined, inputs("7.4.0")),
+    ).to.equal(undefined);
     const reachable = terminatedPod("interface 2\n");
-    expect(migratorsViolation(reachable, inputs("7.2.0"), inputs("7.4.0"))).to.equal(undefined);
+    expect(findMigratorsFailure(reachable, inputs("7.2.0"), inputs("7.4.0"))).to.equal(undefined);
   });
 });

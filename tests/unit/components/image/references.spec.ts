@@ -4,13 +4,13 @@ import {
   registryRule,
   versionRule,
 } from "../../../../components/image/references";
-import { itDecides } from "../../../support/ruleTable";
+import { describeRule } from "../../../support/ruleTable";
 import { describeValidation } from "../../../support/validation";
 
 const digest = `sha256:${"0123456789abcdef".repeat(4)}`;
 
 describe("image validation", () => {
-  itDecides("imageReferenceRule", imageReferenceRule, {
+  describeRule("imageReferenceRule", imageReferenceRule, {
     allowed: [
       ...["debian:12-slim", "a", "library/debian", "localhost/one", "localhost:5000/one:dev"],
       ...[`r.example:5000/a/b@${digest}`, `a:1@${digest}`, `a@sha512:${"0".repeat(128)}`],
@@ -25,7 +25,7 @@ describe("image validation", () => {
     ],
   });
 
-  itDecides("registryRule", registryRule, {
+  describeRule("registryRule", registryRule, {
     allowed: [
       ...["localhost:5000", "registry.example.net", "ghcr.io/cloud/one", "r:1/a_b/c-d"],
       ...["192.0.2.1:5000", "[fd00::1]:5000/one", "localhost"],
@@ -36,7 +36,7 @@ describe("image validation", () => {
     ],
   });
 
-  itDecides("platformRule", platformRule, {
+  describeRule("platformRule", platformRule, {
     allowed: [
       ...["linux/amd64", "linux/arm64", "linux/arm/v7", "linux/arm64/v8", "linux/amd64/v3"],
       "linux/riscv64",
@@ -48,7 +48,7 @@ describe("image validation", () => {
   });
 });
 
-itDecides("versionRule", versionRule, {
+describeRule("versionRule", versionRule, {
   allowed: ["7.0", "7.4", "7.4.0", "7.10", "7.10.12", "7.9.80", "10.0"],
   refused: ["7", "latest", "7.4.x", "v7.4", "7.4.0.1", " 7.4", "7.4\n", "6.10", "7.1", "7.3"],
 });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { adviceOn } from "../../../../components/kubernetes/alreadyExistsHint";
-import { foreignNamespace } from "../../../../components/kubernetes/namespace";
+import { findAlreadyExistsHint } from "../../../../components/kubernetes/alreadyExistsHint";
+import { describeUnmanagedNamespace } from "../../../../components/kubernetes/namespace";
 
 const urn =
   "urn:pulumi:dev::cloud::opennebula-kubernetes:index:OpenNebula$kubernetes:apps/v1:StatefulSet::one";
@@ -11,7 +11,7 @@ describe("the hint for an object that already exists", () => {
     'services "one" already exists',
   ]) {
     it(`suggests aliases or adoption: ${error}`, () => {
-      const hint = adviceOn([error], urn) ?? "";
+      const hint = findAlreadyExistsHint([error], urn) ?? "";
       expect(hint).to.match(/^StatefulSet one exists in the cluster but not in the state/);
       expect(hint).to.contain("`aliases`").and.contain("`npx opennebula-kubernetes up`");
       expect(hint).not.to.contain("UPSERT");
@@ -24,18 +24,25 @@ describe("the hint for an object that already exists", () => {
     "the namespace doesn't exist",
   ]) {
     it(`is omitted for another error: ${error}`, () => {
-      expect(adviceOn([error], urn)).to.equal(undefined);
+      expect(findAlreadyExistsHint([error], urn)).to.equal(undefined);
     });
   }
 
   it("never suggests adopting a namespace, which other workloads may use", () => {
     const namespace = urn.replace("apps/v1:StatefulSet::one", "core/v1:Namespace::one-namespace");
-    const hint = adviceOn(['namespaces "team" already exists'], namespace, foreignNamespace) ?? "";
+    const hint =
+      findAlreadyExistsHint(
+        ['namespaces "team" already exists'],
+        namespace,
+        describeUnmanagedNamespace,
+      ) ?? "";
     expect(hint).to.contain("set `createNamespace: false`");
     expect(hint).not.to.contain("--target");
   });
 
   it("is returned if any of several errors matches", () => {
-    expect(adviceOn(["timed out", 'jobs.batch "one" already exists'], urn)).to.be.a("string");
+    expect(findAlreadyExistsHint(["timed out", 'jobs.batch "one" already exists'], urn)).to.be.a(
+      "string",
+    );
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type JsonObject, objectAt, objectsAt } from "../../../../cli/lib/util/json";
+import { type JsonObject, getObject, getObjects } from "../../../../cli/lib/util/json";
 import { Cluster } from "../../../../components/kubernetes/cluster";
 import { transferFields } from "../../../../components/kubernetes/fieldOwnership";
 import { providerRecords } from "../../../support/providerRecords";
@@ -21,14 +21,14 @@ describe("the transfer of a new object's fields", () => {
   }
 
   it("assigns them to the manager that the provider uses for its first update", async () => {
-    const [updated] = objectsAt(
+    const [updated] = getObjects(
       providerRecords["updated by 4.32"].live,
       "metadata",
       "managedFields",
     );
     expect(await transfer(live, state.outputs)).to.deep.equal([
       [
-        { op: "test", path: "/metadata/uid", value: objectAt(live, "metadata")["uid"] },
+        { op: "test", path: "/metadata/uid", value: getObject(live, "metadata")["uid"] },
         { op: "test", path: "/metadata/managedFields/1/manager", value: "pulumi-kubernetes" },
         { op: "replace", path: "/metadata/managedFields/1/manager", value: updated?.["manager"] },
         { op: "replace", path: "/metadata/managedFields/1/operation", value: "Apply" },
@@ -38,7 +38,7 @@ describe("the transfer of a new object's fields", () => {
 
   it("skips objects that were applied or replaced, and providers without server-side apply", async () => {
     const old = providerRecords["created by 4.25"];
-    const other = { ...live, metadata: { ...objectAt(live, "metadata"), uid: "other" } };
+    const other = { ...live, metadata: { ...getObject(live, "metadata"), uid: "other" } };
     expect(await transfer(old.live, old.state.outputs)).to.deep.equal([]);
     expect(await transfer(other, state.outputs)).to.deep.equal([]);
     const clientSide = { ...state.outputs, __fieldManager: "pulumi-kubernetes" };

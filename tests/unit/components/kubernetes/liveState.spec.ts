@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import { objectAt } from "../../../../cli/lib/util/json";
+import { getObject } from "../../../../cli/lib/util/json";
 import {
-  claimTemplates,
+  resolveClaimTemplates,
   findLive,
   findUnboundClaims,
-  lacksTemplates,
-  namesAccount,
-  noAccount,
-  unusedClaims,
+  lacksClaimTemplatesVariable,
+  namesAccountVariable,
+  getDefaultAccountFields,
+  unusedClaimsVariable,
 } from "../../../../components/kubernetes";
 import { rejectsBarePods } from "../../../../components/kubernetes/barePods";
 import { clusterForEach } from "../../../support/apiStub";
@@ -20,7 +20,7 @@ describe("the live state that the component reads", () => {
   const offline = { ...frontEnd, cluster: () => Promise.resolve(undefined) };
 
   afterEach(() => {
-    for (const name of [lacksTemplates, namesAccount, unusedClaims]) {
+    for (const name of [lacksClaimTemplatesVariable, namesAccountVariable, unusedClaimsVariable]) {
       Reflect.deleteProperty(process.env, name);
     }
   });
@@ -59,7 +59,9 @@ describe("the live state that the component reads", () => {
     const templates = [{ metadata: { name: "data" } }];
     const hasTemplates = async (preview: boolean, from = frontEnd) => {
       let result: unknown;
-      await runGuard(async () => (result = await claimTemplates(from, templates)), { preview });
+      await runGuard(async () => (result = await resolveClaimTemplates(from, templates)), {
+        preview,
+      });
       return result !== undefined;
     };
     expect(await hasTemplates(true)).to.equal(true);
@@ -68,26 +70,26 @@ describe("the live state that the component reads", () => {
     expect([await hasTemplates(true), await hasTemplates(false)]).to.deep.equal([false, true]);
     stub.objects[0] = {
       ...set,
-      spec: { ...objectAt(set, "spec"), volumeClaimTemplates: templates },
+      spec: { ...getObject(set, "spec"), volumeClaimTemplates: templates },
     };
     expect(await hasTemplates(true)).to.equal(true);
-    process.env[lacksTemplates] = "one";
+    process.env[lacksClaimTemplatesVariable] = "one";
     expect(await hasTemplates(true, offline)).to.equal(false);
   });
 
   it("sets the default ServiceAccount only if the previous one is deleted or the default is already set", async () => {
     const getName = async (serviceAccountName: string) => {
       stub.objects[0] = frontEndOf({ serviceAccountName });
-      return noAccount(frontEnd).serviceAccountName;
+      return getDefaultAccountFields(frontEnd).serviceAccountName;
     };
     expect(await getName("one-raft")).to.equal("default");
     expect(await getName("default")).to.equal("default");
     expect(await getName("")).to.equal(undefined);
     stub.objects.push(objectOf("ServiceAccount", "one-raft"));
     expect(await getName("one-raft")).to.equal(undefined);
-    expect(await noAccount(frontEnd).serviceAccount).to.equal("");
-    process.env[namesAccount] = "two one";
-    expect(await noAccount(offline).serviceAccountName).to.equal("default");
+    expect(await getDefaultAccountFields(frontEnd).serviceAccount).to.equal("");
+    process.env[namesAccountVariable] = "two one";
+    expect(await getDefaultAccountFields(offline).serviceAccountName).to.equal("default");
   });
 
   it("lists PVCs that were never bound, and trusts the variable only without a cluster", async () => {
@@ -96,7 +98,7 @@ describe("the live state that the component reads", () => {
       status: { phase },
     });
     stub.objects.push(claim("pending", "Pending"), claim("bound", "Bound"));
-    process.env[unusedClaims] = "bound";
+    process.env[unusedClaimsVariable] = "bound";
     expect(await findUnboundClaims(frontEnd, ["pending", "bound"])).to.deep.equal(["pending"]);
     expect(await findUnboundClaims(offline, ["pending", "bound"])).to.deep.equal(["bound"]);
   });

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import {
-  enforcedLevel,
-  type FoundNamespace,
-  isOwn,
+  getPodSecurityLevel,
+  type LiveNamespace,
+  isManagedNamespace,
 } from "../../../../components/kubernetes/foundNamespace";
-import { namespaceRule } from "../../../../components/kubernetes/namespace";
-import { itDecides } from "../../../support/ruleTable";
+import { createNamespaceRule } from "../../../../components/kubernetes/namespace";
+import { describeRule } from "../../../support/ruleTable";
 import { expectProblems, validate } from "../../../support/validation";
 
 const system = ["default", "kube-system", "kube-public", "kube-node-lease", "kube-flannel"];
@@ -21,12 +21,12 @@ const regular = [
 ];
 const invalid = ["", "One", "a_b", "-a", "a-", "a.b", "a".repeat(64)];
 
-itDecides("the name of a namespace that the component creates", namespaceRule(true), {
+describeRule("the name of a namespace that the component creates", createNamespaceRule(true), {
   allowed: regular,
   refused: [...system, ...invalid],
 });
 
-itDecides("the name of an existing namespace", namespaceRule(false), {
+describeRule("the name of an existing namespace", createNamespaceRule(false), {
   allowed: [...regular, ...system],
   refused: invalid,
 });
@@ -54,18 +54,18 @@ const ownerLabels = {
   "app.kubernetes.io/instance": "one",
 };
 
-function buildNamespace(parts: Partial<FoundNamespace>): FoundNamespace {
+function buildNamespace(parts: Partial<LiveNamespace>): LiveNamespace {
   return { name: "one", creationTimestamp: created, ...parts };
 }
 
-const managedBy = (managedFields: FoundNamespace["managedFields"], labels?: object) =>
+const managedBy = (managedFields: LiveNamespace["managedFields"], labels?: object) =>
   buildNamespace({ managedFields, ...(labels && { labels: { ...labels } }) });
 
 describe("the front-end manages a namespace", () => {
   const patched = { ...pulumi, time: created };
   const controller = { manager: "controller", operation: "Update", time: created, fieldsV1: {} };
   const previous = { ...pulumi, manager: "pulumi-kubernetes-4d5e6f" };
-  const managed: Readonly<Record<string, FoundNamespace>> = {
+  const managed: Readonly<Record<string, LiveNamespace>> = {
     "that has its owner labels": buildNamespace({ labels: ownerLabels }),
     "that has additional labels": buildNamespace({ labels: { ...ownerLabels, team: "cloud" } }),
     "that its patch created": managedBy([patched]),
@@ -79,7 +79,7 @@ describe("the front-end manages a namespace", () => {
   };
   for (const [title, namespace] of Object.entries(managed)) {
     it(title, () => {
-      expect(isOwn(namespace, "one")).to.equal(true);
+      expect(isManagedNamespace(namespace, "one")).to.equal(true);
     });
   }
 });
@@ -89,7 +89,7 @@ describe("the front-end doesn't manage a namespace", () => {
   const creator = { ...update, manager: "kubectl-create" };
   const patched = { ...pulumi, time: created };
   const argo = { manager: "argocd", operation: "Apply", time: created };
-  const unmanaged: Readonly<Record<string, FoundNamespace>> = {
+  const unmanaged: Readonly<Record<string, LiveNamespace>> = {
     "without labels and managers": buildNamespace({}),
     "of another front-end": buildNamespace({
       labels: { ...ownerLabels, "app.kubernetes.io/instance": "two" },
@@ -115,7 +115,7 @@ describe("the front-end doesn't manage a namespace", () => {
   };
   for (const [title, namespace] of Object.entries(unmanaged)) {
     it(title, () => {
-      expect(isOwn(namespace, "one")).to.equal(false);
+      expect(isManagedNamespace(namespace, "one")).to.equal(false);
     });
   }
 });
@@ -123,8 +123,8 @@ describe("the front-end doesn't manage a namespace", () => {
 describe("the Pod Security level of a namespace", () => {
   it('is the value of the enforce label, or "privileged" without it', () => {
     const label = "pod-security.kubernetes.io/enforce";
-    expect(enforcedLevel({ labels: { [label]: "baseline" } })).to.equal("baseline");
-    expect(enforcedLevel({ labels: {} })).to.equal("privileged");
-    expect(enforcedLevel({})).to.equal("privileged");
+    expect(getPodSecurityLevel({ labels: { [label]: "baseline" } })).to.equal("baseline");
+    expect(getPodSecurityLevel({ labels: {} })).to.equal("privileged");
+    expect(getPodSecurityLevel({})).to.equal("privileged");
   });
 });

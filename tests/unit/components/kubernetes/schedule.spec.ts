@@ -1,6 +1,10 @@
 import { expect } from "chai";
-import { scheduleRule, secondsBetween, spread } from "../../../../components/kubernetes/schedule";
-import { itDecides } from "../../../support/ruleTable";
+import {
+  scheduleRule,
+  getMaxIntervalSeconds,
+  spreadSchedule,
+} from "../../../../components/kubernetes/schedule";
+import { describeRule } from "../../../support/ruleTable";
 import { valueOf } from "../../../support/settle";
 
 const [minute, hour, day] = [60, 3600, 86_400];
@@ -24,7 +28,7 @@ const schedules: Readonly<Record<string, number | undefined>> = {
   "@every 1h30m": 90 * minute,
 };
 
-itDecides("a schedule", scheduleRule, {
+describeRule("a schedule", scheduleRule, {
   allowed: [
     ...Object.keys(schedules).filter((schedule) => schedules[schedule] !== undefined),
     ...["0 0 31 4,5 *", "0 0 30,31 4 *", "0 0 31 4 mon", "0 0 31 * *"],
@@ -41,7 +45,7 @@ itDecides("a schedule", scheduleRule, {
 describe("the longest interval between two runs", () => {
   for (const [schedule, seconds] of Object.entries(schedules)) {
     it(`of ${schedule} is ${seconds ?? "undefined"}`, () => {
-      expect(secondsBetween(schedule)).to.equal(seconds);
+      expect(getMaxIntervalSeconds(schedule)).to.equal(seconds);
     });
   }
 });
@@ -54,18 +58,20 @@ describe("the default schedule", () => {
     ["H 3 * * *", /^[1-5]?[0-9] 3 \* \* \*$/, day],
   ] as const) {
     it(`${schedule} gets its minute from a hash of the front-end's name`, async () => {
-      const results = await Promise.all(names.map((name) => valueOf(spread(schedule, name))));
+      const results = await Promise.all(
+        names.map((name) => valueOf(spreadSchedule(schedule, name))),
+      );
       for (const result of results) expect(result).to.match(minutes);
       for (const result of [schedule, ...new Set(results)].slice(0, 4)) {
-        expect(secondsBetween(result)).to.equal(seconds);
+        expect(getMaxIntervalSeconds(result)).to.equal(seconds);
       }
       expect(new Set(results).size).to.be.greaterThan(3);
-      expect(await valueOf(spread(schedule, names[0] ?? ""))).to.equal(results[0]);
+      expect(await valueOf(spreadSchedule(schedule, names[0] ?? ""))).to.equal(results[0]);
     });
   }
 
   it("doesn't affect user-supplied schedules, which can't use H", () => {
-    expect(spread("*/4 * * * *", "clouds/one")).to.equal("*/4 * * * *");
+    expect(spreadSchedule("*/4 * * * *", "clouds/one")).to.equal("*/4 * * * *");
     expect(scheduleRule("H/4 * * * *")).to.contain("is not a valid CronJob schedule");
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { dashboard } from "../../../../components/metrics/dashboard";
+import { buildDashboard } from "../../../../components/metrics/dashboard";
 import { describeValidation } from "../../../support/validation";
 
 describeValidation("metrics", (metrics) => ({ metrics }), {
@@ -27,7 +27,7 @@ it("the dashboard UID is unique per front-end and within Grafana's 40-character 
     "opennebula-production/front-end-1",
     "opennebula-production/front-end-2",
   ];
-  const uids = names.map((name) => (dashboard(name, false) as { uid: string }).uid);
+  const uids = names.map((name) => (buildDashboard(name, false) as { uid: string }).uid);
   expect(uids[0]).to.equal("opennebula-cloud-one");
   expect(new Set(uids).size).to.equal(names.length);
   for (const uid of uids) expect(uid).to.match(/^[\w-]{1,40}$/);

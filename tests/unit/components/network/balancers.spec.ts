@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  lostUdp,
-  nodeSshWarnings,
-  takesPortsAnew,
+  findAwsUdpWarning,
+  listNodeSshWarnings,
+  claimsNewAddresses,
 } from "../../../../components/network/service/warnings";
 import type { Expose } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
@@ -23,7 +23,7 @@ describe("the warning about SSH access to nodes", () => {
   ];
   for (const [start, expose] of cases) {
     it(`${start === "" ? "is omitted" : "is printed"} for ${JSON.stringify(expose)}`, () => {
-      const warnings = nodeSshWarnings(settingsOf({ expose }).expose);
+      const warnings = listNodeSshWarnings(settingsOf({ expose }).expose);
       expect(warnings).to.have.length(start === "" ? 0 : 1);
       for (const warning of warnings) {
         expect(warning.startsWith(start), warning).to.equal(true);
@@ -34,9 +34,9 @@ describe("the warning about SSH access to nodes", () => {
 
   it("is printed only when the Service is created or gets new addresses", () => {
     const spec = { type: "LoadBalancer", ports: [] };
-    expect(takesPortsAnew({ newInputs: { spec } })).to.equal(true);
+    expect(claimsNewAddresses({ newInputs: { spec } })).to.equal(true);
     const changesFrom = (oldSpec: object) =>
-      takesPortsAnew({ oldInputs: { spec: oldSpec }, newInputs: { spec } });
+      claimsNewAddresses({ oldInputs: { spec: oldSpec }, newInputs: { spec } });
     expect(changesFrom({ type: "ClusterIP" })).to.equal(true);
     expect(changesFrom({ ...spec, externalIPs: ["192.0.2.1"] })).to.equal(true);
     expect(changesFrom({ ...spec, ports: [{}] })).to.equal(false);
@@ -49,7 +49,7 @@ describe("the warning about UDP through an AWS load balancer", () => {
 
   it("is printed if TCP and UDP have different node ports, unless the targets are pod IPs", () => {
     const getWarning = (expose: object, annotations: Record<string, string>, udp?: number) =>
-      lostUdp(expose, annotations, [
+      findAwsUdpWarning(expose, annotations, [
         { port: 22, protocol: "TCP", nodePort: 30022 },
         { port: 4124, protocol: "TCP", ...(udp === undefined ? {} : { nodePort: 31001 }) },
         { port: 4124, protocol: "UDP", ...(udp === undefined ? {} : { nodePort: udp }) },

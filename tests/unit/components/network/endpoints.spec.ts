@@ -1,16 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { endpointsOf } from "../../../../components/network/endpoints";
+import { buildEndpoints } from "../../../../components/network/endpoints";
 import {
-  externalPorts,
-  loopbackDaemons,
+  listExternalPorts,
+  listLoopbackDaemons,
 } from "../../../../components/network/service/externalPorts";
 import type { OpenNebulaArgs } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { valueOf } from "../../../support/settle";
 
 const getEndpoints = (args: Partial<OpenNebulaArgs>, address = "192.0.2.1") =>
-  valueOf(endpointsOf(settingsOf(args), pulumi.output(address)));
+  valueOf(buildEndpoints(settingsOf(args), pulumi.output(address)));
 
 const tls = { selfSigned: {} };
 const tproxy = { enabled: true, onegateRemoteAddr: "192.0.2.1" };
@@ -52,7 +52,7 @@ describe("the endpoints output", () => {
 });
 
 function listPorts(args: Partial<OpenNebulaArgs>): string[] {
-  return externalPorts(settingsOf(args)).map(
+  return listExternalPorts(settingsOf(args)).map(
     ({ name, number, target }) => `${name} ${number} ${target}`,
   );
 }
@@ -86,7 +86,7 @@ describe("the loopback-only daemons", () => {
   it("are those behind the TLS proxy, unless the transparent proxy or other replicas connect to them", () => {
     const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
     const listDaemons = (args: Partial<OpenNebulaArgs>) =>
-      loopbackDaemons(settingsOf(args)).join(" ");
+      listLoopbackDaemons(settingsOf(args)).join(" ");
     expect(listDaemons({})).to.equal("");
     expect(listDaemons({ tls })).to.equal("oned fireedge oneflow onegate");
     expect(listDaemons({ tls, tproxy })).to.equal("oned fireedge oneflow");

@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import {
-  onegateEndpointRule,
+  createOnegateEndpointRule,
   type ProxiedService,
-  proxiedPorts,
-  proxyEntries,
+  listProxiedPorts,
+  buildProxyEntries,
   resolveTransparentProxy,
   type TransparentProxy,
 } from "../../../../components/network/tproxy";
@@ -26,13 +26,13 @@ describe("the transparent proxy", () => {
       entries: [],
       frontEndPorts: [],
     });
-    expect(proxyEntries(resolve(), "192.0.2.1")).to.deep.equal([]);
+    expect(buildProxyEntries(resolve(), "192.0.2.1")).to.deep.equal([]);
   });
 
   it("lists OneGate first, because hosts use the first entry for a port", () => {
     const networks = ["private", "0"];
     const entries = [entry(8080, { networks }), entry(8081)];
-    expect(proxyEntries(resolve({ enabled: true, entries }), "192.0.2.1")).to.deep.equal([
+    expect(buildProxyEntries(resolve({ enabled: true, entries }), "192.0.2.1")).to.deep.equal([
       { service_port: 5030, remote_addr: "192.0.2.1", remote_port: 5030 },
       { service_port: 8080, remote_addr: "198.51.100.7", remote_port: 80, networks },
       { service_port: 8081, remote_addr: "198.51.100.7", remote_port: 80 },
@@ -42,7 +42,7 @@ describe("the transparent proxy", () => {
   it("forwards the API for OneKS, unless an entry overrides that port", () => {
     const services = { oneks: { enabled: true } };
     const listEntries = (...entries: ProxiedService[]) =>
-      proxyEntries(
+      buildProxyEntries(
         resolveTransparentProxy(new Problems(), { enabled: true, entries }, services),
         "192.0.2.1",
       ).map(({ service_port, remote_addr }) => [service_port, remote_addr]);
@@ -59,9 +59,9 @@ describe("the transparent proxy", () => {
   it("leaves OneGate's port to the entries with `onegate: false`", () => {
     const entries = [entry(8080), entry(5030)];
     const settings = resolve({ enabled: true, onegate: false, entries });
-    const ports = proxyEntries(settings, "").map(({ service_port }) => service_port);
+    const ports = buildProxyEntries(settings, "").map(({ service_port }) => service_port);
     expect(ports).to.deep.equal([8080, 5030]);
-    expect(proxiedPorts(settings)).to.deep.equal(ports);
+    expect(listProxiedPorts(settings)).to.deep.equal(ports);
   });
 
   const enabled = { enabled: true, entries: [entry(8080)] };
@@ -78,7 +78,7 @@ describe("the transparent proxy", () => {
     ["192.0.2.1:5030", enabled, /https? URL/i],
   ] as const) {
     it(`${pattern === undefined ? "accepts" : "rejects"} onegateEndpoint ${endpoint} with ${JSON.stringify(tproxy)}`, () => {
-      const violation = onegateEndpointRule(resolve(tproxy))(endpoint);
+      const violation = createOnegateEndpointRule(resolve(tproxy))(endpoint);
       if (pattern === undefined) expect(violation).to.equal(undefined);
       else expect(violation).to.match(pattern);
     });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { policySpec } from "../../../../components/network/policy/networkPolicy";
-import { externalServiceSpec } from "../../../../components/network/service/services";
+import { buildNetworkPolicySpec } from "../../../../components/network/policy/networkPolicy";
+import { buildExternalServiceSpec } from "../../../../components/network/service/services";
 import { settingsOf } from "../../../support/podParts";
 import { describeValidation } from "../../../support/validation";
 
@@ -38,8 +38,8 @@ describe("Sunstone's port", () => {
   ] as const) {
     it(`is ${isOpen ? "open to clients" : "open only to the reverse proxy"} with auth "${value}"`, () => {
       const settings = settingsOf({ access: { proxies }, ...withIngress, ...withAuth(value) });
-      const { ingress } = policySpec(settings);
-      for (const ports of [externalServiceSpec(settings).ports, (ingress as unknown[])[1]]) {
+      const { ingress } = buildNetworkPolicySpec(settings);
+      for (const ports of [buildExternalServiceSpec(settings).ports, (ingress as unknown[])[1]]) {
         expect(JSON.stringify(ports)).to.contain('"port":2633');
         expect(JSON.stringify(ports).includes('"port":2616')).to.equal(isOpen);
       }

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { joinedContainerParts } from "../../../../components/pod/part";
+import { mergeContainerParts } from "../../../../components/pod/part";
 
 describe("merging container parts", () => {
   const probe = { exec: { command: ["true"] } };
@@ -11,12 +11,12 @@ describe("merging container parts", () => {
       undefined,
       { env: [{ name: "B" }], livenessProbe: probe },
     ];
-    const merged = joinedContainerParts(parts);
+    const merged = mergeContainerParts(parts);
     expect(merged).to.deep.equal({ env, volumeMounts: [], livenessProbe: probe });
   });
 
   it("throws if two parts set the same probe", () => {
     const parts = [{ readinessProbe: probe }, { readinessProbe: probe }];
-    expect(() => joinedContainerParts(parts)).to.throw("readinessProbe");
+    expect(() => mergeContainerParts(parts)).to.throw("readinessProbe");
   });
 });

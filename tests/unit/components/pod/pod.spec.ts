@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { hostAliases } from "../../../../components/pod/pod";
+import { buildHostAliases } from "../../../../components/pod/pod";
 import type { OpenNebulaArgs } from "../../../../index";
 import { containerOf, containersOf, type PlainPod, podOf } from "../../../support/podParts";
 import { scenarios } from "../../../support/scenarios";
@@ -144,7 +144,7 @@ describe("the pod's host aliases", () => {
     const alias = [{ ip: "127.0.0.1", hostnames: ["one.example.net"] }];
     expect((await podOf({ hostname: "one.example.net" })).hostAliases).to.deep.equal(alias);
     for (const hostname of ["auto", "192.0.2.1", "one-0.one-headless.one.svc.cluster.local"]) {
-      expect(hostAliases(hostname), hostname).to.deep.equal([]);
+      expect(buildHostAliases(hostname), hostname).to.deep.equal([]);
     }
   });
 });

@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { digestOf } from "../../../../components/pod/statefulset";
+import { hashCanonical } from "../../../../components/pod/statefulset";
 
 describe("the rollout hash", () => {
-  const digest = digestOf([1, { a: { b: 1, c: [1, 2] }, d: "x" }]);
+  const digest = hashCanonical([1, { a: { b: 1, c: [1, 2] }, d: "x" }]);
 
   it("ignores the order of fields, and null fields", () => {
-    expect(digestOf([1, { d: "x", e: null, a: { c: [1, 2], b: 1 } }])).to.equal(digest);
+    expect(hashCanonical([1, { d: "x", e: null, a: { c: [1, 2], b: 1 } }])).to.equal(digest);
   });
 
   it("changes with a value, and with the order of a list", () => {
-    expect(digestOf([1, { a: { b: 2, c: [1, 2] }, d: "x" }])).not.to.equal(digest);
-    expect(digestOf([1, { a: { b: 1, c: [2, 1] }, d: "x" }])).not.to.equal(digest);
+    expect(hashCanonical([1, { a: { b: 2, c: [1, 2] }, d: "x" }])).not.to.equal(digest);
+    expect(hashCanonical([1, { a: { b: 1, c: [2, 1] }, d: "x" }])).not.to.equal(digest);
   });
 });

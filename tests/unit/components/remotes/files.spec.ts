@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { resolveRemotes, unknownPlaces } from "../../../../components/remotes/files";
+import { resolveRemotes, getUnknownRemotesWarnings } from "../../../../components/remotes/files";
 import { Problems } from "../../../../components/validation/problems";
 import { describeValidation } from "../../../support/validation";
 
@@ -86,7 +86,7 @@ describe("getUnknownRemotesWarnings", () => {
   it("warns only about files outside OpenNebula's driver directories", () => {
     const getWarnings = (...paths: string[]) => {
       const files = paths.map((path) => ({ path, content: "x" }));
-      return unknownPlaces(resolveRemotes(new Problems(), files));
+      return getUnknownRemotesWarnings(resolveRemotes(new Problems(), files));
     };
     expect(getWarnings(...driverPaths)).to.deep.equal([]);
     expect(getWarnings("mine/a", "fence_host.sh", "Hooks/a", "kvm/deploy")).to.have.length(4);

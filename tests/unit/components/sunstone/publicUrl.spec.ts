@@ -1,10 +1,10 @@
-import { publicUrlRule } from "../../../../components/sunstone/publicUrl";
-import { itDecides } from "../../../support/ruleTable";
+import { createPublicUrlRule } from "../../../../components/sunstone/publicUrl";
+import { describeRule } from "../../../support/ruleTable";
 import { describeValidation } from "../../../support/validation";
 
 const publicUrl = "https://cloud.example.net";
 
-itDecides("publicUrl", publicUrlRule({}), {
+describeRule("publicUrl", createPublicUrlRule({}), {
   allowed: [publicUrl, "https://cloud.example.net/", "http://cloud:8080"],
   refused: [
     ...["", "cloud.example.net", "ftp://cloud", "https://192.0.2.1", "https://[fd00::1]"],
@@ -12,7 +12,7 @@ itDecides("publicUrl", publicUrlRule({}), {
   ],
 });
 
-itDecides("publicUrl with TLS", publicUrlRule({ tls: {} }), {
+describeRule("publicUrl with TLS", createPublicUrlRule({ tls: {} }), {
   allowed: [publicUrl],
   refused: ["http://cloud.example.net"],
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  ingressAnnotations,
-  ingressSpec,
-  routeSpec,
+  buildIngressAnnotations,
+  buildIngressSpec,
+  buildHttpRouteSpec,
 } from "../../../../components/sunstone/sunstone";
 
 const host = "cloud.example.net";
@@ -10,7 +10,7 @@ const issuer = { name: "letsencrypt", kind: "ClusterIssuer", group: "cert-manage
 
 describe("the Sunstone Ingress", () => {
   it("routes only /fireedge and the root path to FireEdge", () => {
-    const { rules } = ingressSpec("one", host, true, { annotations: {} });
+    const { rules } = buildIngressSpec("one", host, true, { annotations: {} });
     const backend = { service: { name: "one-fireedge", port: { name: "fireedge" } } };
     const paths = [
       { path: "/fireedge", pathType: "Prefix", backend },
@@ -21,7 +21,7 @@ describe("the Sunstone Ingress", () => {
 
   it("uses the user's Secret, the issuer's Secret, or the controller's default certificate", () => {
     const getTls = (overrides: object, isEncrypted = true) =>
-      ingressSpec("one", host, isEncrypted, { annotations: {}, ...overrides }).tls;
+      buildIngressSpec("one", host, isEncrypted, { annotations: {}, ...overrides }).tls;
     expect(getTls({ tlsSecret: "a" })).to.deep.equal([{ hosts: [host], secretName: "a" }]);
     expect(getTls({ issuer })).to.deep.equal([{ hosts: [host], secretName: "one-ingress-tls" }]);
     expect(getTls({})).to.deep.equal([{ hosts: [host], secretName: undefined }]);
@@ -31,11 +31,11 @@ describe("the Sunstone Ingress", () => {
   it("has overridable annotations for long console sessions and large uploads", () => {
     const timeout = "nginx.ingress.kubernetes.io/proxy-read-timeout";
     const size = "nginx.ingress.kubernetes.io/proxy-body-size";
-    const overridden = ingressAnnotations("one", "cloud.example.net", {
+    const overridden = buildIngressAnnotations("one", "cloud.example.net", {
       annotations: { [size]: "20g" },
     });
     expect(overridden).to.include({ [timeout]: "3600", [size]: "20g" });
-    expect(ingressAnnotations("one", "cloud.example.net", { annotations: {} })).to.include({
+    expect(buildIngressAnnotations("one", "cloud.example.net", { annotations: {} })).to.include({
       [size]: "0",
       "nginx.org/client-max-body-size": "0",
       "nginx.org/websocket-services": "one-fireedge",
@@ -46,7 +46,7 @@ describe("the Sunstone Ingress", () => {
 
   it("has the cert-manager annotation that matches the issuer's kind", () => {
     const getAnnotations = (kind: string, group: string) =>
-      ingressAnnotations("one", "cloud.example.net", {
+      buildIngressAnnotations("one", "cloud.example.net", {
         annotations: {},
         issuer: { name: "a", kind, group },
       });
@@ -64,7 +64,7 @@ describe("the Sunstone Ingress", () => {
 describe("the Sunstone HTTPRoute", () => {
   it("routes /fireedge and the root path to FireEdge, without a timeout", () => {
     const gateway = { name: "public", namespace: "gateways", sectionName: "https" };
-    const spec = routeSpec("one-fireedge", host, gateway);
+    const spec = buildHttpRouteSpec("one-fireedge", host, gateway);
     expect(spec).to.deep.equal({
       parentRefs: [gateway],
       hostnames: [host],

@@ -1,14 +1,17 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { clientName, unnamedCertificate } from "../../../../components/network/clientName";
-import { certificateNames } from "../../../../components/tls/names";
+import {
+  getClientHost,
+  listCertificateNameWarnings,
+} from "../../../../components/network/clientName";
+import { getCertificateNames } from "../../../../components/tls/names";
 import type { OpenNebulaArgs } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { valueOf } from "../../../support/settle";
 
 async function getNames(args: Partial<OpenNebulaArgs>, hostname: string, clientAddress: string) {
   const settings = settingsOf({ tls: { selfSigned: {} }, ...args });
-  const { dnsNames, ipAddresses } = certificateNames(settings, {
+  const { dnsNames, ipAddresses } = getCertificateNames(settings, {
     hostname: pulumi.output(hostname),
     clientAddress: pulumi.output(clientAddress),
   });
@@ -45,8 +48,8 @@ describe("the host in the endpoints output with TLS", () => {
   for (const [args, expected, warns = false] of cases) {
     it(`is ${expected} with ${Object.keys(args).join()} (${JSON.stringify(args.tls)})`, async () => {
       const settings = settingsOf(args);
-      expect(await valueOf(clientName(settings, pulumi.output("192.0.2.1")))).to.equal(expected);
-      expect(unnamedCertificate(settings)).to.have.length(warns ? 1 : 0);
+      expect(await valueOf(getClientHost(settings, pulumi.output("192.0.2.1")))).to.equal(expected);
+      expect(listCertificateNameWarnings(settings)).to.have.length(warns ? 1 : 0);
     });
   }
 });

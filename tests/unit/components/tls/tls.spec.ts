@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { certificateSpec, missingIssuer } from "../../../../components/tls/issued";
+import { buildCertificateSpec, describeIssuerTimeout } from "../../../../components/tls/issued";
 import { certificateNameRule, resolveTls } from "../../../../components/tls/settings";
 import { Problems } from "../../../../components/validation/problems";
 import type { Issuer } from "../../../../index";
-import { itDecides } from "../../../support/ruleTable";
+import { describeRule } from "../../../support/ruleTable";
 import { valueOf } from "../../../support/settle";
 import { describeValidation } from "../../../support/validation";
 
@@ -43,7 +43,7 @@ describeValidation("tls", (tls) => ({ tls }), {
   ],
 });
 
-itDecides("a name in tls.names", certificateNameRule, {
+describeRule("a name in tls.names", certificateNameRule, {
   allowed: ["one", "one.example.net", "*.example.net", "192.0.2.1", "fd00::1", "localhost"],
   refused: ["", "a b", "https://a", "one:2633", "*", "**.a", "a.*", "192.0.2.1/32", "192.0.2", "ä"],
 });
@@ -51,7 +51,7 @@ itDecides("a name in tls.names", certificateNameRule, {
 /** Returns the private key settings and the common name of the Certificate. */
 async function getRequest(issuer: Pick<Issuer, "keyAlgorithm" | "commonName">, dnsNames: string[]) {
   const names = { dnsNames: pulumi.output(dnsNames), ipAddresses: pulumi.output<string[]>([]) };
-  const spec = certificateSpec("one-tls", {
+  const spec = buildCertificateSpec("one-tls", {
     issuer: { name: "vault", kind: "Issuer", group: "cert-manager.io", ...issuer },
     names,
     timeoutSeconds: 60,
@@ -93,10 +93,10 @@ describe("a cert-manager Certificate", () => {
 
   it("reports its issuer and the issuer's namespace on a timeout", () => {
     const issuer = { name: "internal", kind: "Issuer", group: "cert-manager.io" };
-    expect(missingIssuer(issuer, "cloud")).to.match(
+    expect(describeIssuerTimeout(issuer, "cloud")).to.match(
       /^tls\.issuer: .* Issuer "internal" .* in namespace cloud .*kubectl get issuer in/,
     );
-    const clusterWide = missingIssuer({ ...issuer, kind: "ClusterIssuer" }, "cloud");
+    const clusterWide = describeIssuerTimeout({ ...issuer, kind: "ClusterIssuer" }, "cloud");
     expect(clusterWide).to.contain('ClusterIssuer "internal"').and.not.to.contain("namespace");
   });
 });

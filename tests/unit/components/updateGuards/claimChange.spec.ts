@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checkClaimChange } from "../../../../components/updateGuards/claimChange";
+import { checkImmutableClaimFields } from "../../../../components/updateGuards/claimChange";
 import { unknownUntilUpdate } from "../../../support/settle";
 import { describeGuard } from "./describeGuard";
 
@@ -8,7 +8,7 @@ const fast = { storageClass: "fast" };
 const disks = (volume: object) => ({ storage: { retain: false, datastores: volume } });
 const backups = (volume: object) => ({ backup: { repository: { volume } } });
 
-describeGuard("the guard for immutable PVC fields", checkClaimChange, {
+describeGuard("the guard for immutable PVC fields", checkImmutableClaimFields, {
   rejects: [
     {
       code: "ImmutableVolumeField",

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { Inputs } from "../../../../components/validation";
+import type { HookInputs } from "../../../../components/validation";
 import { expectError } from "../../../support/errors";
 
 /** The old and new inputs, and the old outputs. By default, the last update finished. Pass `{}` if it failed. */
@@ -17,7 +17,7 @@ const finished = { imageReference: "registry.example.net/one:7" };
 /** Defines a suite that runs an update guard on each case. */
 export function describeGuard(
   subject: string,
-  guard: (inputs: Inputs) => unknown,
+  guard: (inputs: HookInputs) => unknown,
   { rejects, warns = [], accepts }: GuardCases,
 ): void {
   const run = ([oldInputs, newInputs, oldOutputs = finished]: Update) =>

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { exposedBackups } from "../../../../components/backupReplication";
-import { checkExposure } from "../../../../components/updateGuards/exposure";
+import { getExposedBackupsWarning } from "../../../../components/backupReplication";
+import { checkBackupExposure } from "../../../../components/updateGuards/exposure";
 import { unknownUntilUpdate } from "../../../support/settle";
 import { describeGuard } from "./describeGuard";
 
@@ -35,7 +35,7 @@ describe("the front-end's backups", () => {
     "the same key": withBuckets({}, { bucket: "machines", accessKeyId: "id-1" }),
   })) {
     it(`are exposed to hypervisors if vmBackup has ${title}`, () => {
-      expect(exposedBackups(args)).to.contain("vmBackup");
+      expect(getExposedBackupsWarning(args)).to.contain("vmBackup");
     });
   }
 
@@ -50,12 +50,12 @@ describe("the front-end's backups", () => {
       { backup: {}, vmBackup: {} },
       { vmBackup: shared.vmBackup },
     ]) {
-      expect(exposedBackups(args)).to.equal(undefined);
+      expect(getExposedBackupsWarning(args)).to.equal(undefined);
     }
   });
 });
 
-describeGuard("the backup exposure guard", checkExposure, {
+describeGuard("the backup exposure guard", checkBackupExposure, {
   rejects: [
     {
       code: "BackupsExposed",

@@ -4,7 +4,7 @@ import {
   rejectSecondOwner,
 } from "../../../../components/updateGuards/existingFrontEnd";
 import {
-  rejectLeftDatabase,
+  rejectUnmigratedDatabase,
   rejectOutdatedState,
 } from "../../../../components/updateGuards/liveStatefulSet";
 import {
@@ -84,7 +84,7 @@ describe("guards that read the cluster", () => {
     };
     const check = (replicas: number, ...names: string[]) =>
       getError(() =>
-        rejectLeftDatabase(frontEnd, {
+        rejectUnmigratedDatabase(frontEnd, {
           oldInputs: withEnv(1),
           newInputs: withEnv(replicas, ...names),
         }),

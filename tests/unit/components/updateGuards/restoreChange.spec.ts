@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
   checkRestoredPod,
-  checkRestoreOfRunning,
+  checkRestoreWhileRunning,
   checkRestoreRemoval,
 } from "../../../../components/updateGuards/restoreChange";
-import type { Inputs } from "../../../../components/validation";
+import type { HookInputs } from "../../../../components/validation";
 import { describeGuard } from "./describeGuard";
 
 const restore = { snapshot: "latest" };
@@ -44,7 +44,7 @@ const [plain, restored] = [buildStatefulSet(), buildStatefulSet("latest")];
 // In a preview, a property that contains an unknown value is an Output.
 const unknown = { spec: pulumi.output(restored) };
 
-const checkWithoutCredentials = (inputs: Inputs): void => {
+const checkWithoutCredentials = (inputs: HookInputs): void => {
   checkRestoredPod(inputs, {});
 };
 
@@ -62,7 +62,7 @@ describeGuard("the guard against removing the restore container", checkWithoutCr
 
 const forced = (request: string): object => buildStatefulSet(request, { RESTORE_FORCE: "yes" });
 
-describeGuard("the guard against restoring into a running front-end", checkRestoreOfRunning, {
+describeGuard("the guard against restoring into a running front-end", checkRestoreWhileRunning, {
   rejects: [
     {
       code: "RestoreRepeated",

@@ -1,4 +1,4 @@
-import { checkServerVersion } from "../../../../components/updateGuards/serverVersion";
+import { checkDatabaseDowngrade } from "../../../../components/updateGuards/serverVersion";
 import { describeGuard } from "./describeGuard";
 
 const server = (reference?: string, overrides: object = {}) => ({
@@ -6,7 +6,7 @@ const server = (reference?: string, overrides: object = {}) => ({
   ...overrides,
 });
 
-describeGuard("the database downgrade guard", checkServerVersion, {
+describeGuard("the database downgrade guard", checkDatabaseDowngrade, {
   rejects: [
     {
       code: "DatabaseDowngrade",

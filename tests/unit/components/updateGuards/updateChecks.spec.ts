@@ -1,9 +1,9 @@
-import { checkAll } from "../../../../components/updateGuards/updateChecks";
+import { runUpdateChecks } from "../../../../components/updateGuards/updateChecks";
 import { describeGuard } from "./describeGuard";
 
 const [before, after] = [[2], [1, 2]];
 
-describeGuard("the combined update checks", checkAll, {
+describeGuard("the combined update checks", runUpdateChecks, {
   rejects: [
     {
       code: "UpdateRejected",

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { Problems, errorMessage } from "../../../../components/validation/problems";
+import { Problems, formatViolation } from "../../../../components/validation/problems";
 
 describe("validation problems", () => {
   const tooLong = (value: string): string | undefined =>
@@ -10,9 +10,9 @@ describe("validation problems", () => {
   };
 
   it("show values of any type, and truncate long values so that the hint stays visible", () => {
-    expect(errorMessage("p", undefined, "x")).to.equal("p: undefined x");
-    expect(errorMessage("p", { a: 1 }, "x")).to.equal('p: {"a":1} x');
-    const text = errorMessage("p", "x".repeat(5000), "is too long; shorten it.");
+    expect(formatViolation("p", undefined, "x")).to.equal("p: undefined x");
+    expect(formatViolation("p", { a: 1 }, "x")).to.equal('p: {"a":1} x');
+    const text = formatViolation("p", "x".repeat(5000), "is too long; shorten it.");
     expect(text).to.have.length.below(200);
     expect(text).to.match(/x\.\.\. is too long; shorten it\.$/);
   });

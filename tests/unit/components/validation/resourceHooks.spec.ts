@@ -11,15 +11,15 @@ import {
   ResourceHookRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { answerTo } from "../../../../cli/lib/evaluate/monitor/promisify";
+import { promisifyRpc } from "../../../../cli/lib/evaluate/monitor/promisify";
 import { toStruct } from "../../../../cli/lib/evaluate/monitor/protoStruct";
-import { marked } from "../../../../cli/lib/evaluate/resources/secrets";
+import { markSecret } from "../../../../cli/lib/evaluate/resources/secrets";
 import {
   beforeUpdate,
-  type Inputs,
+  type HookInputs,
   isSameAt,
   onFailure,
-  plainValues,
+  unwrapProperties,
   valueAt,
 } from "../../../../components/validation/resourceHooks";
 import { withOwnState } from "../../../support/settle";
@@ -46,7 +46,7 @@ async function runHook(declare: () => unknown, inputs: JsonObject): Promise<void
   const request = new ResourceHookRequest().setOldInputs(toStruct(inputs)).serializeBinary();
   const message = new CallbackInvokeRequest().setToken(callback.getToken()).setRequest(request);
   const client = new CallbacksClient(callback.getTarget(), credentials.createInsecure());
-  await answerTo<CallbackInvokeResponse>((done) => client.invoke(message, done));
+  await promisifyRpc<CallbackInvokeResponse>((done) => client.invoke(message, done));
   client.close();
 }
 
@@ -57,9 +57,9 @@ describe("resource hooks", () => {
   });
 
   it("pass the plain value of a secret to the guard", async () => {
-    const seen: Inputs[] = [];
-    const guard = (inputs: Inputs): unknown => seen.push(inputs);
-    const inputs = { credentials: { oneadminPassword: marked("canary") }, version: "7.4.0" };
+    const seen: HookInputs[] = [];
+    const guard = (inputs: HookInputs): unknown => seen.push(inputs);
+    const inputs = { credentials: { oneadminPassword: markSecret("canary") }, version: "7.4.0" };
     await withOwnState(() => runHook(() => beforeUpdate("look", guard), inputs));
     const oldInputs = { credentials: { oneadminPassword: "canary" }, version: "7.4.0" };
     expect(seen).to.deep.equal([{ name: "", oldInputs, newInputs: {}, oldOutputs: {} }]);
@@ -67,7 +67,7 @@ describe("resource hooks", () => {
 
   it("pass an Output for a property that isn't known yet", async () => {
     const endpoint = pulumi.output(new Promise<string>(() => undefined));
-    const inputs = await plainValues({ restore: pulumi.secret({ endpoint, force: true }) });
+    const inputs = await unwrapProperties({ restore: pulumi.secret({ endpoint, force: true }) });
     expect(pulumi.Output.isInstance(inputs["restore"])).to.equal(true);
     expect(valueAt(inputs, ["restore", "force"])).to.equal(inputs["restore"]);
   });

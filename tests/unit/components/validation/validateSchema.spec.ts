@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { Problems } from "../../../../components/validation/problems";
-import { checkShape } from "../../../../components/validation/validateSchema";
+import { validateSchema } from "../../../../components/validation/validateSchema";
 import { minimal } from "../../../support/scenarios";
 import { unknownUntilUpdate } from "../../../support/settle";
 import { describeValidation, expectProblems, validate } from "../../../support/validation";
@@ -107,7 +107,7 @@ function normalize(args: Readonly<Record<string, unknown>>): Record<string, unkn
     version: _version,
     image: _image,
     ...others
-  } = checkShape(new Problems(), { ...minimal, ...args });
+  } = validateSchema(new Problems(), { ...minimal, ...args });
   return others;
 }
 
@@ -177,7 +177,11 @@ describe("normalization of inputs", () => {
   });
 
   it("is idempotent", () => {
-    const once = checkShape(new Problems(), { ...minimal, hostname: "", storage: { size: "" } });
-    expect(checkShape(new Problems(), once)).to.deep.equal(once);
+    const once = validateSchema(new Problems(), {
+      ...minimal,
+      hostname: "",
+      storage: { size: "" },
+    });
+    expect(validateSchema(new Problems(), once)).to.deep.equal(once);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { backupLines } from "../../../../../cli/commands/backup/command";
+import { formatBackupResults } from "../../../../../cli/commands/backup/command";
 
 const result = {
   name: "one",
@@ -24,7 +24,7 @@ describe("formatBackupResults", () => {
     ],
   ] as const) {
     it(`prints "${line.trim()}"`, () => {
-      expect(backupLines([{ ...result, ...overrides }])).to.equal(line);
+      expect(formatBackupResults([{ ...result, ...overrides }])).to.equal(line);
     });
   }
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { backUp, type BackupMade } from "../../../../../cli/commands/backup/runBackup";
-import { jobOf } from "../../../../../cli/lib/frontend/jobs";
-import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
+import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/backup/runBackup";
+import { buildJobFromCronJob } from "../../../../../cli/lib/frontend/jobs";
+import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../support/declaredStack";
 import { expectRejection } from "../../../../support/errors";
@@ -26,11 +26,11 @@ describe("on-demand backup", () => {
   const stub = clusterForEach();
   let pauses = 0;
 
-  async function runBackup(): Promise<BackupMade[]> {
+  async function runBackup(): Promise<BackupRun[]> {
     pauses = 0;
     const job = (): JsonObject | undefined => stub.objects.find(({ kind }) => kind === "Job");
     const stack = stackOf(cronJob, verifyCronJob, buildResult({}));
-    return backUp(await stub.api(), stack, () => {
+    return backUpFrontEnds(await stub.api(), stack, () => {
       pauses += 1;
       Object.assign(job() ?? {}, buildJobStatus("Complete"));
       return Promise.resolve();
@@ -49,16 +49,16 @@ describe("on-demand backup", () => {
     expect(first?.backup.snapshot).to.equal("0a1b2c3d");
     expect(pauses).to.equal(1);
     const job = stub.objects.find(({ kind }) => kind === "Job") ?? {};
-    expect(nameOf(job)).to.equal(first?.job);
+    expect(getName(job)).to.equal(first?.job);
     expect(job["spec"]).to.deep.equal({ ttlSecondsAfterFinished: 86400, ...spec });
   });
 
   it("gives each Job a unique name and a non-controller owner reference to the CronJob", () => {
-    const job = jobOf(cronJob);
-    expect(nameOf(job)).to.match(/^one-backup-[0-9a-f]{8}$/);
-    expect(nameOf(job)).not.to.equal(nameOf(jobOf(cronJob)));
+    const job = buildJobFromCronJob(cronJob);
+    expect(getName(job)).to.match(/^one-backup-[0-9a-f]{8}$/);
+    expect(getName(job)).not.to.equal(getName(buildJobFromCronJob(cronJob)));
     const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "one-backup", uid: "the-uid" };
-    const { ownerReferences } = objectAt(job, "metadata");
+    const { ownerReferences } = getObject(job, "metadata");
     expect(ownerReferences).to.deep.equal([owner]);
   });
 
@@ -67,7 +67,7 @@ describe("on-demand backup", () => {
     const getReason = async (after: object): Promise<string | undefined> => {
       stub.objects.splice(0, stub.objects.length, cronJob, buildResult(old));
       const cluster = await stub.api();
-      const [first] = await backUp(cluster, stackOf(cronJob, buildResult({})), () => {
+      const [first] = await backUpFrontEnds(cluster, stackOf(cronJob, buildResult({})), () => {
         stub.objects.splice(0, stub.objects.length, cronJob, buildResult(after));
         return Promise.resolve();
       });
@@ -104,7 +104,9 @@ describe("on-demand backup", () => {
   });
 
   it("requires a deployed stack with backups configured", async () => {
-    const unconfigured = backUp(await stub.api(), stackOf(verifyCronJob), () => Promise.resolve());
+    const unconfigured = backUpFrontEnds(await stub.api(), stackOf(verifyCronJob), () =>
+      Promise.resolve(),
+    );
     await expectRejection(unconfigured, "BackupNotConfigured");
     const error = await expectRejection(runBackup(), "NotDeployed");
     expect(error.message).to.match(/CronJob one-backup .* namespace one\. Run .* up/);

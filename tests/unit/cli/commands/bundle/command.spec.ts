@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { bundle } from "../../../../../cli/commands/bundle/command";
-import { usedImages } from "../../../../../cli/commands/bundle/images";
-import { type Answer, failureAnswer } from "../../../../../cli/lib/pulumi/commandContext";
+import { listUsedImages } from "../../../../../cli/commands/bundle/images";
+import { type CommandResult, toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { runCommand } from "../../../../support/command";
 import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
@@ -26,7 +26,7 @@ it("a bundle lists each image once, by tag", () => {
     ),
     images: [buildOf("r:5000/one")],
   };
-  const found = usedImages(stack).map(
+  const found = listUsedImages(stack).map(
     ({ name, setting, build, isLocal }) => [name, setting, build !== undefined, isLocal] as const,
   );
   expect(found).to.deep.equal([
@@ -66,11 +66,16 @@ echo "$@" >>"$CALLS"`;
     Object.assign(process.env, { CALLS: scratch.at("calls"), HOME: scratch.at("home") });
   });
 
-  function write(): Promise<Answer> {
-    const place = { folder: scratch.path, env: process.env };
+  function write(): Promise<CommandResult> {
+    const place = { cwd: scratch.path, env: process.env };
     const rehearse = () => Promise.resolve(stackOf(frontEndOf(containers("r:5000/one:7.4.0"))));
-    const tools = { place, pulumi: new PulumiStub(), rehearse, say: () => undefined };
-    return bundle([], tools).catch(failureAnswer);
+    const tools = {
+      execOptions: place,
+      pulumi: new PulumiStub(),
+      evaluate: rehearse,
+      log: () => undefined,
+    };
+    return bundle([], tools).catch(toErrorResult);
   }
 
   it("writes a bundle that `install` unpacks, and rejects a corrupted one", async () => {

@@ -1,9 +1,17 @@
 import { expect } from "chai";
-import { repair } from "../../../../../cli/commands/check/repair";
-import { exitCode, forStack, report } from "../../../../../cli/commands/check/report";
-import { countsOf, findingsIn, type Severity } from "../../../../../cli/lib/frontend/checkFindings";
-import { askIn } from "../../../../../cli/lib/frontend/execRole";
-import type { Api } from "../../../../../cli/lib/kubernetes/client";
+import { repairFindings } from "../../../../../cli/commands/check/repair";
+import {
+  getCheckExitCode,
+  addStackToHints,
+  formatCheckResult,
+} from "../../../../../cli/commands/check/report";
+import {
+  formatFindingCounts,
+  parseCheckResult,
+  type Severity,
+} from "../../../../../cli/lib/frontend/checkFindings";
+import { createEntrypointRunner } from "../../../../../cli/lib/frontend/execRole";
+import type { KubeApi } from "../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../support/errors";
 
@@ -18,7 +26,7 @@ function buildResponse(findings: JsonObject[], notCompared: JsonObject[] = []): 
 }
 
 /** Returns an API stub on which every exec has the given exit code and output. */
-function stubExec(code: number, out: string, errors: string): Pick<Api, "run"> {
+function stubExec(code: number, out: string, errors: string): Pick<KubeApi, "run"> {
   return {
     run: (_pod, _container, _command, { stdout, stderr }) => {
       stdout.write(out);
@@ -30,14 +38,14 @@ function stubExec(code: number, out: string, errors: string): Pick<Api, "run"> {
 
 describe("check", () => {
   it("lists the most severe findings first, one per line", () => {
-    const result = findingsIn(
+    const result = parseCheckResult(
       buildResponse([
         buildFinding("waste", "7 disks belong to nobody."),
         { ...buildFinding("danger", "web7\nruns twice."), advice: "Stop one." },
         buildFinding("wrong", "shop3 runs.", ["say so"]),
       ]),
     );
-    expect(report(result, "my stack").split("\n")).to.deep.equal([
+    expect(formatCheckResult(result, "my stack").split("\n")).to.deep.equal([
       "212 VMs on 14 hosts, 3.1 s",
       "",
       "danger   web7 runs twice.",
@@ -48,35 +56,35 @@ describe("check", () => {
       "To review and confirm each repair, run: npx opennebula-kubernetes check --stack 'my stack' --repair",
       "",
     ]);
-    expect(countsOf(result.findings)).to.equal("1 danger, 1 wrong, 1 waste");
+    expect(formatFindingCounts(result.findings)).to.equal("1 danger, 1 wrong, 1 waste");
   });
 
   it("adds --stack to each command in a hint", () => {
     const advice =
       "`npx opennebula-kubernetes check --repair` or `npx opennebula-kubernetes one onevm show 7`";
-    const result = findingsIn(buildResponse([{ ...buildFinding("wrong", "x"), advice }]));
-    expect(forStack(result, "my stack").findings[0]?.advice).to.equal(
+    const result = parseCheckResult(buildResponse([{ ...buildFinding("wrong", "x"), advice }]));
+    expect(addStackToHints(result, "my stack").findings[0]?.advice).to.equal(
       "`npx opennebula-kubernetes check --stack 'my stack' --repair` or `npx opennebula-kubernetes one --stack 'my stack' onevm show 7`",
     );
   });
 
   it("lists the hosts that weren't checked", () => {
-    const text = report(
-      findingsIn(buildResponse([], [{ host: "kvm9", reason: "is silent" }])),
+    const text = formatCheckResult(
+      parseCheckResult(buildResponse([], [{ host: "kvm9", reason: "is silent" }])),
       "dev",
     );
     expect(text).to.contain(
       "Not checked:\n  kvm9: is silent\n\nOpenNebula is consistent with the other hosts.",
     );
-    expect(report(findingsIn(buildResponse([])), "dev")).to.match(
+    expect(formatCheckResult(parseCheckResult(buildResponse([])), "dev")).to.match(
       /\n\nOpenNebula is consistent with its hosts\.\n$/,
     );
   });
 
   it("truncates long lists", () => {
     const many = Array.from({ length: 60 }, (_, id) => buildFinding("waste", `disk ${id}.`));
-    const text = report(
-      findingsIn(buildResponse([...many, buildFinding("lost", "one-981 runs.")])),
+    const text = formatCheckResult(
+      parseCheckResult(buildResponse([...many, buildFinding("lost", "one-981 runs.")])),
       "dev",
     );
     expect(text)
@@ -91,21 +99,21 @@ describe("check", () => {
     ["waste", 0],
   ] as const) {
     it(`exits with ${code} for severity ${severity}`, () => {
-      const result = findingsIn(buildResponse([buildFinding(severity, "It is.")]));
-      expect(exitCode(result, result.findings)).to.equal(code);
+      const result = parseCheckResult(buildResponse([buildFinding(severity, "It is.")]));
+      expect(getCheckExitCode(result, result.findings)).to.equal(code);
     });
   }
 
   it("exits with 1 if no host responds", () => {
     const unresponsive = buildResponse([], [{ host: "kvm9", reason: "is silent" }]);
-    expect(exitCode(findingsIn({ ...unresponsive, hypervisors: 0 }), [])).to.equal(1);
-    expect(exitCode(findingsIn(unresponsive), [])).to.equal(0);
+    expect(getCheckExitCode(parseCheckResult({ ...unresponsive, hypervisors: 0 }), [])).to.equal(1);
+    expect(getCheckExitCode(parseCheckResult(unresponsive), [])).to.equal(0);
   });
 
   it("repairs only the confirmed findings", async () => {
     const calls: (readonly string[])[] = [];
     const logged: string[] = [];
-    const result = findingsIn(
+    const result = parseCheckResult(
       buildResponse([
         buildFinding("danger", "web7 runs twice."),
         buildFinding("wrong", "shop3 runs.", ["have OpenNebula know it"]),
@@ -120,7 +128,7 @@ describe("check", () => {
       return Promise.resolve({ repaired: ["wrong shop3 runs."], failed });
     };
     const confirm = (): Promise<boolean> => Promise.resolve(confirmations.shift() ?? false);
-    const outcome = await repair(run, result, confirm, (text) => void logged.push(text));
+    const outcome = await repairFindings(run, result, confirm, (text) => void logged.push(text));
     expect(calls).to.deep.equal([["check", "--repair", "wrong shop3 runs.", "waste A disk."]]);
     expect(outcome.repaired).to.deep.equal(["wrong shop3 runs."]);
     expect(logged.join("")).to.contain("web7 runs twice.\nThis finding must be resolved manually.");
@@ -131,24 +139,26 @@ describe("check", () => {
   });
 
   it("changes nothing if no repair is confirmed", async () => {
-    const result = findingsIn(buildResponse([buildFinding("wrong", "shop3 runs.", ["say so"])]));
+    const result = parseCheckResult(
+      buildResponse([buildFinding("wrong", "shop3 runs.", ["say so"])]),
+    );
     const run = (): Promise<JsonObject> => Promise.reject(new Error("unexpected repair"));
     const logged: string[] = [];
     const decline = (): Promise<boolean> => Promise.resolve(false);
-    await repair(run, result, decline, (text) => void logged.push(text));
+    await repairFindings(run, result, decline, (text) => void logged.push(text));
     expect(logged.at(-1)).to.equal("\nNothing was changed.\n");
   });
 
   it("reports an image that is too old for the command", async () => {
     const errors = "entrypoint: 'check' isn't a role of this image: give one of backup.\n";
-    const run = askIn(stubExec(64, "", errors), { name: "one", pod });
+    const run = createEntrypointRunner(stubExec(64, "", errors), { name: "one", pod });
     const error = await expectRejection(run(["check"]), "ImageTooOld");
     expect(error.message).to.match(/Front-end one .*earlier release.* Build an image/);
   });
 
   it("passes on the reason why the command failed in the pod", async () => {
     const api = stubExec(1, "", "check: waiting\nfailed: oned is silent\n");
-    const run = askIn(api, { name: "one", pod });
+    const run = createEntrypointRunner(api, { name: "one", pod });
     const error = await expectRejection(run(["check"]), "EntrypointFailed");
     expect(error.message).to.equal("check failed on front-end one: oned is silent");
   });

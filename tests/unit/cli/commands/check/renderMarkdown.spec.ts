@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { prove } from "../../../../../cli/commands/check/smokeTest";
-import { findingsIn } from "../../../../../cli/lib/frontend/checkFindings";
+import { runSmokeTest } from "../../../../../cli/commands/check/smokeTest";
+import { parseCheckResult } from "../../../../../cli/lib/frontend/checkFindings";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { temporaryFolder } from "../../../../support/scratch";
 
@@ -30,15 +30,15 @@ describe("smoke test report", () => {
     const log = (text: string): void => void logged.push(text);
     const run = (): Promise<JsonObject> => Promise.resolve(buildResponse(...results));
     const outputs = { log, onOutput: () => undefined };
-    const { isGood } = await prove(run, "one", findingsIn(check), directory, outputs);
+    const { passed } = await runSmokeTest(run, "one", parseCheckResult(check), directory, outputs);
     const text = readFileSync(join(directory, "one-works-2026-01-02.md"), "utf8");
     const json = readFileSync(join(directory, "one-works-2026-01-02.json"), "utf8");
-    return { text, json: JSON.parse(json) as JsonObject, isGood, output: logged.join("") };
+    return { text, json: JSON.parse(json) as JsonObject, passed: passed, output: logged.join("") };
   }
 
   it("lists passed and skipped tests", async () => {
-    const { text, json, isGood } = await writeReport(consistent, passing, skipped);
-    expect(isGood).to.equal(true);
+    const { text, json, passed } = await writeReport(consistent, passing, skipped);
+    expect(passed).to.equal(true);
     expect(text).to.contain("**Passed: 1 of 1 tests passed. 1 skipped.**");
     expect(text).to.contain("- ✅ kvm1 runs (3.5 s)\n- ➖ skipped: no backups\n");
     expect(text).to.contain("Tested on 2026-01-02 03:04 UTC");
@@ -48,8 +48,8 @@ describe("smoke test report", () => {
   it("lists failures and escapes Markdown", async () => {
     const finding = { severity: "danger", sentence: "<b>web7</b> runs twice." };
     const check = { ...consistent, findings: [finding] };
-    const { text, isGood, output } = await writeReport(check, passing, failing);
-    expect(isGood).to.equal(false);
+    const { text, passed, output } = await writeReport(check, passing, failing);
+    expect(passed).to.equal(false);
     expect(text).to.contain("- ❌ kvm2 has \\*no\\* room\n");
     expect(text).to.contain("- ❌ danger: \\<b\\>web7\\</b\\> runs twice.");
     expect(output).to.contain(

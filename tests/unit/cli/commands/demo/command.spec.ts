@@ -3,9 +3,17 @@ import { delimiter, join } from "node:path";
 import { expect } from "chai";
 import { demo } from "../../../../../cli/commands/demo/command";
 import { DemoFrontEnd } from "../../../../../cli/commands/demo/frontEnd";
-import { MadeClusters } from "../../../../../cli/commands/demo/localCluster";
-import { newKeys, simulatedFrontEnd } from "../../../../../cli/lib/simulation/manifests";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../cli/lib/util/json";
+import { DemoClusterStore } from "../../../../../cli/commands/demo/localCluster";
+import {
+  generateSshKeys,
+  renderEphemeralSimulation,
+} from "../../../../../cli/lib/simulation/manifests";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../../../cli/lib/util/json";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { evaluating } from "../../../../support/inProcess";
 import { kubeconfigOf } from "../../../../support/operation";
@@ -57,7 +65,7 @@ describe("demo", () => {
     });
     const logged: string[] = [];
     const frontEnd = new DemoFrontEnd(await cluster.api(), (text) => logged.push(text));
-    const outcome = await frontEnd.started(1).catch(String);
+    const outcome = await frontEnd.waitUntilStarted(1).catch(String);
     expect(outcome).to.match(/within 1 s.*kubectl describe pod/);
     expect(logged).to.deep.equal(["oned: Could not start the Hook Manager"]);
   });
@@ -82,16 +90,16 @@ describe("a simulated front-end", () => {
   it("has no PVC and uses the simulation drivers", async () => {
     const args = {
       ...{ version: "7.4.0", namespace: "trial", image: { reference: "cloud/one:1" } },
-      credentials: { oneadminPassword: "a-password-1", ...newKeys() },
+      credentials: { oneadminPassword: "a-password-1", ...generateSshKeys() },
     };
-    const objects = await simulatedFrontEnd("one", args, evaluating());
+    const objects = await renderEphemeralSimulation("one", args, evaluating());
     expect(JSON.stringify(objects)).not.to.match(/placeholder-for|PersistentVolumeClaim/);
     const statefulSet = objects.at(-1);
     expect(statefulSet).to.include({ kind: "StatefulSet" });
-    expect(objectAt(statefulSet, "spec")).not.to.have.property("volumeClaimTemplates");
-    const containers = objectsAt(statefulSet, "spec", "template", "spec", "initContainers");
-    const prepare = containers.find((container) => textAt(container, "name") === "prepare");
-    expect(objectsAt(prepare, "env")).to.deep.include({
+    expect(getObject(statefulSet, "spec")).not.to.have.property("volumeClaimTemplates");
+    const containers = getObjects(statefulSet, "spec", "template", "spec", "initContainers");
+    const prepare = containers.find((container) => getString(container, "name") === "prepare");
+    expect(getObjects(prepare, "env")).to.deep.include({
       name: "OPENNEBULA_SIMULATION",
       value: "yes",
     });
@@ -100,7 +108,7 @@ describe("a simulated front-end", () => {
 
 describe("the demo's local cluster", () => {
   const { cluster, operation } = operationOnCluster();
-  let [home, store, calls] = ["", new MadeClusters({}), (): string[] => []];
+  let [home, store, calls] = ["", new DemoClusterStore({}), (): string[] => []];
   const path = process.env["PATH"] ?? "";
   const deleteDemo = () =>
     operation.look(demo, { provider: {}, resources: [], images: [] }, "--delete");
@@ -125,7 +133,7 @@ esac
     writeFileSync(join(bin, "login"), kubeconfigOf(cluster.address));
     process.env["PATH"] = [bin, path].join(delimiter);
     operation.env["XDG_CONFIG_HOME"] = home;
-    store = new MadeClusters({ ...process.env, XDG_CONFIG_HOME: home });
+    store = new DemoClusterStore({ ...process.env, XDG_CONFIG_HOME: home });
     calls = () => readFileSync(join(bin, "calls"), "utf8").trim().split("\n");
   });
   afterEach(() => {
@@ -133,8 +141,8 @@ esac
   });
 
   it("is created and deleted with a unique name and a dedicated kubeconfig", async () => {
-    expect(store.maker).to.equal("kind");
-    const created = await store.make("kind");
+    expect(store.installedTool).to.equal("kind");
+    const created = await store.create("kind");
     expect(created.name).to.match(/^opennebula-demo-[0-9a-f]{8}$/);
     expect(store.existing).to.deep.equal(created);
     expect((await deleteDemo()).text).to.match(/Deleted the demo and its kind cluster/);
@@ -144,13 +152,13 @@ esac
 
   it("isn't recorded or deleted if its creation fails", async () => {
     writeFileSync(join(process.env["PATH"]?.split(delimiter)[0] ?? "", "full"), "");
-    expect(await store.make("kind").catch(String)).to.match(/the disk is full$/);
+    expect(await store.create("kind").catch(String)).to.match(/the disk is full$/);
     expect(store.existing).to.equal(undefined);
     expect(calls()).to.deep.equal(["create", "get"]);
   });
 
   it("is kept if other workloads use it", async () => {
-    await store.make("kind");
+    await store.create("kind");
     const metadata = { name: "shop-0", namespace: "shop" };
     cluster.objects.push({ apiVersion: "v1", kind: "Pod", metadata });
     expect((await deleteDemo()).text).to.match(
@@ -164,7 +172,7 @@ esac
   });
 
   it("is kept if the demo's namespace has other workloads", async () => {
-    await store.make("kind");
+    await store.create("kind");
     const metadata = { name: "shop", namespace: "opennebula-demo" };
     cluster.objects.push({ apiVersion: "apps/v1", kind: "Deployment", metadata });
     expect((await deleteDemo()).text).to.contain("also has Deployment shop, which");
@@ -172,7 +180,7 @@ esac
   });
 
   it("is kept if it has a retained PersistentVolume", async () => {
-    await store.make("kind");
+    await store.create("kind");
     const claimRef = { name: "orders", namespace: "shop" };
     const spec = { persistentVolumeReclaimPolicy: "Retain", claimRef };
     const metadata = { name: "pv1" };
@@ -182,7 +190,7 @@ esac
   });
 
   it("is kept while another process is creating it", async () => {
-    const created = await store.make("kind");
+    const created = await store.create("kind");
     writeFileSync(created.kubeconfig, "");
     writeFileSync(`${created.kubeconfig}.process`, String(process.pid));
     expect((await deleteDemo()).text).to.match(/Another `demo` is creating/);
@@ -204,7 +212,7 @@ esac
   });
 
   it("is kept if it is unreachable, and the error has the delete command", async () => {
-    await store.make("kind");
+    await store.create("kind");
     cluster.stop();
     expect((await deleteDemo()).text).to.match(
       /is unreachable .* delete it with kind delete cluster --name opennebula-demo-/,
@@ -213,7 +221,7 @@ esac
   });
 
   it("is deleted if its creation was interrupted", async () => {
-    const created = await store.make("kind");
+    const created = await store.create("kind");
     writeFileSync(created.kubeconfig, "");
     cluster.stop();
     expect(await deleteDemo()).to.include({ code: 0 });

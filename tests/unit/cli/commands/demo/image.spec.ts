@@ -1,9 +1,13 @@
 import { expect } from "chai";
-import { Steps } from "../../../../../cli/lib/images/build";
-import { handover, loadImage, planDelivery } from "../../../../../cli/lib/images/loadIntoCluster";
-import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
-import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
-import { imageFor } from "../../../../../cli/lib/simulation/frontEndImage";
+import { BuildProgress } from "../../../../../cli/lib/images/build";
+import {
+  getLoadCommand,
+  loadImage,
+  planDelivery,
+} from "../../../../../cli/lib/images/loadIntoCluster";
+import { getLocalAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { provideFrontEndImage } from "../../../../../cli/lib/simulation/frontEndImage";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { evaluating } from "../../../../support/inProcess";
 import { recordedCommands } from "../../../../support/recordedCommands";
@@ -25,7 +29,7 @@ describe("the demo's image", () => {
       contexts: [{ name: "lab", context: { extensions: [{ name: "context_info", extension }] } }],
     };
     const to = (context: string, kubeconfig = {}, nodes = [buildNode("amd64")]) =>
-      handover("one:1", { context, kubeconfig }, nodes)?.join(" ");
+      getLoadCommand("one:1", { context, kubeconfig }, nodes)?.join(" ");
     expect(to("kind-my-lab")).to.equal("kind load docker-image one:1 --name my-lab");
     expect(to("k3d-lab")).to.equal("k3d image import one:1 --cluster lab");
     expect(to("lab", minikubeConfig)).to.equal("minikube image load one:1 --profile lab");
@@ -44,9 +48,9 @@ describe("the demo's image", () => {
     const desktop = ["desktop-control-plane", "desktop-worker"].map((name) =>
       buildKindNode(name, "desktop"),
     );
-    expect(handover("one:1", buildLogin("docker-desktop"), desktop)).to.deep.equal([]);
-    expect(handover("one:1", buildLogin("renamed"), desktop)).to.deep.equal([]);
-    const renamed = handover("one:1", buildLogin("renamed"), [
+    expect(getLoadCommand("one:1", buildLogin("docker-desktop"), desktop)).to.deep.equal([]);
+    expect(getLoadCommand("one:1", buildLogin("renamed"), desktop)).to.deep.equal([]);
+    const renamed = getLoadCommand("one:1", buildLogin("renamed"), [
       buildKindNode("lab-control-plane", "lab"),
     ]);
     expect(renamed?.join(" ")).to.equal("kind load docker-image one:1 --name lab");
@@ -54,7 +58,7 @@ describe("the demo's image", () => {
 
   it("is pinned on k3s, so that garbage collection keeps it", () => {
     const status = {
-      addresses: [{ type: "InternalIP", address: ownAddress() ?? "" }],
+      addresses: [{ type: "InternalIP", address: getLocalAddress() ?? "" }],
       nodeInfo: { kubeletVersion: "v1.34.1+k3s1", containerRuntimeVersion: "containerd://2.1.4" },
     };
     expect(planDelivery("one:1", buildLogin("default"), [{ status }])?.pin.join()).to.match(
@@ -65,31 +69,38 @@ describe("the demo's image", () => {
   it("is reported missing if k3d exits with 0 although the import failed on a node", async () => {
     const nodes = ["k3d-lab-server-0", "k3d-lab-agent-0"].map((name) => ({ metadata: { name } }));
     const delivery = planDelivery("one:1", buildLogin("k3d-lab"), nodes) ?? { load: [], pin: [] };
-    const runner = new Shell({ folder: ".", env: {} });
+    const runner = new ProcessRunner({ cwd: ".", env: {} });
     runner.output = (_, ...args) =>
       args[1] === "k3d-lab-agent-0" ? Promise.reject(new Error("not found")) : Promise.resolve("");
     const outcome = await loadImage("one:1", delivery, runner, () => undefined).catch(String);
     expect(outcome).to.contain("A node doesn't have the image one:1 after the import (not found)");
-    expect(handover("one:1", buildLogin("k3d-lab"), [])?.join(" ")).to.match(/ --mode direct$/);
+    expect(getLoadCommand("one:1", buildLogin("k3d-lab"), [])?.join(" ")).to.match(
+      / --mode direct$/,
+    );
   });
 
   it("is built through the proxy of the shell", async () => {
     const { env, calls } = recordedCommands();
-    const place = { env: { ...env, HTTPS_PROXY: "proxy.example.net:3128" }, folder: "" };
+    const place = { env: { ...env, HTTPS_PROXY: "proxy.example.net:3128" }, cwd: "" };
     const to = { login: buildLogin("kind-lab"), nodes: [buildNode("amd64")], registry: undefined };
-    await imageFor("7.4", to, { place, say: () => undefined }, evaluating());
+    await provideFrontEndImage(
+      "7.4",
+      to,
+      { execOptions: place, log: () => undefined },
+      evaluating(),
+    );
     expect(calls().join()).to.contain("--build-arg https_proxy=http://proxy.example.net:3128");
   });
 
   it("is built once, and loaded into the cluster on every run", async () => {
     const { env, calls } = recordedCommands();
     const logged: string[] = [];
-    const tools = { place: { env, folder: "" }, say: (text: string) => logged.push(text) };
+    const tools = { execOptions: { env, cwd: "" }, log: (text: string) => logged.push(text) };
     const to = { login: buildLogin("kind-lab"), nodes: [buildNode("amd64")], registry: undefined };
-    const { image } = await imageFor("7.4", to, tools, evaluating());
+    const { image } = await provideFrontEndImage("7.4", to, tools, evaluating());
     const name: unknown = image?.reference;
     expect(name).to.match(/^opennebula:7\.4-[0-9a-f]{12}$/);
-    expect(await imageFor("7.4", to, tools, evaluating())).to.have.nested.property(
+    expect(await provideFrontEndImage("7.4", to, tools, evaluating())).to.have.nested.property(
       "image.reference",
       name,
     );
@@ -103,11 +114,11 @@ describe("the demo's image", () => {
 
   it("is built for ARM if the cluster has only ARM nodes", async () => {
     const { env, calls } = recordedCommands();
-    const tools = { place: { env, folder: "" }, say: () => undefined };
+    const tools = { execOptions: { env, cwd: "" }, log: () => undefined };
     const selected = async (...kinds: string[]) => {
       const nodes = kinds.map((kind) => buildNode(kind));
       const to = { login: buildLogin("kind-lab"), nodes, registry: undefined };
-      return (await imageFor("7.4", to, tools, evaluating())).scheduling?.nodeSelector;
+      return (await provideFrontEndImage("7.4", to, tools, evaluating())).scheduling?.nodeSelector;
     };
     expect(await selected("arm64")).to.deep.equal({ "kubernetes.io/arch": "arm64" });
     expect(calls().find((call) => call.startsWith("docker build"))).to.contain("linux/arm64");
@@ -116,9 +127,9 @@ describe("the demo's image", () => {
 
   it("is rejected before the build if it can't run or be delivered", async () => {
     const { env, calls } = recordedCommands();
-    const tools = { place: { env, folder: "" }, say: () => undefined };
+    const tools = { execOptions: { env, cwd: "" }, log: () => undefined };
     const outcome = (context: string, nodes: JsonObject[]) =>
-      imageFor(
+      provideFrontEndImage(
         "7.4",
         { login: buildLogin(context), nodes, registry: undefined },
         tools,
@@ -132,7 +143,7 @@ describe("the demo's image", () => {
   });
 
   it("reports the current build step", () => {
-    const steps = new Steps();
+    const steps = new BuildProgress();
     const after = (line: string): string => {
       steps.read(line);
       return steps.last;

@@ -1,24 +1,24 @@
 import { expect } from "chai";
 import {
-  type Ask,
-  dangersBefore,
-  outlookAfter,
-  trialOf,
+  type CommandRunner,
+  readCriticalFindings,
+  forecastFailover,
+  testUpgradeOnClone,
 } from "../../../../../cli/commands/diff/liveChecks";
-import { jsonText } from "../../../../../cli/commands/diff/renderJson";
-import { terminalText } from "../../../../../cli/commands/diff/renderText";
-import { type Plan, planBetween } from "../../../../../cli/lib/plan/plan";
-import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import { renderPlanJson } from "../../../../../cli/commands/diff/renderJson";
+import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
+import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/plan";
+import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { frontEnd, sideOf } from "../../../../support/sides";
 
 /** Returns the plan for a change to a front-end's inputs. */
-function planFrom(before: JsonObject, after: JsonObject): Plan {
+function planFrom(before: JsonObject, after: JsonObject): StackPlan {
   const [base, head] = [
     sideOf({ ...frontEnd, inputs: before }),
     sideOf({ ...frontEnd, inputs: after }),
   ];
-  return planBetween(base, head);
+  return computePlan(base, head);
 }
 
 const hosts = (...names: string[]) => ({ hypervisors: names.map((name) => ({ name })) });
@@ -26,7 +26,7 @@ const hosts = (...names: string[]) => ({ hypervisors: names.map((name) => ({ nam
 describe("the live checks of diff", () => {
   const calls: string[] = [];
   const outputs: Record<string, string> = {};
-  const run: Ask = (...args) => {
+  const run: CommandRunner = (...args) => {
     calls.push(args.join(" "));
     return Promise.resolve({ text: outputs[args.join(" ")] ?? "", reason: "no cluster" });
   };
@@ -53,44 +53,49 @@ describe("the live checks of diff", () => {
   const upgrade = planFrom({ version: "7.2.0" }, { version: "7.4.0" });
 
   it("report critical findings if the hypervisors or the version change", async () => {
-    const plans = [{ ...removal, ...(await dangersBefore(removal, run)) }];
-    expect(terminalText(plans)).to.contain("first):\n  ! web_7 runs on kvm2 and on kvm5.\n");
-    expect(markdownText(plans)).to.contain("- ⚠️ web\\_7 runs on kvm2").and.not.contain("A disk");
-    expect(jsonText(plans)).to.contain('"dangers"');
-    expect(await dangersBefore(upgrade, run)).to.have.property("dangers");
-    expect(await dangersBefore(planFrom({ replicas: 1 }, { replicas: 3 }), run)).to.be.empty;
+    const plans = [{ ...removal, ...(await readCriticalFindings(removal, run)) }];
+    expect(renderPlanText(plans)).to.contain("first):\n  ! web_7 runs on kvm2 and on kvm5.\n");
+    expect(renderPlanMarkdown(plans))
+      .to.contain("- ⚠️ web\\_7 runs on kvm2")
+      .and.not.contain("A disk");
+    expect(renderPlanJson(plans)).to.contain('"dangers"');
+    expect(await readCriticalFindings(upgrade, run)).to.have.property("dangers");
+    expect(await readCriticalFindings(planFrom({ replicas: 1 }, { replicas: 3 }), run)).to.be.empty;
     outputs["status --json"] = "";
-    expect(await dangersBefore(upgrade, run)).to.be.empty;
+    expect(await readCriticalFindings(upgrade, run)).to.be.empty;
   });
 
   it("report how removing a hypervisor changes the failover forecast", async () => {
-    const plans = [{ ...removal, ...(await outlookAfter(removal, run)) }];
+    const plans = [{ ...removal, ...(await forecastFailover(removal, run)) }];
     const line = "If kvm1 dies, 1 of 3 start elsewhere; web_2 needs 8 MB";
     expect(plans[0]?.outlook).to.deep.equal([line]);
-    expect(terminalText(plans)).to.contain(`after removing the hypervisors:\n  - ${line}`);
-    expect(markdownText(plans)).to.contain("- If kvm1 dies, 1 of 3").and.to.contain("web\\_2");
-    expect(jsonText(plans)).to.contain('"outlook"');
+    expect(renderPlanText(plans)).to.contain(`after removing the hypervisors:\n  - ${line}`);
+    expect(renderPlanMarkdown(plans))
+      .to.contain("- If kvm1 dies, 1 of 3")
+      .and.to.contain("web\\_2");
+    expect(renderPlanJson(plans)).to.contain('"outlook"');
     outputs["hypervisors forecast --without kvm2 --json"] = "";
-    expect(await outlookAfter(removal, run)).to.be.empty;
+    expect(await forecastFailover(removal, run)).to.be.empty;
     calls.length = 0;
-    expect(await outlookAfter(planFrom(hosts("kvm1"), hosts("kvm1", "kvm2")), run)).to.be.empty;
+    expect(await forecastFailover(planFrom(hosts("kvm1"), hosts("kvm1", "kvm2")), run)).to.be.empty;
     expect(calls).to.be.empty;
   });
 
   it("test on a clone only the changes that can break the front-end's start", async () => {
-    const plans = [{ ...upgrade, ...(await trialOf(upgrade, run)) }];
-    expect(terminalText(plans)).to.contain("Upgrade test on a clone: Your `migrate` <differs>.");
-    expect(markdownText(plans)).to.contain("on a clone**\n\nYour `migrate` \\<differs\\>.");
-    expect(jsonText(plans)).to.contain('"twin": "Your `migrate` <differs>."');
+    const plans = [{ ...upgrade, ...(await testUpgradeOnClone(upgrade, run)) }];
+    expect(renderPlanText(plans)).to.contain("Upgrade test on a clone: Your `migrate` <differs>.");
+    expect(renderPlanMarkdown(plans)).to.contain("on a clone**\n\nYour `migrate` \\<differs\\>.");
+    expect(renderPlanJson(plans)).to.contain('"twin": "Your `migrate` <differs>."');
     for (const name of ["settings", "remotes", "database"]) {
-      expect(await trialOf(planFrom({}, { [name]: { a: "b" } }), run)).not.to.be.empty;
+      expect(await testUpgradeOnClone(planFrom({}, { [name]: { a: "b" } }), run)).not.to.be.empty;
     }
     calls.length = 0;
-    expect(await trialOf(planFrom({ timeZone: "UTC" }, { timeZone: "CET" }), run)).to.be.empty;
-    expect(await trialOf(planBetween(sideOf(), sideOf(frontEnd)), run)).to.be.empty;
+    expect(await testUpgradeOnClone(planFrom({ timeZone: "UTC" }, { timeZone: "CET" }), run)).to.be
+      .empty;
+    expect(await testUpgradeOnClone(computePlan(sideOf(), sideOf(frontEnd)), run)).to.be.empty;
     expect(calls).to.be.empty;
     outputs["twin"] = "";
-    expect((await trialOf(upgrade, run)).twin)
+    expect((await testUpgradeOnClone(upgrade, run)).twin)
       .to.contain("couldn't be tested")
       .and.match(/cluster$/);
   });

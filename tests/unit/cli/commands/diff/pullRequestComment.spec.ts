@@ -1,24 +1,24 @@
 import { expect } from "chai";
 import {
-  githubDiscussion,
-  gitlabDiscussion,
+  getGitHubThread,
+  getGitLabThread,
   postComment,
 } from "../../../../../cli/commands/diff/pullRequestComment";
-import { markerOf } from "../../../../../cli/lib/plan/render/markdown";
-import { requestErrorText } from "../../../../../cli/lib/util/errors";
+import { getCommentMarker } from "../../../../../cli/lib/plan/render/markdown";
+import { getRequestErrorMessage } from "../../../../../cli/lib/util/errors";
 import { expectError, expectRejection } from "../../../../support/errors";
-import { by, Forum } from "../../../../support/forum";
+import { buildAuthor, FakePullRequestApi } from "../../../../support/forum";
 import { scratchForEach } from "../../../../support/scratch";
 
 const issue = "/repos/cloud/infrastructure/issues";
-const [first, second] = [`${markerOf()}\none`, `${markerOf()}\ntwo`];
+const [first, second] = [`${getCommentMarker()}\none`, `${getCommentMarker()}\ntwo`];
 
 describe("postComment", () => {
   const scratch = scratchForEach();
-  let platform: Forum;
+  let platform: FakePullRequestApi;
 
   beforeEach(async () => {
-    platform = new Forum();
+    platform = new FakePullRequestApi();
     await platform.start(scratch.write("event.json", '{ "pull_request": { "number": 7 } }'));
   });
   afterEach(() => {
@@ -26,9 +26,9 @@ describe("postComment", () => {
   });
 
   const onGitHub = (body: string, more: object = {}): Promise<boolean> =>
-    postComment(githubDiscussion({ ...platform.github, ...more }), body);
+    postComment(getGitHubThread({ ...platform.github, ...more }), body);
   const onGitLab = (body: string, more: object = {}): Promise<boolean> =>
-    postComment(gitlabDiscussion({ ...platform.gitlab, ...more }), body);
+    postComment(getGitLabThread({ ...platform.gitlab, ...more }), body);
 
   for (const [title, post, requests] of [
     ["GitHub", onGitHub, [`POST ${issue}/7/comments`, `PATCH ${issue}/comments/2`]],
@@ -45,7 +45,10 @@ describe("postComment", () => {
     });
 
     it(`never edits another user's comment on ${title}, even with the marker`, async () => {
-      platform.comments.push({ id: 2, body: first, ...by("maintainer") }, { id: 3, body: first });
+      platform.comments.push(
+        { id: 2, body: first, ...buildAuthor("maintainer") },
+        { id: 3, body: first },
+      );
       await post(second);
       await post(first);
       expect(platform.requests).to.deep.equal([requests[0], requests[1].replace(/2$/, "4")]);
@@ -53,7 +56,7 @@ describe("postComment", () => {
   }
 
   it("keeps a separate comment for each set of stacks", async () => {
-    const [dev, prod] = ["--stack dev", "--stack prod"].map((scope) => markerOf(scope));
+    const [dev, prod] = ["--stack dev", "--stack prod"].map((scope) => getCommentMarker(scope));
     for (const text of ["nothing changes", "a host is lost", "a host is lost"]) {
       await onGitHub(`${dev ?? ""}\nnothing changes`);
       await onGitHub(`${prod ?? ""}\n${text}`);
@@ -61,7 +64,7 @@ describe("postComment", () => {
     }
     const bodies = platform.comments.map(({ body }) => body).slice(1);
     expect(bodies).to.deep.equal([`${dev}\nnothing changes`, `${prod}\na host is lost`, first]);
-    expect(markerOf("a --> b")).to.match(/^<!-- [^->]+-diff [^->]+ -->$/);
+    expect(getCommentMarker("a --> b")).to.match(/^<!-- [^->]+-diff [^->]+ -->$/);
   });
 
   it("doesn't comment if a newer commit has been pushed", async () => {
@@ -79,7 +82,7 @@ describe("postComment", () => {
 
   it("finds its comment on the second page, also without GraphQL", async () => {
     for (let id = 2; id <= 120; id++) platform.comments.push({ id, body: "more" });
-    platform.comments.push({ id: 121, body: first, ...by("robot[bot]") });
+    platform.comments.push({ id: 121, body: first, ...buildAuthor("robot[bot]") });
     await onGitHub(second, { GITHUB_GRAPHQL_URL: "" });
     expect(platform.requests).to.deep.equal([`PATCH ${issue}/comments/121`]);
   });
@@ -94,23 +97,23 @@ describe("postComment", () => {
     [422, 'Response: {"message":"no room"}'],
   ] as const) {
     it(`reports status ${String(status)} with a matching hint`, async () => {
-      platform.refuses = status;
+      platform.writeErrorStatus = status;
       const { message } = await expectRejection(onGitHub(first), "CommentRejected");
       expect(message).to.contain("GitHub").and.contain(String(status)).and.contain(hint);
     });
   }
 
   it("retries after a rate limit", async () => {
-    platform.busy = 2;
+    platform.rateLimitedRequests = 2;
     expect(await onGitHub(first)).to.equal(true);
-    platform.busy = 9;
+    platform.rateLimitedRequests = 9;
     const { message } = await expectRejection(onGitHub(second), "CommentRejected");
     expect(message).to.contain("rate limit").and.not.to.contain("Grant the token");
   });
 
   it("suggests NODE_EXTRA_CA_CERTS behind a TLS-inspecting proxy", () => {
     const cause = Object.assign(new Error("unknown issuer"), { code: "SELF_SIGNED_CERT_IN_CHAIN" });
-    const text = requestErrorText(new Error("fetch failed", { cause }));
+    const text = getRequestErrorMessage(new Error("fetch failed", { cause }));
     expect(text).to.match(/^unknown issuer\b.* NODE_EXTRA_CA_CERTS\b/);
   });
 
@@ -124,10 +127,10 @@ describe("postComment", () => {
     const push = scratch.write("push.json", '{ "push": {} }');
     for (const GITHUB_EVENT_PATH of [push, "/nowhere"]) {
       const env = { ...platform.github, GITHUB_EVENT_PATH };
-      expectError(() => githubDiscussion(env), "NotAPullRequest");
+      expectError(() => getGitHubThread(env), "NotAPullRequest");
     }
     const error = expectError(
-      () => gitlabDiscussion({ CI_PROJECT_ID: "5" }),
+      () => getGitLabThread({ CI_PROJECT_ID: "5" }),
       "MissingEnvironmentVariable",
     );
     expect(error.message).to.contain("CI_MERGE_REQUEST_IID");

@@ -1,12 +1,15 @@
 import { expect } from "chai";
-import { declaration } from "../../../../../cli/commands/hypervisors/actions";
-import { type Maintenance, maintenanceIn } from "../../../../../cli/commands/hypervisors/options";
-import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
+import { hypervisorsSpec } from "../../../../../cli/commands/hypervisors/actions";
+import {
+  type HypervisorsRequest,
+  parseHypervisorsRequest,
+} from "../../../../../cli/commands/hypervisors/options";
+import { parseStackArguments } from "../../../../../cli/lib/pulumi/stackOptions";
 import { expectError } from "../../../../support/errors";
 
 const program = ["--program", "bin/stack/index.js"];
-const parse = (args: readonly string[], env: NodeJS.ProcessEnv = {}): Maintenance =>
-  maintenanceIn(readLine(declaration, [...program, ...args], env));
+const parse = (args: readonly string[], env: NodeJS.ProcessEnv = {}): HypervisorsRequest =>
+  parseHypervisorsRequest(parseStackArguments(hypervisorsSpec, [...program, ...args], env));
 
 describe("hypervisors arguments", () => {
   it("accept options before, between and after the action and hosts", () => {
@@ -15,7 +18,7 @@ describe("hypervisors arguments", () => {
       ["--stack", "live", "drain", "kvm1", "--json", "kvm2"],
     ]) {
       expect(parse(args)).to.deep.equal({ action: "drain", hosts: ["kvm1", "kvm2"] });
-      const line = readLine(declaration, args, {});
+      const line = parseStackArguments(hypervisorsSpec, args, {});
       expect(line).to.deep.include({ stack: "live", json: true });
     }
   });

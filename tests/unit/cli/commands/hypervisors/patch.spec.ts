@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { patch } from "../../../../../cli/commands/hypervisors/patch";
+import { patchHosts } from "../../../../../cli/commands/hypervisors/patch";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
@@ -31,7 +31,7 @@ describe("patchHosts", () => {
     });
     const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
     let printed = "";
-    const isDone = await patch(
+    const isDone = await patchHosts(
       await cluster.api(),
       { name: "one", namespace: "cloud", pod },
       ["kvm1", "kvm2"],

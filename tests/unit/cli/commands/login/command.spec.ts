@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { login } from "../../../../../cli/commands/login/command";
-import { refusals } from "../../../../../cli/commands/login/verifyPassword";
+import { runLogin } from "../../../../../cli/commands/login/command";
+import { verifyLogins } from "../../../../../cli/commands/login/verifyPassword";
 import { ApiError } from "../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
@@ -26,10 +26,10 @@ describe("login", () => {
     },
   });
 
-  function runWithState(resources: readonly JsonObject[], line = ""): ReturnType<typeof login> {
+  function runWithState(resources: readonly JsonObject[], line = ""): ReturnType<typeof runLogin> {
     operation.pulumi.backends["https://cloud"] = { dev: { resources } };
     const stack = { ...stackOf(buildFrontEnd("one", "")), sunstones: { one: placeholder } };
-    return operation.look(login, stack, line);
+    return operation.look(runLogin, stack, line);
   }
 
   /** Adds a running front-end with a password and a load balancer address to the cluster. */
@@ -105,7 +105,7 @@ describe("login", () => {
 
   it("warns if the password was changed in OpenNebula", async () => {
     const verify = (error?: string) =>
-      refusals({
+      verifyLogins({
         logins: [],
         statefulSets: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "one", namespace: "n" }],
         connect: () =>

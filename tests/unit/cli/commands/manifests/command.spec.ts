@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { overview } from "../../../../../cli/commands/manifests/overview";
 import { document, summary } from "../../../../../cli/commands/manifests/summary";
-import type { Rehearsal } from "../../../../../cli/lib/evaluate/evaluate";
+import type { Evaluation } from "../../../../../cli/lib/evaluate/evaluate";
 import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
 import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
 import { OpenNebula } from "../../../../../index";
@@ -28,7 +28,7 @@ const file = (value: string, confidential: boolean): ManifestFile => ({
 });
 
 describe("the summary of a rehearsal", () => {
-  const textOf = (found: Partial<Rehearsal>): string => summary(rehearsalOf(found), "out");
+  const textOf = (found: Partial<Evaluation>): string => summary(rehearsalOf(found), "out");
 
   it("has no section for what isn't there", () => {
     expect(textOf({})).to.equal(

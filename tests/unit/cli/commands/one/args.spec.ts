@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parted } from "../../../../../cli/commands/one/args";
+import { splitArguments } from "../../../../../cli/commands/one/args";
 
 describe("splitArguments", () => {
   for (const [own, command, separator] of [
@@ -12,7 +12,7 @@ describe("splitArguments", () => {
   ] as const) {
     it(`passes "${command}" through unchanged after the options "${own}"`, () => {
       const line = [own, separator ?? "", command].join(" ");
-      const parts = parted(line.split(" ").filter((arg) => arg !== ""));
+      const parts = splitArguments(line.split(" ").filter((arg) => arg !== ""));
       expect([parts.own.join(" "), parts.command.join(" ")]).to.deep.equal([own, command]);
     });
   }

@@ -4,13 +4,17 @@ import { once } from "node:events";
 import { PassThrough, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { expect } from "chai";
-import { endingCall } from "../../../../../cli/commands/one/stdin";
+import { wrapPipedInput } from "../../../../../cli/commands/one/stdin";
 
 /** Runs a wrapped command locally. `unread` has an error if input is left unread, which would block an API server. */
 async function run(input: Readable, canCloseStdin: boolean, ...argv: string[]) {
   const errors = new PassThrough();
-  const call = endingCall({ words: argv, stdin: input, stderr: errors }, "CALL=1", canCloseStdin);
-  const [file = "", ...args] = call.words;
+  const call = wrapPipedInput(
+    { args: argv, stdin: input, stderr: errors },
+    "CALL=1",
+    canCloseStdin,
+  );
+  const [file = "", ...args] = call.args;
   const child = spawn(file, args);
   const unread: Error[] = [];
   child.stdin.on("error", (error) => unread.push(error));

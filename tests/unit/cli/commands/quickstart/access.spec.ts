@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { Host } from "../../../../../cli/commands/quickstart/host/host";
 import { ensureUserKeys, readUserKeys } from "../../../../../cli/commands/quickstart/host/userKeys";
 import { type Access, formatAccess } from "../../../../../cli/commands/quickstart/summary";
-import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { scratchForEach } from "../../../../support/scratch";
 import { skipWithout } from "../../../../support/skip";
 
@@ -31,7 +31,7 @@ describe("the SSH keys of quickstart's first VM", () => {
   });
 
   it("include a key that is generated once if the user has none", async () => {
-    const host = new Host(new Shell({ folder: ".", env: process.env }));
+    const host = new Host(new ProcessRunner({ cwd: ".", env: process.env }));
     const keys = await ensureUserKeys(host, user());
     const privateKey = readFileSync(keys.identityFile, "utf8");
     expect(keys.publicKeys).to.have.length(1);

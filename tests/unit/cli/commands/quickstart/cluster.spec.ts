@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect } from "chai";
 import { findCluster } from "../../../../../cli/commands/quickstart/cluster";
-import { listens } from "../../../../../cli/commands/quickstart/host/host";
+import { isListening } from "../../../../../cli/commands/quickstart/host/host";
 import { isForeignNode } from "../../../../../cli/commands/quickstart/host/k3s";
 import { planHypervisorUpdate } from "../../../../../cli/commands/quickstart/host/nodeAddress";
 import {
@@ -11,7 +11,7 @@ import {
   StackSettings,
 } from "../../../../../cli/commands/quickstart/settings";
 import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
-import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { getLocalAddress } from "../../../../../cli/lib/kubernetes/localNode";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 import { projectFolder } from "../../../../support/projectFiles";
@@ -23,13 +23,13 @@ const buildNode = (address: string) => ({
 
 describe("quickstart's cluster and stack settings", () => {
   const { operation, cluster } = operationOnCluster();
-  const getExecOptions = () => ({ folder: operation.folder, env: operation.env });
+  const getExecOptions = () => ({ cwd: operation.folder, env: operation.env });
 
   it("accepts a cluster only if this host is one of its nodes", async () => {
     expect(await findCluster(getExecOptions()).catch(String)).to.match(/has no nodes yet/);
     cluster.objects.push(buildNode("192.0.2.77"));
     await expectRejection(findCluster(getExecOptions()), "HostIsNotANode");
-    cluster.objects.push(buildNode(ownAddress() ?? ""));
+    cluster.objects.push(buildNode(getLocalAddress() ?? ""));
     const [context, kubeconfig] = ["sample", operation.env["KUBECONFIG"]];
     // The settings must find the same cluster in a shell without KUBECONFIG.
     expect((await findCluster(getExecOptions()))?.settings).to.deep.equal({ context, kubeconfig });
@@ -38,7 +38,11 @@ describe("quickstart's cluster and stack settings", () => {
   it("detects an unreadable kubeconfig and a running kubelet, so that k3s isn't installed", async () => {
     operation.write("kubeconfig", "users: [");
     await expectRejection(findCluster(getExecOptions()), "InvalidKubeconfig");
-    const host = { asRoot: () => Promise.resolve(""), exists: () => false, listens };
+    const host = {
+      runAsRoot: () => Promise.resolve(""),
+      exists: () => false,
+      isListening: isListening,
+    };
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;
@@ -64,7 +68,7 @@ describe("quickstart's cluster and stack settings", () => {
       "Pulumi.quick.yaml",
       JSON.stringify({ config: { "quickstart:cluster": "id", ...config } }),
     );
-    const tools = { place: getExecOptions(), pulumi: operation.pulumi };
+    const tools = { execOptions: getExecOptions(), pulumi: operation.pulumi };
     return StackSettings.open("quick", { api: await cluster.api() }, tools);
   };
 
@@ -83,7 +87,7 @@ describe("quickstart's cluster and stack settings", () => {
       [`${key}[1].sshPort`]: "2222",
     });
     expect(await plan("box.example.net", [22, 2222])).to.deep.equal({});
-    expect(await plan(ownAddress() ?? "", [22])).to.deep.equal({});
+    expect(await plan(getLocalAddress() ?? "", [22])).to.deep.equal({});
   });
 
   it("writes a default once, and never over the user's setting", async () => {
@@ -126,10 +130,14 @@ describe("quickstart's cluster and stack settings", () => {
       operation.pulumi.backends["https://cloud"] = { quick: { resources: [] } };
       const managed = `quickstart:cluster: ${system.uid}\n  opennebula-kubernetes:image: { reference: "one:1" }`;
       operation.write("Pulumi.quick.yaml", `config:\n  ${managed}\n  ${userSetting}\n`);
-      const tools = { place: getExecOptions(), pulumi: operation.pulumi, say: () => undefined };
-      const settings = await StackSettings.made("quick", { api: await cluster.api() }, tools);
-      const [commandsRun, ask] = [[] as string[], operation.pulumi.ask.bind(operation.pulumi)];
-      operation.pulumi.ask = (words, ...rest) => {
+      const tools = {
+        execOptions: getExecOptions(),
+        pulumi: operation.pulumi,
+        say: () => undefined,
+      };
+      const settings = await StackSettings.find("quick", { api: await cluster.api() }, tools);
+      const [commandsRun, ask] = [[] as string[], operation.pulumi.query.bind(operation.pulumi)];
+      operation.pulumi.query = (words, ...rest) => {
         commandsRun.push(words.join(" "));
         return ask(words, ...rest);
       };

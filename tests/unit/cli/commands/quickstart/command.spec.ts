@@ -4,25 +4,25 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import {
-  admit,
-  dismiss,
-  isAdmitted,
+  addAuthorizedKey,
+  removeAuthorizedKey,
+  hasAuthorizedKey,
 } from "../../../../../cli/commands/quickstart/host/authorizedKeys";
-import { tryPorts } from "../../../../../cli/commands/quickstart/host/firewallCheck";
-import { Host, missingRoom } from "../../../../../cli/commands/quickstart/host/host";
+import { checkFirewall } from "../../../../../cli/commands/quickstart/host/firewallCheck";
+import { Host, getMissingDiskGiB } from "../../../../../cli/commands/quickstart/host/host";
 import {
-  type ChosenNetwork,
-  endNetwork,
-  freeRange,
-  readNetwork,
+  type NetworkRecord,
+  stopNetwork,
+  findFreeSubnet,
+  parseNetworkXml,
   startNetwork,
 } from "../../../../../cli/commands/quickstart/host/libvirtNetwork";
 import { StackSettings } from "../../../../../cli/commands/quickstart/settings";
-import { untilGone } from "../../../../../cli/commands/quickstart/teardown/inventory";
-import { forgetProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
+import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/inventory";
+import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
 import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStackLock";
-import { ownAddress } from "../../../../../cli/lib/kubernetes/localNode";
-import { Shell } from "../../../../../cli/lib/pulumi/cli/subprocess";
+import { getLocalAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 import { temporaryFolder } from "../../../../support/scratch";
@@ -34,18 +34,18 @@ const buildNode = (address: string) => ({
 
 describe("quickstart steps", () => {
   const { operation, cluster } = operationOnCluster();
-  const getExecOptions = () => ({ folder: operation.folder, env: operation.env });
+  const getExecOptions = () => ({ cwd: operation.folder, env: operation.env });
 
   it("computes the missing disk space, including the 5% that k3s keeps free", () => {
     const disk = (free: number, size: number) => () => ({
       ...{ bsize: 4096, bavail: free * 2 ** 18, blocks: size * 2 ** 18 },
     });
-    expect(missingRoom("/", disk(4, 40))).to.equal(4);
-    expect(missingRoom("/", disk(8, 40))).to.equal(0);
+    expect(getMissingDiskGiB("/", disk(4, 40))).to.equal(4);
+    expect(getMissingDiskGiB("/", disk(8, 40))).to.equal(0);
   });
 
   it("suggests the firewall rule that lets pods reach this host", async () => {
-    const address = ownAddress() ?? "";
+    const address = getLocalAddress() ?? "";
     const node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
     cluster.objects.push({
       ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" },
@@ -53,14 +53,14 @@ describe("quickstart steps", () => {
       endpoints: [{ addresses: [address] }],
       ports: [{ port: 6443 }],
     });
-    const host = new Host(new Shell({ folder: ".", env: process.env }));
-    host.has = () => false;
+    const host = new Host(new ProcessRunner({ cwd: ".", env: process.env }));
+    host.hasCommand = () => false;
     const api = await cluster.api();
     const login = { kubeconfig: {}, context: "", server: "" };
     const probe = (closed: string, sshPort = 22) => {
       cluster.logs.set("opennebula-quickstart-ports", `closed:${closed}\n`);
       const localCluster = { api, node, nodes: [node], login, settings: {} };
-      return tryPorts(localCluster, "one:1", host, sshPort).finally(
+      return checkFirewall(localCluster, "one:1", host, sshPort).finally(
         () => void cluster.objects.pop(),
       );
     };
@@ -68,15 +68,15 @@ describe("quickstart steps", () => {
     expect(await probe("5900 6443").catch(String)).to.match(
       /port 5900 and 6443 of this host.*\n.* -s 10\.42\.0\.0\/24 -p tcp -m multiport --dports 22,5900:5999,6443 -j ACCEPT/,
     );
-    host.has = (command) => command === "nft";
-    host.asRoot = () =>
+    host.hasCommand = (command) => command === "nft";
+    host.runAsRoot = () =>
       Promise.resolve("table inet own {\n chain in {\n  type filter hook input priority filter;");
     expect(await probe("22").catch(String)).to.match(
       /\n {2}nft insert rule inet own in ip saddr 10\.42\.0\.0\/24 tcp dport '\{ 22,5900-5999,6443 \}' accept\n.*after a reboot/,
     );
     expect(await probe("2222", 2222).catch(String)).to.contain("{ 2222,5900-5999,6443 }");
-    host.has = (command) => ["nft", "firewall-cmd"].includes(command);
-    host.asRoot = () => Promise.resolve("running");
+    host.hasCommand = (command) => ["nft", "firewall-cmd"].includes(command);
+    host.runAsRoot = () => Promise.resolve("running");
     expect(await probe("22").catch(String)).to.match(
       /\n {2}firewall-cmd --permanent --zone=trusted --add-source=10\.42\.0\.0\/24 && firewall-cmd --reload$/,
     );
@@ -84,20 +84,20 @@ describe("quickstart steps", () => {
 
   it("adds and removes only the enrollment key in authorized_keys", async () => {
     const file = join(temporaryFolder(), ".ssh", "authorized_keys");
-    const host = new Host(new Shell({ folder: ".", env: process.env }));
+    const host = new Host(new ProcessRunner({ cwd: ".", env: process.env }));
     const [enrollmentKey, other] = [
       "ssh-ed25519 AAAA+b/c opennebula-kubernetes",
       "ssh-ed25519 BBBB me",
     ];
-    host.asRoot = (command, ...args) => host.shell.output(command, ...args);
-    expect(await isAdmitted(enrollmentKey, host, file)).to.equal(false);
-    await dismiss(enrollmentKey, host, file);
+    host.runAsRoot = (command, ...args) => host.shell.output(command, ...args);
+    expect(await hasAuthorizedKey(enrollmentKey, host, file)).to.equal(false);
+    await removeAuthorizedKey(enrollmentKey, host, file);
     mkdirSync(join(file, ".."));
     writeFileSync(file, other);
-    await admit(enrollmentKey, host, file);
-    expect(await isAdmitted(enrollmentKey, host, file)).to.equal(true);
+    await addAuthorizedKey(enrollmentKey, host, file);
+    expect(await hasAuthorizedKey(enrollmentKey, host, file)).to.equal(true);
     expect(readFileSync(file, "utf8")).to.equal(`${other}\n${enrollmentKey}\n`);
-    await dismiss(enrollmentKey, host, file);
+    await removeAuthorizedKey(enrollmentKey, host, file);
     expect(readFileSync(file, "utf8")).to.equal(`${other}\n`);
   });
 
@@ -109,8 +109,8 @@ describe("quickstart steps", () => {
     const listRemaining = () =>
       ["one", "one_db", "mine"].filter((name) => existsSync(join(directory, name)));
     const env = { ...process.env, PATH: `${directory}:${process.env["PATH"] ?? ""}` };
-    const host = new Host(new Shell({ folder: directory, env }));
-    host.asRoot = (command, ...args) => host.shell.output(command, ...args);
+    const host = new Host(new ProcessRunner({ cwd: directory, env }));
+    host.runAsRoot = (command, ...args) => host.shell.output(command, ...args);
     // Exit codes of `pgrep`: a match, a fatal error, no match.
     for (const [code, expected] of [
       [0, ["one", "one_db", "mine"]],
@@ -118,7 +118,7 @@ describe("quickstart steps", () => {
       [1, ["mine"]],
     ] as const) {
       writeFileSync(join(directory, "pgrep"), `#!/bin/sh\nexit ${code}\n`, { mode: 0o755 });
-      await forgetProbes(host, directory);
+      await removeMonitoringProbes(host, directory);
       expect(listRemaining()).to.deep.equal(expected);
     }
   });
@@ -126,19 +126,19 @@ describe("quickstart steps", () => {
   it("parses the bridge and gateway of a libvirt network", () => {
     const xml =
       "<network><bridge name='virbr0' stp='on'/><ip address='192.168.122.1' netmask='255.255.255.0'>";
-    expect(readNetwork(xml)).to.deep.equal({ bridge: "virbr0", gateway: "192.168.122.1" });
-    expect(() => readNetwork("<network/>")).to.throw(/has no bridge/);
+    expect(parseNetworkXml(xml)).to.deep.equal({ bridge: "virbr0", gateway: "192.168.122.1" });
+    expect(() => parseNetworkXml("<network/>")).to.throw(/has no bridge/);
   });
 
   /** Fakes libvirt with its default network. A network whose XML matches `fails` can't start. */
   const createFakeLibvirt = (fails: RegExp) => {
     const [host, active, defined] = [
-      new Host(new Shell({ folder: ".", env: process.env })),
+      new Host(new ProcessRunner({ cwd: ".", env: process.env })),
       new Set<string>(),
       new Map([["default", "<ip address='192.168.122.1'"]]),
     ];
     const autostarted = new Set<string>();
-    host.asRoot = async (command, ...args) => {
+    host.runAsRoot = async (command, ...args) => {
       if (command === "bash") defined.set("opennebula", args.at(-1) ?? "");
       const [subcommand, name = ""] = [args[0], args.at(-1)];
       const xml = defined.get(name) ?? "";
@@ -162,21 +162,21 @@ describe("quickstart steps", () => {
     ] as const) {
       const { host, active, defined } = createFakeLibvirt(fails);
       if (links.length > 0) active.add("default");
-      host.linksIn = () => [...links];
+      host.listBridgePorts = () => [...links];
       const before = [...active];
-      const chosen: ChosenNetwork[] = [];
+      const chosen: NetworkRecord[] = [];
       const start = () =>
         startNetwork(host, chosen.at(-1), (record) => Promise.resolve(void chosen.push(record)));
       const network = await start();
       expect(await start()).to.deep.equal(network);
       expect(chosen.at(-1)).to.deep.equal({ name: expected, isStarted: true });
       expect(defined.get(expected)).to.contain(network.gateway);
-      host.linksIn = () => [];
-      await endNetwork(host, { name: expected, isStarted: true });
+      host.listBridgePorts = () => [];
+      await stopNetwork(host, { name: expected, isStarted: true });
       expect([...active]).to.deep.equal(before);
       expect([...defined.keys()]).to.deep.equal(["default"]);
     }
-    expect(freeRange("192.168.123.0/24 dev virbr0\n")).to.equal("192.168.124");
+    expect(findFreeSubnet("192.168.123.0/24 dev virbr0\n")).to.equal("192.168.124");
   });
 
   it("enables autostart for a running network, and restarts the recorded network", async () => {
@@ -196,8 +196,8 @@ describe("quickstart steps", () => {
       writeFileSync(join(locks, "1.json"), JSON.stringify({ pid, hostname: hostname() }));
     };
     const tools = {
-      place: { folder: directory, env: {} },
-      say: (text: string) => void logged.push(text),
+      execOptions: { cwd: directory, env: {} },
+      log: (text: string) => void logged.push(text),
     };
     let released = 0;
     const wait = () => waitForLock("quick", tools, () => Promise.resolve((released += 1)));
@@ -220,13 +220,13 @@ describe("quickstart steps", () => {
     const api = await cluster.api();
     const resources = [{ type: "kubernetes:core/v1:Service", urn: "urn:x::one" }];
     operation.pulumi.backends["https://cloud"] = { live: { resources } };
-    const tools = { place: getExecOptions(), pulumi: operation.pulumi, say: () => undefined };
+    const tools = { execOptions: getExecOptions(), pulumi: operation.pulumi, log: () => undefined };
     const opened = StackSettings.open("live", { api }, tools);
     await expectRejection(opened, "StackNotManaged");
     // The check also works before k3s is installed.
     const checked = StackSettings.checkOwnership("live", undefined, tools);
     await expectRejection(checked, "StackNotManaged");
-    expect(await StackSettings.made("live", { api }, tools)).to.equal(undefined);
+    expect(await StackSettings.find("live", { api }, tools)).to.equal(undefined);
   });
 
   it("detects that the configured image differs from the deployed one", async () => {
@@ -242,12 +242,12 @@ describe("quickstart steps", () => {
       metadata: { name: "quick", namespace: "quick" },
     });
     operation.pulumi.backends["https://cloud"] = { quick: { resources: [] } };
-    const tools = { place: getExecOptions(), pulumi: operation.pulumi, say: () => undefined };
+    const tools = { execOptions: getExecOptions(), pulumi: operation.pulumi, log: () => undefined };
     const api = await cluster.api();
     const settingsWith = async (image: string) => {
       const config = `quickstart:cluster: ${system.uid}\n  opennebula-kubernetes:image: { reference: "${image}" }\n`;
       writeFileSync(join(operation.folder, "Pulumi.quick.yaml"), `config:\n  ${config}`);
-      return StackSettings.made("quick", { api }, tools);
+      return StackSettings.find("quick", { api }, tools);
     };
     const settings = await settingsWith("one:1");
     expect(await settings?.isDeployed(api)).to.equal(true);
@@ -258,9 +258,9 @@ describe("quickstart steps", () => {
     const [api, metadata] = [await cluster.api(), { name: "quick" }];
     const terminating = { apiVersion: "v1", kind: "Namespace", metadata };
     cluster.objects.push({ ...terminating, status: { phase: "Terminating" } });
-    const wait = untilGone(api, { namespace: "quick" }, 0.1);
+    const wait = waitForNamespaceDeletion(api, { namespace: "quick" }, 0.1);
     expect(await wait.catch(String)).to.match(/namespace quick is still terminating/);
     cluster.objects.splice(0);
-    await untilGone(api, { namespace: "quick" });
+    await waitForNamespaceDeletion(api, { namespace: "quick" });
   });
 });

@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { certificateEnd, certificateLine } from "../../../../../cli/commands/status/certificate";
+import {
+  readCertificateExpiry,
+  formatCertificateExpiry,
+} from "../../../../../cli/commands/status/certificate";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { Authority } from "../../../../support/authority";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
@@ -12,14 +15,14 @@ describe("status: TLS certificate", () => {
 
   const volumes = [{ name: "certificate", secret: { secretName: "one-tls" } }];
   const readExpiry = (secret?: JsonObject): Promise<string | undefined> =>
-    certificateEnd({ find: () => Promise.resolve(secret) }, frontEndOf({ volumes }));
+    readCertificateExpiry({ find: () => Promise.resolve(secret) }, frontEndOf({ volumes }));
 
   it("warns about a certificate that expires soon or has expired", async () => {
     const { "tls.crt": text } = await new Authority().issue(["one.example.net"], 2);
     const data = { "tls.crt": Buffer.from(text).toString("base64") };
     const expiry = await readExpiry(objectOf("Secret", "one-tls", { data }));
     const formatAfter = (days: number): string | undefined =>
-      certificateLine(expiry, Date.now() + days * day);
+      formatCertificateExpiry(expiry, Date.now() + days * day);
     expect(formatAfter(0)).to.match(/^expires on \d{4}-\d\d-\d\d: /);
     expect(formatAfter(3)).to.match(/^expired on .* up --refresh to renew/);
     expect(formatAfter(-13)).to.equal(undefined);
@@ -27,8 +30,9 @@ describe("status: TLS certificate", () => {
 
   it("omits a certificate that is missing or unreadable", async () => {
     expect(await readExpiry()).to.equal(undefined);
-    expect(await certificateEnd({ find: () => Promise.reject(new Error("403")) }, frontEndOf())).to
-      .be.undefined;
-    expect(certificateLine(undefined, 0)).to.equal(undefined);
+    expect(
+      await readCertificateExpiry({ find: () => Promise.reject(new Error("403")) }, frontEndOf()),
+    ).to.be.undefined;
+    expect(formatCertificateExpiry(undefined, 0)).to.equal(undefined);
   });
 });

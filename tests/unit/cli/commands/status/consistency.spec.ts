@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { agreementLines, lastAgreement } from "../../../../../cli/commands/status/consistency";
+import {
+  formatConsistencyStatus,
+  readConsistencyStatus,
+} from "../../../../../cli/commands/status/consistency";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 const time = "2026-01-02T03:04:05Z";
@@ -8,8 +11,8 @@ const now = Date.parse(time) + 3_600_000;
 describe("status: consistency check", () => {
   async function format(result: object | string): Promise<(string | undefined)[] | undefined> {
     const output = typeof result === "string" ? result : JSON.stringify(result);
-    const status = await lastAgreement({ exec: () => Promise.resolve(output) }, pod);
-    return status && agreementLines(status, now).filter(Boolean);
+    const status = await readConsistencyStatus({ exec: () => Promise.resolve(output) }, pod);
+    return status && formatConsistencyStatus(status, now).filter(Boolean);
   }
 
   it("prints one line if there are no findings", async () => {
@@ -54,6 +57,6 @@ describe("status: consistency check", () => {
   it("is omitted for an older image", async () => {
     expect(await format("")).to.equal(undefined);
     const exec = () => Promise.reject(new Error("No such file"));
-    expect(await lastAgreement({ exec }, pod)).to.equal(undefined);
+    expect(await readConsistencyStatus({ exec }, pod)).to.equal(undefined);
   });
 });

@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { usedVolume } from "../../../../../cli/commands/status/pod";
+import { readVolumeUsage } from "../../../../../cli/commands/status/pod";
 
 const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
 
 describe("status: data volume usage", () => {
   /** Reads the usage from a pod in which only the given containers are running. */
   const readUsage = (...running: string[]): Promise<number | undefined> =>
-    usedVolume(
+    readVolumeUsage(
       {
         exec: (_, container, [, , path]) =>
           running.includes(container)

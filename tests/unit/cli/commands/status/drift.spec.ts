@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { differencesOf } from "../../../../../cli/commands/status/drift";
-import { liveStack } from "../../../../../cli/lib/pulumi/liveObjects";
+import { detectDrift } from "../../../../../cli/commands/status/drift";
+import { readLiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf, resourceOf } from "../../../../support/declaredStack";
@@ -23,8 +23,8 @@ describe("drift detection", () => {
   ): Promise<string[]> {
     stub.objects.splice(0, stub.objects.length, ...live);
     const api = await stub.api();
-    const pairs = await liveStack(api, [resourceOf(declared, { ignored })]);
-    const differences = await differencesOf(api, pairs, built);
+    const pairs = await readLiveStack(api, [resourceOf(declared, { ignored })]);
+    const differences = await detectDrift(api, pairs, built);
     return differences.flatMap(({ object, fields }) =>
       fields.map((field) => `${object}: ${field}`),
     );

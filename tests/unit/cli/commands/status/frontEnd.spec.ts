@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { serviceStatus } from "../../../../../cli/commands/status/addresses";
-import { podStatus } from "../../../../../cli/commands/status/pod";
-import { leavingClaims } from "../../../../../cli/commands/status/terminatingPvcs";
-import { hypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus";
-import { backupStatus, jobStatus } from "../../../../../cli/lib/frontend/jobResults";
+import { getServiceStatus } from "../../../../../cli/commands/status/addresses";
+import { getPodStatus } from "../../../../../cli/commands/status/pod";
+import { findTerminatingPvcs } from "../../../../../cli/commands/status/terminatingPvcs";
+import { readHypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus";
+import { parseBackupResult, getJobStatus } from "../../../../../cli/lib/frontend/jobResults";
 import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndLabels";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
@@ -42,7 +42,7 @@ describe("status: Service addresses", () => {
   for (const [title, more, status, ...expected] of cases) {
     it(`reports the addresses and ports of ${title}`, () => {
       const spec = { clusterIP: "10.0.0.1", ports, ...more };
-      const found = serviceStatus(objectOf("Service", "one", { spec, status }));
+      const found = getServiceStatus(objectOf("Service", "one", { spec, status }));
       const actual = found === undefined ? [] : [found.addresses.join(), ...found.ports];
       expect(actual).to.deep.equal(expected);
     });
@@ -54,10 +54,10 @@ it("status lists only the PVCs that are terminating", () => {
     live: objectOf("PersistentVolumeClaim", name, { metadata, spec: { volumeName: "v" } }),
   });
   const [kept, terminating] = [buildPvc("a", {}), buildPvc("b", { deletionTimestamp: time })];
-  expect(leavingClaims([kept, terminating, { live: undefined }]).leavingClaims).to.deep.equal([
-    "b",
-  ]);
-  expect(leavingClaims([kept])).to.deep.equal({});
+  expect(findTerminatingPvcs([kept, terminating, { live: undefined }]).leavingClaims).to.deep.equal(
+    ["b"],
+  );
+  expect(findTerminatingPvcs([kept])).to.deep.equal({});
 });
 
 describe("status: pod", () => {
@@ -71,7 +71,7 @@ describe("status: pod", () => {
       initContainerStatuses: [{ name: "sshd", restartCount: 2 }],
       containerStatuses: [{ name: "oned", restartCount: 0 }],
     };
-    expect(podStatus(buildPod(status, { creationTimestamp: time }))).to.deep.equal({
+    expect(getPodStatus(buildPod(status, { creationTimestamp: time }))).to.deep.equal({
       name: "one-0",
       state: "ready",
       node: "node1",
@@ -82,17 +82,17 @@ describe("status: pod", () => {
 
   it("reports leadership only if there are several replicas", () => {
     const leader = buildPod({}, { labels: { "opennebula-kubernetes/leader": "true" } });
-    expect(podStatus(leader, true).leads).to.equal(true);
-    expect(podStatus(buildPod({}), true).leads).to.equal(false);
-    expect(podStatus(leader)).not.to.have.property("leads");
+    expect(getPodStatus(leader, true).leads).to.equal(true);
+    expect(getPodStatus(buildPod({}), true).leads).to.equal(false);
+    expect(getPodStatus(leader)).not.to.have.property("leads");
   });
 
   it("reports why a pod isn't ready, or that it is terminating", () => {
     const message = "waiting\ndatabase: no";
     const state = { terminated: { exitCode: 1, message } };
     const failed = { containerStatuses: [{ name: "oned", state, ready: false }] };
-    expect(podStatus(buildPod(failed)).state).to.equal("not ready: database: no");
-    expect(podStatus(buildPod(ready, { deletionTimestamp: time })).state).to.equal(
+    expect(getPodStatus(buildPod(failed)).state).to.equal("not ready: database: no");
+    expect(getPodStatus(buildPod(ready, { deletionTimestamp: time })).state).to.equal(
       "is being stopped",
     );
   });
@@ -109,7 +109,7 @@ describe("status: last enrollment and backup", () => {
   ];
   for (const [status, state, reason] of jobs) {
     it(`reports a Job as ${state} ${reason ?? ""}`, () => {
-      const found = jobStatus(objectOf("Job", "one-hypervisors", { status }));
+      const found = getJobStatus(objectOf("Job", "one-hypervisors", { status }));
       expect(found).to.deep.include({ state, time }).and.to.have.property("reason", reason);
     });
   }
@@ -117,8 +117,8 @@ describe("status: last enrollment and backup", () => {
   it("parses the backup result that the Job stored, if any", () => {
     const backup = { time, snapshot: "abc", size: 5 };
     const written = objectOf("ConfigMap", "r", { data: { backup: JSON.stringify(backup) } });
-    expect(backupStatus(written)).to.deep.equal(backup);
-    expect(backupStatus(objectOf("ConfigMap", "r"))).to.deep.equal({});
+    expect(parseBackupResult(written)).to.deep.equal(backup);
+    expect(parseBackupResult(objectOf("ConfigMap", "r"))).to.deep.equal({});
   });
 });
 
@@ -130,10 +130,10 @@ describe("status: hosts", () => {
     const api = await stub.api();
     const pod = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "one" };
     const outdated = "the pod isn't ready";
-    expect(await hypervisorStatus(api, undefined, result)).to.deep.equal({ hosts, outdated });
-    const rejected = await hypervisorStatus(api, pod, result);
+    expect(await readHypervisorStatus(api, undefined, result)).to.deep.equal({ hosts, outdated });
+    const rejected = await readHypervisorStatus(api, pod, result);
     expect(rejected.hosts).to.deep.equal(hosts);
     expect(rejected.outdated).to.match(/^Unexpected server response/);
-    expect((await hypervisorStatus(api, undefined, undefined)).hosts).to.deep.equal([]);
+    expect((await readHypervisorStatus(api, undefined, undefined)).hosts).to.deep.equal([]);
   });
 });

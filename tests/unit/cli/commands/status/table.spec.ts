@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { copyStatuses } from "../../../../../cli/commands/status/copies";
+import { parseBackupCopyStatuses } from "../../../../../cli/commands/status/copies";
 import type { FrontEndStatus } from "../../../../../cli/commands/status/frontEnd";
-import { statusTable } from "../../../../../cli/commands/status/table";
-import { agoText } from "../../../../../cli/lib/util/time";
+import { formatStatusTable } from "../../../../../cli/commands/status/table";
+import { formatTimeAgo } from "../../../../../cli/lib/util/time";
 
 const now = Date.parse("2026-01-02T03:04:05Z");
 const minuteAgo = "2026-01-02T03:03:05Z";
@@ -41,7 +41,10 @@ describe("status table", () => {
       { name: "kvm4", id: 3, state: "off", forecast: "if kvm4 dies, 0 of 1 start elsewhere; db" },
     ];
     const hypervisors = { hosts, outdated: undefined };
-    const table = statusTable({ frontEnds: [{ ...frontEnd, hypervisors }], differences: [] }, now);
+    const table = formatStatusTable(
+      { frontEnds: [{ ...frontEnd, hypervisors }], differences: [] },
+      now,
+    );
     expect(table).to.match(/^Recovered +kvm1: 2026-01-01 10:00 UTC: web on kvm2$/m);
     expect(table).to.match(/^At risk +if kvm2 dies, 1 of 2 .*; db$/m);
     expect(table).not.to.match(/if kvm[34] dies/);
@@ -50,7 +53,7 @@ describe("status table", () => {
   it("warns if a data volume is nearly full", () => {
     const formatPodRow = (volumeUsedPercent: number): string | undefined => {
       const filled = { ...frontEnd, pod: { ...pod, volumeUsedPercent } };
-      const table = statusTable({ frontEnds: [filled], differences: [] }, now);
+      const table = formatStatusTable({ frontEnds: [filled], differences: [] }, now);
       return /^Pod +(.*)$/m.exec(table)?.[1];
     };
     expect(formatPodRow(89)).to.equal("one-0 ready, on node1, no restarts");
@@ -59,7 +62,7 @@ describe("status table", () => {
 
   it("warns about a terminating PVC", () => {
     const terminating = { ...frontEnd, leavingClaims: ["data-one-0"] };
-    const table = statusTable({ frontEnds: [terminating], differences: [] }, now);
+    const table = formatStatusTable({ frontEnds: [terminating], differences: [] }, now);
     expect(table).to.match(
       /^Volumes +PersistentVolumeClaim data-one-0 is terminating\. Its data will be lost/m,
     );
@@ -72,7 +75,10 @@ describe("status table", () => {
     }));
     const other = { object: "Namespace one", fields: ["a: 1 → 2"] };
     const formatDriftRows = (version: string | undefined): string | undefined =>
-      statusTable({ frontEnds: [{ ...frontEnd, version }], differences: [...missing, other] }, now)
+      formatStatusTable(
+        { frontEnds: [{ ...frontEnd, version }], differences: [...missing, other] },
+        now,
+      )
         .split("Drift")
         .at(-1);
     expect(formatDriftRows(undefined)).to.match(
@@ -85,7 +91,7 @@ describe("status table", () => {
 
   it("shows all rows of a deployed front-end", () => {
     const differences = [{ object: "Service one", fields: ["spec.type: NodePort → LoadBalancer"] }];
-    expect(statusTable({ frontEnds: [frontEnd], differences }, now)).to.equal(
+    expect(formatStatusTable({ frontEnds: [frontEnd], differences }, now)).to.equal(
       [
         "Front-end        one, namespace clouds",
         "OpenNebula       7.4.0",
@@ -105,7 +111,7 @@ describe("status table", () => {
   });
 
   const formatTable = (overrides: Partial<FrontEndStatus>): string =>
-    statusTable({ frontEnds: [{ ...frontEnd, ...overrides }], differences: [] }, now);
+    formatStatusTable({ frontEnds: [{ ...frontEnd, ...overrides }], differences: [] }, now);
 
   it("shows one line per replica and marks the leader", () => {
     const table = formatTable({
@@ -147,16 +153,16 @@ describe("status table", () => {
       backup: `{"time":"${minuteAgo}","lockedUntil":"2026-02-01T00:00:00Z"}`,
       vmBackup: `{"time":"${minuteAgo}","error":"no room","failed":"${minuteAgo}"}`,
     };
-    expect(formatTable({ copies: copyStatuses("one", resources, { data }) })).to.contain(
+    expect(formatTable({ copies: parseBackupCopyStatuses("one", resources, { data }) })).to.contain(
       [
         "Backup copies    front-end: 1 min ago, immutable until 2026-02-01T00:00:00Z",
         "                 VMs: 1 min ago, not immutable: anyone with the access key can delete it",
         "                 VMs: the last copy failed: no room",
       ].join("\n"),
     );
-    const none = copyStatuses("one", ["one-backup-copy"], undefined);
+    const none = parseBackupCopyStatuses("one", ["one-backup-copy"], undefined);
     expect(formatTable({ copies: none })).to.match(/^Backup copies +front-end: none yet$/m);
-    expect(copyStatuses("one", ["one-backup"], { data })).to.deep.equal([]);
+    expect(parseBackupCopyStatuses("one", ["one-backup"], { data })).to.deep.equal([]);
   });
 
   for (const [time, text] of [
@@ -168,7 +174,7 @@ describe("status table", () => {
     ["no time", "no time"],
   ] as const) {
     it(`formats the age of ${time} as "${text}"`, () => {
-      expect(agoText(time, now)).to.equal(text);
+      expect(formatTimeAgo(time, now)).to.equal(text);
     });
   }
 });

@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { vmBackupLines, vmBackupsOf } from "../../../../../cli/commands/status/vmBackups";
+import {
+  formatVmBackupStatus,
+  parseVmBackupStatus,
+} from "../../../../../cli/commands/status/vmBackups";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 
 const now = 1_700_000_000;
@@ -7,7 +10,9 @@ const web = { id: 1, name: "web", state: "active", backup: now - 7200, failed: f
 
 /** Formats the output of `vm-backup status` as the status table shows it at `now`. */
 const format = (machines: JsonObject[], trial?: JsonObject): (string | undefined)[] =>
-  vmBackupLines(vmBackupsOf({ machines, trial: trial ?? null }), now * 1000).filter(Boolean);
+  formatVmBackupStatus(parseVmBackupStatus({ machines, trial: trial ?? null }), now * 1000).filter(
+    Boolean,
+  );
 
 describe("status: VM backups", () => {
   it("prints one line if every VM has a backup", () => {
@@ -45,6 +50,6 @@ describe("status: VM backups", () => {
 
   it("reports why the status is unknown", () => {
     const status = { machines: [], trial: undefined, unknown: "the pod isn't ready" };
-    expect(vmBackupLines(status, now)).to.deep.equal(["unknown: the pod isn't ready"]);
+    expect(formatVmBackupStatus(status, now)).to.deep.equal(["unknown: the pod isn't ready"]);
   });
 });

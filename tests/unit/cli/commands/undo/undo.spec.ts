@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { changesIn, listText } from "../../../../../cli/commands/undo/changes";
-import { requestIn } from "../../../../../cli/commands/undo/options";
+import { parseObjectChanges, formatObjectChanges } from "../../../../../cli/commands/undo/changes";
+import { parseUndoRequest } from "../../../../../cli/commands/undo/options";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectError } from "../../../../support/errors";
 
@@ -29,7 +29,9 @@ describe("undo", () => {
       },
       { state: "gone", kind: "template", id: 5, name: "web", until: toEpochSeconds(14, 22) },
     ];
-    expect(listText(changesIn({ changes }, "changes"), now).split("\n")).to.deep.equal([
+    expect(
+      formatObjectChanges(parseObjectChanges({ changes }, "changes"), now).split("\n"),
+    ).to.deep.equal([
       "gone      user 2 al ice                    by oneadmin, 14:00",
       "gone      template 5 web                   2026-12-22 14:00",
       "changed   template 2 other                 a was 1, is 2, and 1 more",
@@ -39,17 +41,20 @@ describe("undo", () => {
   });
 
   it("parses a kind and a name with spaces", () => {
-    expect(requestIn({ words: ["template", "my", "web"] }, now)).to.deep.equal({
+    expect(parseUndoRequest({ positionals: ["template", "my", "web"] }, now)).to.deep.equal({
       object: { kind: "template", name: "my web" },
       since: undefined,
     });
-    expect(requestIn({ words: ["all"] }, now).object).to.deep.equal({ kind: "all", name: "" });
-    expectError(() => requestIn({ words: ["user"] }, now), "MissingName");
+    expect(parseUndoRequest({ positionals: ["all"] }, now).object).to.deep.equal({
+      kind: "all",
+      name: "",
+    });
+    expectError(() => parseUndoRequest({ positionals: ["user"] }, now), "MissingName");
   });
 
   it("parses --since, and interprets a time later than now as yesterday", () => {
     const parseSince = (since: string): number | undefined =>
-      requestIn({ words: [], since }, now).since;
+      parseUndoRequest({ positionals: [], since }, now).since;
     expect(parseSince("14:00")).to.equal(toEpochSeconds(14));
     expect(parseSince("16:00")).to.equal(toEpochSeconds(16, 22));
     expect(parseSince("2026-12-20")).to.equal(toEpochSeconds(0, 20));

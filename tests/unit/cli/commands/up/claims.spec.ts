@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { listUnboundClaims, removeUnused } from "../../../../../cli/commands/up/unboundPvcs";
-import type { Api } from "../../../../../cli/lib/kubernetes/client";
-import type { Operation, Step } from "../../../../../cli/lib/plan/compare/step";
+import { listUnboundPvcs, deleteUnboundPvcs } from "../../../../../cli/commands/up/unboundPvcs";
+import type { KubeApi } from "../../../../../cli/lib/kubernetes/client";
+import type { StepOperation, PlanStep } from "../../../../../cli/lib/plan/compare/step";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { checkDataRemoval } from "../../../../../components/updateGuards/dataRemoval";
 
@@ -13,7 +13,7 @@ const buildPvc = (phase: string, spec: JsonObject = {}): JsonObject => ({
   spec: { storageClassName: "slow", ...spec },
   status: { phase },
 });
-const buildStep = (operation: Operation): Step => {
+const buildStep = (operation: StepOperation): PlanStep => {
   const name = "one-datastores";
   const resource = { key: "a", name, type, inputs: buildPvc("Pending"), aliases: [] };
   const states = operation === "delete" ? { before: resource } : { after: resource };
@@ -23,7 +23,7 @@ const buildStep = (operation: Operation): Step => {
 
 describe("unbound PVCs", () => {
   const removed: string[] = [];
-  const createApi = (pvc: JsonObject): Pick<Api, "find" | "remove"> => ({
+  const createApi = (pvc: JsonObject): Pick<KubeApi, "find" | "remove"> => ({
     find: () => Promise.resolve(pvc),
     remove: ({ name }) => {
       removed.push(name);
@@ -48,17 +48,17 @@ describe("unbound PVCs", () => {
 
   it("lists an unbound PVC, and deletes it only if the update removes it", async () => {
     const api = createApi(buildPvc("Pending"));
-    expect(await listUnboundClaims(api, deletions)).to.deep.equal(["one-datastores"]);
-    await removeUnused(api, [buildStep("update")]);
+    expect(await listUnboundPvcs(api, deletions)).to.deep.equal(["one-datastores"]);
+    await deleteUnboundPvcs(api, [buildStep("update")]);
     expect(removed).to.deep.equal([]);
-    await removeUnused(api, [buildStep("delete")]);
+    await deleteUnboundPvcs(api, [buildStep("delete")]);
     expect(removed.splice(0)).to.deep.equal(["one-datastores"]);
   });
 
   it("skips a PVC that has been bound since the preview", async () => {
     const api = createApi(buildPvc("Bound", { volumeName: "pvc-1" }));
-    expect(await listUnboundClaims(api, deletions)).to.deep.equal([]);
-    await removeUnused(api, [buildStep("delete")]);
+    expect(await listUnboundPvcs(api, deletions)).to.deep.equal([]);
+    await deleteUnboundPvcs(api, [buildStep("delete")]);
     expect(removed).to.deep.equal([]);
   });
 

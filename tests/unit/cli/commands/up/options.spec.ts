@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { readRequest } from "../../../../../cli/commands/up/options";
+import { parseUpOptions } from "../../../../../cli/commands/up/options";
 import { expectError } from "../../../../support/errors";
 
 function splitArgs(line: string): string[] {
@@ -16,7 +16,7 @@ describe("parseUpOptions", () => {
     ["--target urn:a --local-state --stack org/project/live", "org/project/live", "--target urn:a"],
   ] as const) {
     it(`extracts the stack from "${args}" and forwards the other flags`, () => {
-      const parsed = readRequest("up", splitArgs(args));
+      const parsed = parseUpOptions("up", splitArgs(args));
       expect(parsed).to.deep.include({ command: "up", stack, options: splitArgs(options) });
       expect(parsed.localState).to.equal(args.includes("--local-state"));
     });
@@ -38,10 +38,10 @@ describe("parseUpOptions", () => {
     ["--of-a-later-release 3 -y", "--of-a-later-release 3 --yes", true, false],
   ] as const) {
     it(`parses "${args}" as Pulumi does`, () => {
-      expect(readRequest("up", splitArgs(args))).to.deep.include({
+      expect(parseUpOptions("up", splitArgs(args))).to.deep.include({
         stack: undefined,
         options: splitArgs(options),
-        isAgreed,
+        isApproved: isAgreed,
         skipsPreview,
       });
     });
@@ -49,11 +49,13 @@ describe("parseUpOptions", () => {
 
   it("reads the PULUMI_OPTION_* variables that decide what is deleted, unless flags override them", () => {
     const env = { PULUMI_OPTION_PREVIEW_ONLY: "TRUE", PULUMI_OPTION_TARGET: 'urn:a,"urn:b,c"' };
-    expect(readRequest("destroy", [], env)).to.deep.include({
+    expect(parseUpOptions("destroy", [], env)).to.deep.include({
       isPreview: true,
       options: ["--preview-only", "--target=urn:a", "--target=urn:b,c"],
     });
-    expect(readRequest("destroy", splitArgs("--preview-only=false -turn:d"), env)).to.deep.include({
+    expect(
+      parseUpOptions("destroy", splitArgs("--preview-only=false -turn:d"), env),
+    ).to.deep.include({
       isPreview: false,
       options: ["--preview-only=false", "--target=urn:d"],
     });
@@ -74,7 +76,7 @@ describe("parseUpOptions", () => {
       const env = Object.fromEntries(
         Object.entries(variables).map(([name, value]) => [`npm_config_${name}`, value]),
       );
-      const parsed = readRequest("up", splitArgs(remaining), env);
+      const parsed = parseUpOptions("up", splitArgs(remaining), env);
       expect(parsed).to.deep.include({ stack, options: splitArgs(options) });
       expect(parsed.localState).to.equal(typed === "--local-state");
     });
@@ -95,14 +97,16 @@ describe("parseUpOptions", () => {
     ["--override-env a=b", "UnsupportedOption", "--override-env"],
   ] as const) {
     it(`rejects "${args}" with ${code}`, () => {
-      expect(expectError(() => readRequest("up", splitArgs(args)), code).message).to.contain(fact);
+      expect(expectError(() => parseUpOptions("up", splitArgs(args)), code).message).to.contain(
+        fact,
+      );
     });
   }
 
   it("rejects two options that npm has separated from their values", () => {
     const env = { npm_config_stack: "true", npm_config_target: "true" };
     const error = expectError(
-      () => readRequest("up", ["live", "urn:a"], env),
+      () => parseUpOptions("up", ["live", "urn:a"], env),
       "OptionConsumedByNpm",
     );
     expect(error.message).to.contain('Put " -- " before');

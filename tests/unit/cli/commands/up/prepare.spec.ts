@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { readRequest } from "../../../../../cli/commands/up/options";
-import { provideImages, sayDangers } from "../../../../../cli/commands/up/prepare";
-import type { Address } from "../../../../../cli/lib/kubernetes/client";
-import type { Streams } from "../../../../../cli/lib/kubernetes/execStreams";
+import { parseUpOptions } from "../../../../../cli/commands/up/options";
+import { loadLocalImages, printWarnings } from "../../../../../cli/commands/up/prepare";
+import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
+import type { ExecStreams } from "../../../../../cli/lib/kubernetes/execStreams";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { buildOf, frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
@@ -24,7 +24,7 @@ describe("preparing an update", () => {
     getReport: () => unknown = () => ({}),
   ): Promise<string[]> {
     const { env, calls } = recordedCommands();
-    const run = (_: Address, __: string, ___: readonly string[], { stdout }: Streams) => {
+    const run = (_: ObjectRef, __: string, ___: readonly string[], { stdout }: ExecStreams) => {
       stdout.write(JSON.stringify(getReport()));
       return Promise.resolve(0);
     };
@@ -32,11 +32,11 @@ describe("preparing an update", () => {
     const login = { kubeconfig: {}, context, server: cluster.address };
     const output: string[] = [];
     const log = (text: string) => void output.push(text);
-    const execOptions = { folder: new Operation().folder, env };
+    const execOptions = { cwd: new Operation().folder, env };
     const target = { api, login, name: "", version: "" };
-    const upContext = { request: readRequest("up", []), cluster: target };
-    await sayDangers(upContext, stack, log);
-    await provideImages(upContext, stack, { place: execOptions, say: log });
+    const upContext = { upOptions: parseUpOptions("up", []), cluster: target };
+    await printWarnings(upContext, stack, log);
+    await loadLocalImages(upContext, stack, { execOptions, log });
     return [...calls(), ...output.filter((text) => text.startsWith("Warning"))];
   }
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  displayFor,
-  optionsForPreview,
-  optionsForUpdate,
+  getDisplayMode,
+  getPreviewArgs,
+  getUpdateArgs,
 } from "../../../../../cli/commands/up/pulumiFlags";
 
 const splitArgs = (line: string): string[] => line.split(" ").filter((arg) => arg !== "");
@@ -23,13 +23,10 @@ describe("flags forwarded to Pulumi", () => {
     ["--json --yes", "native", "--json", "--json"],
   ] as const) {
     it(`splits "${line}" between preview and update, with the display mode ${display}`, () => {
-      expect(displayFor(splitArgs(line), false)).to.equal(display);
-      expect(optionsForPreview(splitArgs(line))).to.deep.equal(splitArgs(preview));
+      expect(getDisplayMode(splitArgs(line), false)).to.equal(display);
+      expect(getPreviewArgs(splitArgs(line))).to.deep.equal(splitArgs(preview));
       const confirmation = ["--yes", "--skip-preview"];
-      expect(optionsForUpdate(splitArgs(line))).to.deep.equal([
-        ...splitArgs(update),
-        ...confirmation,
-      ]);
+      expect(getUpdateArgs(splitArgs(line))).to.deep.equal([...splitArgs(update), ...confirmation]);
     });
   }
 });

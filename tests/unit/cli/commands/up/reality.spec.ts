@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { destroy } from "../../../../../cli/commands/up/command";
-import { unwantedLoss } from "../../../../../cli/commands/up/destroy/retentionGuard";
-import { deployedSince } from "../../../../../cli/commands/up/guards/concurrentUpdate";
-import { kindOf } from "../../../../../cli/lib/kubernetes/objectMeta";
-import type { RehearsedStack } from "../../../../../cli/lib/pulumi/desiredState";
+import { findUnintendedLoss } from "../../../../../cli/commands/up/destroy/retentionGuard";
+import { detectConcurrentUpdate } from "../../../../../cli/commands/up/guards/concurrentUpdate";
+import { getKind } from "../../../../../cli/lib/kubernetes/objectMeta";
+import type { DesiredState } from "../../../../../cli/lib/pulumi/desiredState";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { type JsonObject, objectsAt, textAt } from "../../../../../cli/lib/util/json";
+import { type JsonObject, getObjects, getString } from "../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../components/util";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
@@ -20,7 +20,7 @@ const buildStateResource = (
   object: JsonObject,
   extra: JsonObject = {},
 ): JsonObject => ({
-  ...{ type: `kubernetes:core/v1:${kindOf(object)}`, id: uid, parent: urn },
+  ...{ type: `kubernetes:core/v1:${getKind(object)}`, id: uid, parent: urn },
   ...{ inputs: object, outputs: { metadata: { uid } }, ...extra },
 });
 const buildLiveObject = (uid: string, object: JsonObject): JsonObject => ({
@@ -98,8 +98,10 @@ describe("changes made outside of the CLI", () => {
     expect((await operation.run("up --yes")).said).to.contain(
       "Updated the cluster's address and certificate",
     );
-    const [provider] = objectsAt(pulumi.imported, "deployment", "resources");
-    expect(textAt(provider, "inputs", "kubeconfig", "plaintext")).to.equal(JSON.stringify(named));
+    const [provider] = getObjects(pulumi.imported, "deployment", "resources");
+    expect(getString(provider, "inputs", "kubeconfig", "plaintext")).to.equal(
+      JSON.stringify(named),
+    );
   });
 
   it("accepts a kubeconfig path that is relative to the program's directory", async () => {
@@ -114,7 +116,7 @@ describe("changes made outside of the CLI", () => {
   describe("destroy", () => {
     const pvc = buildStateResource("2", objectOf("PersistentVolumeClaim", "data-one-0"));
     const namespace = buildStateResource("5", objectOf("Namespace", "one"));
-    const buildDesiredState = (retain: boolean): RehearsedStack => ({
+    const buildDesiredState = (retain: boolean): DesiredState => ({
       ...stackOf(),
       frontEnds: { one: { storage: { retain } } },
     });
@@ -130,13 +132,13 @@ describe("changes made outside of the CLI", () => {
 
     it("accepts a real state whose volumes and namespace are retained or only read", async () => {
       const text = readFileSync(join(projectFolder, "tests", "recorded-state.json"), "utf8");
-      const stateResources = objectsAt(JSON.parse(text) as JsonObject, "deployment", "resources");
+      const stateResources = getObjects(JSON.parse(text) as JsonObject, "deployment", "resources");
       const pods = [objectOf("Pod", "others")];
       const api = { list: () => Promise.resolve(pods) };
       const getDesiredState = () => Promise.resolve(undefined);
-      expect(
-        await unwantedLoss(api, { recorded: stateResources, declared: getDesiredState }),
-      ).to.equal(undefined);
+      expect(await findUnintendedLoss(api, { stateResources, getDesiredState })).to.equal(
+        undefined,
+      );
     });
 
     it("rejects deleting a namespace that contains other workloads", async () => {
@@ -185,13 +187,13 @@ describe("changes made outside of the CLI", () => {
     const original = { urn: "a", id: "1", modified: "2026-12-01T10:00:00Z" };
     const dev = { resources: [original] };
     pulumi.backends["https://cloud"] = { dev };
-    const execOptions = { folder: operation.folder, env: operation.env };
+    const execOptions = { cwd: operation.folder, env: operation.env };
     const backend = new Backend(pulumi, "dev", execOptions);
-    const upContext = { backend, recorded: [original] };
-    expect(await deployedSince(upContext)).to.equal(undefined);
+    const upContext = { backend, stateResources: [original] };
+    expect(await detectConcurrentUpdate(upContext)).to.equal(undefined);
     const updated = { ...original, modified: "2026-12-01T11:00:00Z" };
     dev.resources.splice(0, 1, updated);
-    expect((await deployedSince(upContext))?.recorded).to.deep.equal([updated]);
+    expect((await detectConcurrentUpdate(upContext))?.stateResources).to.deep.equal([updated]);
     const observe = pulumi.observe.bind(pulumi);
     pulumi.observe = (...args) => {
       Object.assign(pulumi, { observe });

@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { Role } from "../../../../../cli/commands/vmBackup/execRole";
-import type { Address } from "../../../../../cli/lib/kubernetes/client";
-import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
-import { failureAnswer } from "../../../../../cli/lib/pulumi/commandContext";
+import { VmBackupClient } from "../../../../../cli/commands/vmBackup/execRole";
+import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
+import { TextSink } from "../../../../../cli/lib/kubernetes/execStreams";
+import { toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";
 import { clusterForEach } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 
-const pod: Address = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
+const pod: ObjectRef = { apiVersion: "v1", kind: "Pod", name: "one-0", namespace: "cloud" };
 
 describe("VmBackupClient", () => {
   const cluster = clusterForEach();
@@ -21,9 +21,9 @@ describe("VmBackupClient", () => {
       [command, input] = [args, String(stdin?.read() ?? "")];
       return Promise.resolve(0);
     };
-    const client = new Role(api, { name: "one", namespace: "cloud", pod });
-    if (useSecondary) await client.readCopy();
-    await client.run(["list"], new Text(), new Text());
+    const client = new VmBackupClient(api, { name: "one", namespace: "cloud", pod });
+    if (useSecondary) await client.useSecondaryRepository();
+    await client.run(["list"], new TextSink(), new TextSink());
     return { command, input };
   }
 
@@ -64,8 +64,8 @@ describe("VmBackupClient", () => {
       stderr.write("failed: there is no backup\n");
       return Promise.resolve(1);
     };
-    const client = new Role(api, { name: "one", namespace: "cloud", pod });
-    const result = await client.ask(["export", "web"], new Text()).catch(failureAnswer);
+    const client = new VmBackupClient(api, { name: "one", namespace: "cloud", pod });
+    const result = await client.runOrThrow(["export", "web"], new TextSink()).catch(toErrorResult);
     expect(result).to.deep.equal({ text: "failed: there is no backup\n", code: 1 });
   });
 });

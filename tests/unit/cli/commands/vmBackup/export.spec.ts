@@ -2,13 +2,13 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Role } from "../../../../../cli/commands/vmBackup/execRole";
-import { exportMachine } from "../../../../../cli/commands/vmBackup/export";
+import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/execRole";
+import { exportVm } from "../../../../../cli/commands/vmBackup/export";
 import { CodedError } from "../../../../../components/util";
 import { expectRejection } from "../../../../support/errors";
 import { temporaryFolder } from "../../../../support/scratch";
 
-type RunOrThrow = Role["ask"];
+type RunOrThrow = VmBackupClient["runOrThrow"];
 
 const disk = "0123456789".repeat(1000);
 
@@ -43,7 +43,7 @@ describe("exportVm", () => {
   async function run(ask: RunOrThrow): Promise<string> {
     let printed = "";
     const onOutput = (text: string): void => void (printed += text);
-    await exportMachine({ ask }, ["web"], directory, onOutput, () => Promise.resolve());
+    await exportVm({ runOrThrow: ask }, ["web"], directory, onOutput, () => Promise.resolve());
     return printed;
   }
 

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import type { Role } from "../../../../../cli/commands/vmBackup/execRole";
-import { fetchFile } from "../../../../../cli/commands/vmBackup/file";
-import { Text } from "../../../../../cli/lib/kubernetes/execStreams";
+import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/execRole";
+import { restoreFile } from "../../../../../cli/commands/vmBackup/file";
+import { TextSink } from "../../../../../cli/lib/kubernetes/execStreams";
 
 const content = "user nginx;\n".repeat(1000);
 const sum = createHash("sha256").update(content).digest("hex");
@@ -11,8 +11,8 @@ const checksumLine = `sending ${content.length} bytes with the SHA-256 ${sum}\n`
 describe("restoreFile", () => {
   /** Restores a file from a stub that prints `messages` on stderr and sends one response per attempt. */
   async function restore(messages: string, ...responses: string[]) {
-    const [output, errors] = [new Text(), new Text()];
-    const client: Pick<Role, "run"> = {
+    const [output, errors] = [new TextSink(), new TextSink()];
+    const client: Pick<VmBackupClient, "run"> = {
       run: (_args, stdout, stderr) => {
         stderr.write(messages);
         stdout.write(responses.shift() ?? "");
@@ -20,7 +20,7 @@ describe("restoreFile", () => {
       },
     };
     const args = ["web", "/etc/nginx/nginx.conf"];
-    const code = await fetchFile(client, args, { output, errors }, () => Promise.resolve()).catch(
+    const code = await restoreFile(client, args, { output, errors }, () => Promise.resolve()).catch(
       String,
     );
     return { code, text: output.text, errors: errors.text, left: responses.length };

@@ -1,9 +1,10 @@
 import { expect } from "chai";
-import { declaration } from "../../../../../cli/commands/vmBackup/actions";
-import { requestIn } from "../../../../../cli/commands/vmBackup/options";
-import { readLine } from "../../../../../cli/lib/pulumi/stackOptions";
+import { vmBackupSpec } from "../../../../../cli/commands/vmBackup/actions";
+import { parseVmBackupRequest } from "../../../../../cli/commands/vmBackup/options";
+import { parseStackArguments } from "../../../../../cli/lib/pulumi/stackOptions";
 
-const parse = (line: string) => requestIn(readLine(declaration, line.split(" "), {}));
+const parse = (line: string) =>
+  parseVmBackupRequest(parseStackArguments(vmBackupSpec, line.split(" "), {}));
 
 describe("vm-backup arguments", () => {
   it("are split into an action and forwarded arguments, with options in any position", () => {

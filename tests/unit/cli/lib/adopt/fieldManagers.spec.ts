@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { findPulumiEntry } from "../../../../../cli/lib/adopt/fieldManagers";
-import { objectState } from "../../../../../cli/lib/adopt/providerState/kubernetesObjects";
+import { buildObjectState } from "../../../../../cli/lib/adopt/providerState/kubernetesObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { providerRecords } from "../../../../support/providerRecords";
 
@@ -11,7 +11,7 @@ describe("adoption of objects recorded from the real Kubernetes provider", () =>
       const { __fieldManager: manager, ...outputs } = state.outputs;
       // The cluster doesn't have the apply manager's name before the first update, so the provider picks a new one.
       const known = title === "created by 4.32" ? {} : { __fieldManager: manager };
-      expect(objectState(state.inputs, live)).to.deep.equal({
+      expect(buildObjectState(state.inputs, live)).to.deep.equal({
         ...state,
         outputs: { ...outputs, ...known },
       });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { refuseEmptyCloud } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
+import { checkDatabaseExists } from "../../../../../cli/lib/adopt/missingDatabaseGuard";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
@@ -28,7 +28,7 @@ describe("the missing database guard with a terminating PVC", () => {
       cluster.objects.push(buildObject("PersistentVolumeClaim", name, spec, more));
     }
     const inputs = recorded.map((object) => ({ inputs: object }));
-    return refuseEmptyCloud(await cluster.api(), inputs, program);
+    return checkDatabaseExists(await cluster.api(), inputs, program);
   }
 
   it("rejects the update and lists the commands that preserve the data", async () => {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { importPendingCreates } from "../../../../../cli/lib/adopt/pendingCreates";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { type JsonObject, objectAt, objectsAt } from "../../../../../cli/lib/util/json";
+import { type JsonObject, getObject, getObjects } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf } from "../../../../support/declaredStack";
 import { PulumiStub, type StubStack } from "../../../../support/pulumiStub";
@@ -31,12 +31,12 @@ describe("importPendingCreates", () => {
       resource: pendingResource,
     }));
     pulumi.backends["https://cloud"] = { dev: { pending: operations }, ...otherStacks };
-    const backend = new Backend(pulumi, "dev", { folder: ".", env: {} });
+    const backend = new Backend(pulumi, "dev", { cwd: ".", env: {} });
     const said: string[] = [];
     const isChanged = await importPendingCreates(backend, await cluster.api(), (text) => {
       said.push(text);
     });
-    return { isChanged, said, resources: objectsAt(pulumi.imported, "deployment", "resources") };
+    return { isChanged, said, resources: getObjects(pulumi.imported, "deployment", "resources") };
   }
 
   it("records objects that a killed update created, so that the next update completes them", async () => {
@@ -47,7 +47,7 @@ describe("importPendingCreates", () => {
     expect(resources).to.have.length(1);
     expect(resources[0]).to.deep.include({ ...resource, id: "one/one" });
     expect(resources[0]?.["initErrors"]).to.have.length(1);
-    expect(objectAt(resources[0], "outputs", "__inputs")).to.deep.equal(inputs);
+    expect(getObject(resources[0], "outputs", "__inputs")).to.deep.equal(inputs);
     expect(said.join("\n")).to.contain("after creating Service one").and.contain("urn:bucket");
   });
 

@@ -1,7 +1,7 @@
 import { tmpdir } from "node:os";
 import { expect } from "chai";
 import {
-  neededSetting,
+  parseRequiredSetting,
   readStackConfig,
   type StackConfig,
 } from "../../../../../cli/lib/evaluate/config/stackConfig";
@@ -110,14 +110,14 @@ describe("readStackConfig", () => {
   it("infers the type of a placeholder from the SDK's configuration errors", () => {
     const missingError =
       "Missing required configuration variable 'sample:count'\n\tplease set a value";
-    const missing = neededSetting(missingError, new Map());
+    const missing = parseRequiredSetting(missingError, new Map());
     expect(missing).to.deep.equal(["sample:count", undefined]);
     const known = new Map(missing && [missing]);
-    expect(neededSetting(missingError, known)).to.equal(undefined);
+    expect(parseRequiredSetting(missingError, known)).to.equal(undefined);
     const kinds = { number: "1", boolean: "false", JSON: "{}" };
     for (const [kind, text] of Object.entries(kinds)) {
       const typeError = `Configuration 'sample:count' value 'x' is not a valid ${kind}`;
-      const typed = new Map([neededSetting(typeError, known) ?? ["", undefined]]);
+      const typed = new Map([parseRequiredSetting(typeError, known) ?? ["", undefined]]);
       expect(read("environment: [base]", typed).values).to.include({ "sample:count": text });
     }
   });

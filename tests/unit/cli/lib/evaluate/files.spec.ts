@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { expect } from "chai";
 import {
-  appliedByHand,
-  manifestFiles,
-  writeFiles,
+  omitEngineOnlyManifests,
+  toManifestFiles,
+  writeManifestFiles,
   type ManifestFile,
 } from "../../../../../cli/lib/evaluate/manifests/files";
 import type { Manifest } from "../../../../../cli/lib/evaluate/manifests/render";
@@ -17,7 +17,9 @@ function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manife
 }
 
 function files(...manifests: Manifest[]): ManifestFile[] {
-  return manifestFiles(new Map(manifests.map((each, i) => [`urn:pulumi:dev::p::t::r${i}`, each])));
+  return toManifestFiles(
+    new Map(manifests.map((each, i) => [`urn:pulumi:dev::p::t::r${i}`, each])),
+  );
 }
 
 const names = (...manifests: Manifest[]): string[] => files(...manifests).map(({ file }) => file);
@@ -46,7 +48,7 @@ describe("manifest file names", () => {
           "app.kubernetes.io/component": component,
         },
       });
-    const applied = appliedByHand(files(labelled("trial"), labelled("other")));
+    const applied = omitEngineOnlyManifests(files(labelled("trial"), labelled("other")));
     expect(applied.map(({ file }) => file)).to.deep.equal(["80-pod-other.yaml"]);
   });
 
@@ -99,7 +101,7 @@ describe("manifest file names", () => {
     ["a patch and a later declaration", [second, declaration], declaration],
   ] as const) {
     it(`refer to one merged manifest for ${title}`, () => {
-      const [merged, ...others] = manifestFiles(new Map(parts));
+      const [merged, ...others] = toManifestFiles(new Map(parts));
       expect(others).to.be.empty;
       expect(merged).to.include({ file: "00-namespace-a.yaml", urn: owner[0] });
       expect(merged?.text).to.match(/labels:\n {4}a: "2"\n {4}b: "1"\n/);
@@ -111,7 +113,7 @@ describe("writeManifestFiles", () => {
   const folder = scratchForEach();
   const readText = (name: string): string => readFileSync(folder.at(name), "utf8");
   const write = (...manifests: Manifest[]): void => {
-    writeFiles(folder.path, files(...manifests));
+    writeManifestFiles(folder.path, files(...manifests));
   };
   const [service, secret] = ["Service", "Secret"].map((kind) => manifest(kind, { name: "a" }));
   if (service === undefined || secret === undefined) throw new Error("no manifests");
@@ -140,7 +142,7 @@ describe("writeManifestFiles", () => {
   it("never deletes other files that the index lists", () => {
     folder.write("out/.rehearsal", "../outside.yaml\nPulumi.yaml\n");
     const others = ["outside.yaml", "out/Pulumi.yaml"].map((name) => folder.write(name));
-    writeFiles(folder.at("out"), []);
+    writeManifestFiles(folder.at("out"), []);
     expect(others.filter((file) => !existsSync(file))).to.deep.equal([]);
   });
 

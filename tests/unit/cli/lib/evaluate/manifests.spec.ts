@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { type Manifest, manifestOf } from "../../../../../cli/lib/evaluate/manifests/render";
-import { marked } from "../../../../../cli/lib/evaluate/resources/secrets";
-import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
+import { type Manifest, renderManifest } from "../../../../../cli/lib/evaluate/manifests/render";
+import { markSecret } from "../../../../../cli/lib/evaluate/resources/secrets";
+import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
 import { requestOf } from "../../../../support/resources";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };
@@ -10,7 +10,11 @@ const metadata = { name: "n" };
 const type = "kubernetes:core/v1:Thing";
 
 const manifest = (inputs: JsonObject, withSecrets = false, namespace?: string): Manifest =>
-  manifestOf(requestOf(type, "thing", { inputs: { ...base, ...inputs } }), withSecrets, namespace);
+  renderManifest(
+    requestOf(type, "thing", { inputs: { ...base, ...inputs } }),
+    withSecrets,
+    namespace,
+  );
 
 const content = (inputs: JsonObject, namespace?: string): JsonObject =>
   manifest(inputs, false, namespace).content;
@@ -36,12 +40,12 @@ describe("renderManifest", () => {
   });
 
   it("derives the name of an unnamed object from its content", () => {
-    const name = (data: JsonObject): string | undefined => nameOf(content({ data }));
+    const name = (data: JsonObject): string | undefined => getName(content({ data }));
     expect(name({ a: "b", c: "d" })).to.match(/^thing-[0-9a-f]{8}$/);
     expect(name({ a: "b", c: "d" })).to.equal(name({ c: "d", a: "b" }));
     expect(name({ a: "b" })).not.to.equal(name({ a: "c" }));
     const labelled = { metadata: { labels: { version: "2" }, annotations: { a: "b" } } };
-    expect(nameOf(content({ data: { a: "b" }, ...labelled }))).to.equal(name({ a: "b" }));
+    expect(getName(content({ data: { a: "b" }, ...labelled }))).to.equal(name({ a: "b" }));
   });
 
   it("adds apiVersion and kind to volumeClaimTemplates, as Kubernetes does", () => {
@@ -67,7 +71,7 @@ describe("renderManifest", () => {
 
   it("applies the default namespace only to namespaced objects without one", () => {
     const namespace = (inputs: JsonObject): unknown =>
-      objectAt(content(inputs, "home"), "metadata")["namespace"];
+      getObject(content(inputs, "home"), "metadata")["namespace"];
     expect(namespace({ metadata })).to.equal("home");
     expect(namespace({ metadata: { name: "n", namespace: "x" } })).to.equal("x");
     expect(namespace({ kind: "Namespace", metadata })).to.equal(undefined);
@@ -75,10 +79,10 @@ describe("renderManifest", () => {
 
   it("hides marked secrets and every value of a Secret", () => {
     const encoded = (text: string): string => Buffer.from(text).toString("base64");
-    const made = content({ metadata, data: { open: "a", closed: marked("hunter22") } });
+    const made = content({ metadata, data: { open: "a", closed: markSecret("hunter22") } });
     expect(made["data"]).to.deep.equal({ open: "a", closed: "placeholder-for-n-closed" });
     const data = { key: encoded("hunter22") };
-    const stringData = marked({ user: "me", "a.b": "c" });
+    const stringData = markSecret({ user: "me", "a.b": "c" });
     const secret = manifest({ kind: "Secret", metadata, data, stringData });
     expect(secret.shown).to.deep.equal(secret.content);
     expect(secret.content).to.deep.include({
@@ -88,7 +92,7 @@ describe("renderManifest", () => {
   });
 
   const renderSecret = (stringData: JsonObject, more: JsonObject = {}): Manifest =>
-    manifest({ kind: "Secret", stringData: marked(stringData), ...more }, true);
+    manifest({ kind: "Secret", stringData: markSecret(stringData), ...more }, true);
 
   it("includes secrets from the configuration on request", () => {
     const data = { clear: "hunter22", made: "user:placeholder-for-password-result" };

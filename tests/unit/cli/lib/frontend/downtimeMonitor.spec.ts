@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
-import { watchFrontEnds } from "../../../../../cli/lib/frontend/downtimeMonitor";
+import { monitorDowntime } from "../../../../../cli/lib/frontend/downtimeMonitor";
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 
@@ -14,14 +14,14 @@ describe("downtime monitor", () => {
 
   it("skips a front-end that is unavailable from the start", async () => {
     stub.objects.push(buildPod("one-0", {}));
-    const stop = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
+    const stop = await monitorDowntime(await stub.api(), [{ inputs: frontEndOf() }]);
     expect(await stop()).to.deep.equal([]);
   });
 
   it("counts downtime while only followers are ready", async () => {
     const leader = buildPod("one-0", { "opennebula-kubernetes/leader": "true" });
     stub.objects.push(leader, buildPod("one-1", {}));
-    const stop = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
+    const stop = await monitorDowntime(await stub.api(), [{ inputs: frontEndOf() }]);
     const start = performance.now();
     stub.objects.splice(stub.objects.indexOf(leader), 1);
     await sleep(1100);
@@ -32,7 +32,7 @@ describe("downtime monitor", () => {
   it("counts downtime as soon as the only pod is terminating, although it is still ready", async () => {
     const terminating = buildPod("one-0", { "opennebula-kubernetes/leader": "true" });
     stub.objects.push(terminating);
-    const stop = await watchFrontEnds(await stub.api(), [{ inputs: frontEndOf() }]);
+    const stop = await monitorDowntime(await stub.api(), [{ inputs: frontEndOf() }]);
     Object.assign(terminating["metadata"] ?? {}, { deletionTimestamp: "2026-01-31T12:00:00Z" });
     await sleep(1100);
     const [downtime] = await stop();

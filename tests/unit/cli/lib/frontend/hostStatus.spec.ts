@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { hostsOf, showHosts } from "../../../../../cli/lib/frontend/hostStatus";
+import { parseHosts, buildListHostsCommand } from "../../../../../cli/lib/frontend/hostStatus";
 import { shell } from "../../../../../components/util";
 import { PlayedScripts } from "../../../../support/playedScripts";
 
@@ -21,11 +21,11 @@ describe("host status script", () => {
     "hostpool.monitoring": `<MONITORING_DATA>${records}</MONITORING_DATA>`,
   };
   const run = (cloud: object) =>
-    scripts.run(shell`export RUBYOPT="-r$FIXTURE"; ${showHosts()}`, cloud);
+    scripts.run(shell`export RUBYOPT="-r$FIXTURE"; ${buildListHostsCommand()}`, cloud);
 
   it("prints every host in full, even with long templates", async () => {
     const { stdout } = await run({ answers });
-    const hosts = hostsOf(stdout);
+    const hosts = parseHosts(stdout);
     expect(hosts.map(({ id }) => id)).to.deep.equal(ids);
     expect(hosts[1]).to.include({
       name: "kvm1",
@@ -38,11 +38,11 @@ describe("host status script", () => {
   });
 
   it("is short enough for the URL length limit of proxies", () => {
-    expect(encodeURIComponent(showHosts().join(" "))).to.have.length.below(6000);
+    expect(encodeURIComponent(buildListHostsCommand().join(" "))).to.have.length.below(6000);
   });
 
   it("prints an empty list without hosts, and a one-line error if oned rejects the credentials", async () => {
-    expect(hostsOf((await run({})).stdout)).to.deep.equal([]);
+    expect(parseHosts((await run({})).stdout)).to.deep.equal([]);
     const rejected = await run({ login: "oneadmin:another" });
     expect(rejected.code).to.equal(1);
     expect(rejected.stderr).to.equal(

@@ -1,6 +1,6 @@
 import { delimiter } from "node:path";
 import { expect } from "chai";
-import { credentialsFor } from "../../../../../cli/lib/images/dockerCredentials";
+import { readRegistryCredentials } from "../../../../../cli/lib/images/dockerCredentials";
 import { scratchForEach } from "../../../../support/scratch";
 
 describe("readRegistryCredentials", () => {
@@ -9,8 +9,8 @@ describe("readRegistryCredentials", () => {
   const writeConfig = (content: unknown): void => {
     scratch.write("config.json", JSON.stringify(content));
   };
-  const find = (registry = host): ReturnType<typeof credentialsFor> =>
-    credentialsFor(registry, {
+  const find = (registry = host): ReturnType<typeof readRegistryCredentials> =>
+    readRegistryCredentials(registry, {
       DOCKER_CONFIG: scratch.path,
       PATH: `${scratch.path}${delimiter}${process.env["PATH"] ?? ""}`,
     });

@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { backUp } from "../../../../../cli/commands/backup/runBackup";
+import { backUpFrontEnds } from "../../../../../cli/commands/backup/runBackup";
 import {
   formatAvailability,
   readAvailability,
 } from "../../../../../cli/commands/status/availability";
-import { stackStatus } from "../../../../../cli/commands/status/frontEnd";
+import { readStackStatus } from "../../../../../cli/commands/status/frontEnd";
 import { SchedulingCheck } from "../../../../../cli/lib/frontend/jobScheduling";
-import { checkReplicas, readReplicasOf } from "../../../../../cli/lib/frontend/replicas";
-import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
+import { checkReplicas, readStatefulSetReplicas } from "../../../../../cli/lib/frontend/replicas";
+import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
 import { checkAvailability } from "../../../../../cli/lib/preflight/cluster/replicas";
-import { type JsonObject, objectAt } from "../../../../../cli/lib/util/json";
+import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 import { expectRejection } from "../../../../support/errors";
@@ -21,7 +21,7 @@ import {
 } from "../../../../support/liveReplicas";
 
 const labels = { "app.kubernetes.io/instance": "one" };
-const statefulSet = { ...frontEndOf(), spec: { ...objectAt(frontEndOf(), "spec"), replicas: 3 } };
+const statefulSet = { ...frontEndOf(), spec: { ...getObject(frontEndOf(), "spec"), replicas: 3 } };
 const down = buildNode("n0", { ready: false });
 const healthy = [statefulSet, ...buildCluster([{}, { leads: true }, {}])];
 const degraded = [
@@ -40,7 +40,7 @@ describe("CLI commands during a node failure", () => {
 
   it("status runs commands only in pods on healthy nodes, and reports the failed node", async () => {
     stub.objects.push(...degraded);
-    const { frontEnds } = await stackStatus(await stub.api(), stackOf(statefulSet));
+    const { frontEnds } = await readStackStatus(await stub.api(), stackOf(statefulSet));
     const execs = stub.requests.filter((request) => request.includes("/exec"));
     expect(execs.filter((request) => request.includes("/one-0/"))).to.deep.equal([]);
     expect(execs.filter((request) => request.includes("command=ruby")).join()).to.contain(
@@ -54,7 +54,7 @@ describe("CLI commands during a node failure", () => {
 
   it("status reports a leader that can't write, and a missing leader", async () => {
     stub.objects.push(...healthy);
-    const replicas = await readReplicasOf(await stub.api(), statefulSet);
+    const replicas = await readStatefulSetReplicas(await stub.api(), statefulSet);
     const format = async (file: string, leader = buildPodRef("one-1"), all = replicas) => {
       const api = { exec: () => Promise.resolve(file) };
       return formatAvailability(
@@ -75,7 +75,7 @@ describe("CLI commands during a node failure", () => {
   it("status doesn't report a completed pod that a drain deleted as drift", async () => {
     const stack = stackOf(statefulSet, objectOf("Pod", "one-trial", { metadata: { labels } }));
     const listDrift = async () =>
-      (await stackStatus(await stub.api(), stack)).differences.map(({ object }) => object);
+      (await readStackStatus(await stub.api(), stack)).differences.map(({ object }) => object);
     expect(await listDrift()).to.include("Pod one-trial");
     stub.objects.push(...healthy);
     expect(await listDrift()).to.deep.equal([]);
@@ -121,10 +121,10 @@ describe("CLI commands during a node failure", () => {
     });
     stub.objects.push(...degraded, cronJob, ...buildLocalVolume("data-one-9", "n0"));
     stub.grows = (job) => {
-      stub.objects.push(buildJobPod(nameOf(job) ?? ""));
+      stub.objects.push(buildJobPod(getName(job) ?? ""));
       return job;
     };
-    const [result] = await backUp(
+    const [result] = await backUpFrontEnds(
       await stub.api(),
       stackOf(cronJob),
       () => Promise.reject(new Error("waits")),

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { obstacleOf, problemOf } from "../../../../../cli/lib/kubernetes/podStatus";
+import { getStartBlocker, diagnosePod } from "../../../../../cli/lib/kubernetes/podStatus";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { unreadyPods } from "../../../../support/unreadyPods";
 
@@ -10,17 +10,19 @@ describe("diagnosePod", () => {
   for (const { what, state, text, containers, first = [], conditions = [] } of unreadyPods) {
     it(`reports "${state}" for ${what}`, () => {
       const statuses = { initContainerStatuses: first, containerStatuses: containers };
-      const problem = problemOf(buildPod({ ...statuses, conditions }));
+      const problem = diagnosePod(buildPod({ ...statuses, conditions }));
       expect(problem?.state).to.equal(state);
       expect(problem?.text).to.contain(text);
-      expect(obstacleOf(problem) !== undefined).to.equal(["stuck", "unplaced"].includes(state));
+      expect(getStartBlocker(problem) !== undefined).to.equal(
+        ["stuck", "unplaced"].includes(state),
+      );
     });
   }
 
   it("reports no problem for a ready pod, despite earlier failures", () => {
     const failed = unreadyPods.find(({ state }) => state === "failed");
     const conditions = [{ type: "Ready", status: "True" }];
-    expect(problemOf(buildPod({ containerStatuses: failed?.containers, conditions }))).to.equal(
+    expect(diagnosePod(buildPod({ containerStatuses: failed?.containers, conditions }))).to.equal(
       undefined,
     );
   });

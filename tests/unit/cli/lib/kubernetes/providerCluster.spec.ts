@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { dump } from "js-yaml";
-import { activeCluster } from "../../../../../cli/lib/kubernetes/providerCluster";
+import { findProviderCluster } from "../../../../../cli/lib/kubernetes/providerCluster";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { scratchForEach } from "../../../../support/scratch";
 
@@ -34,7 +34,7 @@ describe("findProviderCluster", () => {
     it(title, () => {
       scratch.write("own", dump(config));
       const expected = server === undefined ? undefined : { server };
-      expect(activeCluster(inputs, scratch.path)).to.deep.equal(expected);
+      expect(findProviderCluster(inputs, scratch.path)).to.deep.equal(expected);
     });
   }
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { reasonOf } from "../../../../../cli/lib/kubernetes/responses";
+import { describeConnectionError } from "../../../../../cli/lib/kubernetes/responses";
 
 describe("describeConnectionError", () => {
   for (const [code, expected] of [
@@ -8,7 +8,9 @@ describe("describeConnectionError", () => {
     [500, /^Unexpected server response: 500$/],
   ] as const) {
     it(`explains an exec request that is rejected with status ${code}`, () => {
-      expect(reasonOf(new Error(`Unexpected server response: ${code}`))).to.match(expected);
+      expect(describeConnectionError(new Error(`Unexpected server response: ${code}`))).to.match(
+        expected,
+      );
     });
   }
 });

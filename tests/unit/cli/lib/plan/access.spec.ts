@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import type { Declared } from "../../../../../cli/lib/plan/compare/snapshot";
+import type { SnapshotResource } from "../../../../../cli/lib/plan/compare/snapshot";
 import type { Json, JsonObject } from "../../../../../cli/lib/util/json";
 import { describePlanItems } from "../../../../support/planItems";
 import { changeOf } from "../../../../support/plans";
 import { declared, objectIn } from "../../../../support/sides";
 
-const service = (spec: JsonObject, annotations: JsonObject = {}): Declared =>
+const service = (spec: JsonObject, annotations: JsonObject = {}): SnapshotResource =>
   objectIn("Service", { metadata: { annotations }, spec });
-const ports = (...entries: [name: string, port: Json][]): Declared =>
+const ports = (...entries: [name: string, port: Json][]): SnapshotResource =>
   service({ ports: entries.map(([name, port]) => ({ name, port })) });
-const policy = (cidr: string, to: string, component = "front-end"): Declared =>
+const policy = (cidr: string, to: string, component = "front-end"): SnapshotResource =>
   objectIn("NetworkPolicy", {
     spec: {
       podSelector: { matchLabels: { "app.kubernetes.io/component": component } },
@@ -41,18 +41,19 @@ describePlanItems("networking", [
 ]);
 
 describe("plan items", () => {
-  const listItems = (before: Declared, after: Declared) =>
-    changeOf(before, after).chapters.flatMap((section) => section.sentences);
-  const listCodes = (before: Declared, after: Declared) =>
+  const listItems = (before: SnapshotResource, after: SnapshotResource) =>
+    changeOf(before, after).sections.flatMap((section) => section.items);
+  const listCodes = (before: SnapshotResource, after: SnapshotResource) =>
     listItems(before, after).map(({ code }) => code);
 
   it("don't report a headless Service's ports as an address change", () => {
-    const headless = (port: number): Declared => service({ clusterIP: "None", ports: [{ port }] });
+    const headless = (port: number): SnapshotResource =>
+      service({ clusterIP: "None", ports: [{ port }] });
     expect(listCodes(headless(1), headless(2))).not.to.include("ServiceChanged");
   });
 
   it("report an unknown value only if the field was known before", () => {
-    const map = (text: string): Declared => objectIn("ConfigMap", { data: { text } });
+    const map = (text: string): SnapshotResource => objectIn("ConfigMap", { data: { text } });
     const [value, address] = [map("placeholder-for-a-x"), map("one.load-balancer.invalid")];
     for (const unknown of [value, address]) {
       const [item] = listItems(map("a"), unknown);
@@ -64,7 +65,7 @@ describe("plan items", () => {
   });
 });
 
-const password = (name: string): Declared =>
+const password = (name: string): SnapshotResource =>
   declared(`random:index/randomPassword:RandomPassword::${name}`, {}, { frontEnd: "one" });
 
 describePlanItems("generated passwords", [
@@ -83,7 +84,7 @@ describePlanItems("generated passwords", [
 ]);
 
 /** The enrollment Job and its configuration, for hosts on which the Job has root access. */
-function enrolled(version: string, count: number, updatesAtOnce = 1): Declared[] {
+function enrolled(version: string, count: number, updatesAtOnce = 1): SnapshotResource[] {
   const hosts = Array.from({ length: count }, (_, index) => ({ name: `kvm${index + 1}` }));
   const plan = JSON.stringify({ hosts, login: { version, updatesAtOnce } });
   return [

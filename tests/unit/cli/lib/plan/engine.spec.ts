@@ -4,15 +4,18 @@ import {
   type StepEventStateMetadata,
 } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { disagreements } from "../../../../../cli/commands/diff/engineMismatch";
-import { reasonOf, viewOf } from "../../../../../cli/commands/diff/enginePreview";
+import { findMismatches } from "../../../../../cli/commands/diff/engineMismatch";
+import {
+  getPreviewFailure,
+  buildEnginePreview,
+} from "../../../../../cli/commands/diff/enginePreview";
 import { signatureKey, signatures } from "../../../../../cli/lib/evaluate/resources/signatures";
-import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
-import { declaredBy } from "../../../../../cli/lib/plan/engine/state";
-import { engineSteps } from "../../../../../cli/lib/plan/engine/steps";
-import type { Plan } from "../../../../../cli/lib/plan/plan";
-import { markdownText } from "../../../../../cli/lib/plan/render/markdown";
-import { fieldLines } from "../../../../../cli/lib/plan/render/text";
+import { createSecretMark } from "../../../../../cli/lib/plan/compare/snapshot";
+import { toSnapshotResource } from "../../../../../cli/lib/plan/engine/state";
+import { convertEngineSteps } from "../../../../../cli/lib/plan/engine/steps";
+import type { StackPlan } from "../../../../../cli/lib/plan/plan";
+import { renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
+import { formatFieldChanges } from "../../../../../cli/lib/plan/render/text";
 import { componentType } from "../../../../../components/util";
 import { stepNames } from "../../../../support/plans";
 
@@ -47,13 +50,16 @@ const service = (port: number, type = "NodePort"): State =>
     spec: { type, ports: [{ name: "xmlrpc", port }] },
   });
 
-function planFromEvents(...events: StepEventMetadata[]): Plan {
-  const { before, after, steps } = engineSteps("cloud", "dev", [unchangedComponent, ...events]);
+function planFromEvents(...events: StepEventMetadata[]): StackPlan {
+  const { before, after, steps } = convertEngineSteps("cloud", "dev", [
+    unchangedComponent,
+    ...events,
+  ]);
   expect(before.stack).to.equal(after.stack);
-  return { stack: "dev", chapters: [], steps };
+  return { stack: "dev", sections: [], steps };
 }
 
-const listFieldChanges = (plan: Plan): string[] => plan.steps.flatMap(fieldLines);
+const listFieldChanges = (plan: StackPlan): string[] => plan.steps.flatMap(formatFieldChanges);
 
 describe("convertEngineSteps", () => {
   it("omits same, refresh and read steps", () => {
@@ -105,7 +111,7 @@ describe("convertEngineSteps", () => {
   it("reports an unknown value without the engine's sentinel", () => {
     const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
     const [old, next] = ["x", `${unknown}:1`].map((text) => state("ConfigMap", { data: { text } }));
-    const view = viewOf("cloud", planFromEvents(), [
+    const view = buildEnginePreview("cloud", planFromEvents(), [
       unchangedComponent,
       step("replace", old, next),
     ]);
@@ -117,7 +123,7 @@ describe("convertEngineSteps", () => {
 
 describe("toSnapshotResource", () => {
   const convert = (inputs: object, more: Partial<StepEventMetadata> = {}) => {
-    const found = declaredBy(
+    const found = toSnapshotResource(
       step("update", undefined, state("Secret", inputs), more),
       "after",
       "one",
@@ -128,7 +134,7 @@ describe("toSnapshotResource", () => {
 
   it("returns undefined for a side without a state", () => {
     const event = { ...unchangedComponent, old: null } as unknown as StepEventMetadata;
-    expect(declaredBy(event, "before", "one")).to.equal(undefined);
+    expect(toSnapshotResource(event, "before", "one")).to.equal(undefined);
     expect(convert({})).to.include({ name: "one", frontEnd: "one" });
   });
 
@@ -138,7 +144,7 @@ describe("toSnapshotResource", () => {
   });
 
   // The engine masks secrets on both sides, and lists the paths that differ.
-  const [same, other] = [secretMark("same"), secretMark("after")];
+  const [same, other] = [createSecretMark("same"), createSecretMark("after")];
   const detailedDiff = { "data.key": { diffKind: DiffKind.update, inputDiff: false } };
   for (const [title, inputs, more, expected] of [
     [
@@ -185,20 +191,21 @@ describe("mismatches between the commits and the Pulumi preview", () => {
   const updated = planFromEvents(step("update", service(1), service(2)));
   const replaced = planFromEvents(step("replace", service(1), service(2)));
   const moved = planFromEvents(step("update", service(1), service(2, "ClusterIP")));
-  const cases: readonly [title: string, commits: Plan, engine: Plan, message: string][] = [
-    ["include a change only in the preview", none, updated, "preview also updates Service one"],
-    ["include an already deployed change", updated, none, "preview doesn't change Service one"],
+  const cases: readonly [title: string, commits: StackPlan, engine: StackPlan, message: string][] =
     [
-      "include a different operation",
-      updated,
-      replaced,
-      "replaces Service one, which the diff upd",
-    ],
-    ["include an extra field", updated, moved, "also updates spec.type of Service one"],
-  ];
+      ["include a change only in the preview", none, updated, "preview also updates Service one"],
+      ["include an already deployed change", updated, none, "preview doesn't change Service one"],
+      [
+        "include a different operation",
+        updated,
+        replaced,
+        "replaces Service one, which the diff upd",
+      ],
+      ["include an extra field", updated, moved, "also updates spec.type of Service one"],
+    ];
   for (const [title, commits, engine, message] of cases) {
     it(title, () => {
-      const found = disagreements(commits.steps, engine.steps);
+      const found = findMismatches(commits.steps, engine.steps);
       expect(found).to.have.lengthOf(1);
       expect(found[0]).to.contain(message);
     });
@@ -209,18 +216,18 @@ describe("mismatches between the commits and the Pulumi preview", () => {
     const [planned] = planFromEvents(event).steps;
     expect(planned?.replacedBy).to.deep.equal(["spec"]);
     const steps = planned === undefined ? [] : [{ ...planned, replacedBy: ["takes spec"] }];
-    const view = viewOf("cloud", { ...none, steps }, [unchangedComponent, event]);
+    const view = buildEnginePreview("cloud", { ...none, steps }, [unchangedComponent, event]);
     expect(JSON.stringify(view)).to.contain("(takes spec)").and.not.to.contain("(spec)");
   });
 
   it("are empty if both have the same steps", () => {
-    expect(disagreements(updated.steps, updated.steps)).to.deep.equal([]);
+    expect(findMismatches(updated.steps, updated.steps)).to.deep.equal([]);
   });
 
   it("are listed in the pull request comment", () => {
     const event = step("update", service(1), service(2));
-    const engine = viewOf("cloud", none, [unchangedComponent, event]);
-    const text = markdownText([{ ...none, engine }]);
+    const engine = buildEnginePreview("cloud", none, [unchangedComponent, event]);
+    const text = renderPlanMarkdown([{ ...none, engine }]);
     expect(text).to.contain("#### Pulumi preview");
     expect(text).to.contain("- ≠ The preview also updates Service one");
     expect(text).to.contain("Service one changes port xmlrpc. No pods restart.");
@@ -230,7 +237,7 @@ describe("mismatches between the commits and the Pulumi preview", () => {
 
 describe("a failed Pulumi preview", () => {
   it("is reported in the pull request comment", () => {
-    const text = markdownText([{ ...planFromEvents(), engine: { missing: "no backend" } }]);
+    const text = renderPlanMarkdown([{ ...planFromEvents(), engine: { missing: "no backend" } }]);
     expect(text).to.contain("The Pulumi preview of stack dev failed: no backend.");
   });
 
@@ -245,7 +252,7 @@ describe("a failed Pulumi preview", () => {
     ],
   ] as const) {
     it(title, () => {
-      expect(reasonOf(new Error(message), diagnostics)).to.equal(reason);
+      expect(getPreviewFailure(new Error(message), diagnostics)).to.equal(reason);
     });
   }
 });

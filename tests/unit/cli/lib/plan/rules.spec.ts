@@ -1,70 +1,70 @@
-import type { Declared } from "../../../../../cli/lib/plan/compare/snapshot";
+import type { SnapshotResource } from "../../../../../cli/lib/plan/compare/snapshot";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { describePlanItems } from "../../../../support/planItems";
 import { declared, objectIn } from "../../../../support/sides";
 
-const pvc = (storageClassName: string, name = "one-data"): Declared =>
+const pvc = (storageClassName: string, name = "one-data"): SnapshotResource =>
   objectIn("PersistentVolumeClaim", { spec: { storageClassName } }, name);
 const size = (storage: string): JsonObject => ({ spec: { resources: { requests: { storage } } } });
-const sized = (storage: string, name = "one-data"): Declared =>
+const sized = (storage: string, name = "one-data"): SnapshotResource =>
   objectIn("PersistentVolumeClaim", size(storage), name);
-const retainedPvc = (provider: Declared): Declared => {
+const retainedPvc = (provider: SnapshotResource): SnapshotResource => {
   const inputs = { kind: "PersistentVolumeClaim", metadata: { name: "data" } };
   const patch = "kubernetes:core/v1:PersistentVolumeClaimPatch::one-data";
   return declared(patch, inputs, { frontEnd: "one", provider });
 };
-const provider = (activeCluster: string): Declared =>
+const provider = (activeCluster: string): SnapshotResource =>
   declared("pulumi:providers:kubernetes::p", { activeCluster });
-const statefulSet = (pod: JsonObject, spec: JsonObject = {}, version = "7.4.0"): Declared =>
+const statefulSet = (pod: JsonObject, spec: JsonObject = {}, version = "7.4.0"): SnapshotResource =>
   objectIn("StatefulSet", {
     metadata: { labels: { "app.kubernetes.io/version": version } },
     spec: { template: { spec: pod }, ...spec },
   });
-const volume = (name: string, claimName: string): Declared =>
+const volume = (name: string, claimName: string): SnapshotResource =>
   statefulSet({ volumes: [{ name: "run" }, { name, persistentVolumeClaim: { claimName } }] });
-const variable = (name: string, value: string, replicas = 1): Declared =>
+const variable = (name: string, value: string, replicas = 1): SnapshotResource =>
   statefulSet({ initContainers: [{ name: "prepare", env: [{ name, value }] }] }, { replicas });
-const databaseAt = (host: string): Declared => variable("OPENNEBULA_DB_HOST", host);
-const pods = (replicas: number, image: string, version?: string): Declared =>
+const databaseAt = (host: string): SnapshotResource => variable("OPENNEBULA_DB_HOST", host);
+const pods = (replicas: number, image: string, version?: string): SnapshotResource =>
   statefulSet({ containers: [{ name: "oned", image }] }, { replicas }, version);
 
-const service = (spec: JsonObject, annotations: JsonObject = {}): Declared =>
+const service = (spec: JsonObject, annotations: JsonObject = {}): SnapshotResource =>
   objectIn("Service", { metadata: { annotations }, spec });
-const target = (targetPort: string | number): Declared =>
+const target = (targetPort: string | number): SnapshotResource =>
   service({ ports: [{ name: "oned", port: 2633, targetPort }] });
 
-const secret = (suffix: string, field: string, text: string): Declared =>
+const secret = (suffix: string, field: string, text: string): SnapshotResource =>
   objectIn("Secret", { stringData: { [field]: text } }, `one-${suffix}`);
-const sshKey = (text: string): Declared => secret("credentials", "ssh-private-key", text);
-const hostKey = (text: string): Declared => secret("host-key", "ssh_host_key", text);
-const certificate = (text: string): Declared => secret("tls", "tls.crt", text);
-const frontEndResource = (key: string, inputs: JsonObject = {}): Declared =>
+const sshKey = (text: string): SnapshotResource => secret("credentials", "ssh-private-key", text);
+const hostKey = (text: string): SnapshotResource => secret("host-key", "ssh_host_key", text);
+const certificate = (text: string): SnapshotResource => secret("tls", "tls.crt", text);
+const frontEndResource = (key: string, inputs: JsonObject = {}): SnapshotResource =>
   declared(key, inputs, { frontEnd: "one" });
-const ca = (hours: number): Declared =>
+const ca = (hours: number): SnapshotResource =>
   frontEndResource("tls:index/selfSignedCert:SelfSignedCert::one-tls-ca", { hours });
-const key = (rsaBits: number): Declared =>
+const key = (rsaBits: number): SnapshotResource =>
   frontEndResource("tls:index/privateKey:PrivateKey::key", { rsaBits });
-const image = (imageName: string, more: JsonObject = {}): Declared =>
+const image = (imageName: string, more: JsonObject = {}): SnapshotResource =>
   frontEndResource("docker:index/image:Image::one-image", { imageName, ...more });
 const role = (
   inputs: JsonObject,
-  lifecycle: Declared["lifecycle"] = {},
+  lifecycle: SnapshotResource["lifecycle"] = {},
   name = "one",
-): Declared => ({
+): SnapshotResource => ({
   ...objectIn("Role", inputs, name),
   lifecycle,
 });
 const protect = { isProtected: true };
-const team = (name: string, ...roles: string[]): Declared[] =>
+const team = (name: string, ...roles: string[]): SnapshotResource[] =>
   roles.map((roleName) => role({ metadata: { labels: { team: name } } }, {}, roleName));
-const secretAndDependent = (text: string, isProtected: boolean): Declared[] => {
+const secretAndDependent = (text: string, isProtected: boolean): SnapshotResource[] => {
   const host = objectIn("Secret", { metadata: { name: "s" }, stringData: { text } }, "host");
   const deletedWith = `urn:pulumi:dev::cloud::${host.key}`;
   return [host, role({}, { deletedWith, isProtected }, "guest")];
 };
-const namespacePatch = (name: string): Declared =>
+const namespacePatch = (name: string): SnapshotResource =>
   declared("kubernetes:core/v1:NamespacePatch::one", { kind: "Namespace", metadata: { name } });
-const eightRoles = (letter: string, oldLetter = letter): Declared[] =>
+const eightRoles = (letter: string, oldLetter = letter): SnapshotResource[] =>
   Array.from({ length: 8 }, (_, i) => {
     const aliases = [role({}, {}, `${oldLetter}${i}`).key];
     return { ...role({}, {}, `${letter}${i}`), aliases };

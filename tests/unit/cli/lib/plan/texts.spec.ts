@@ -1,14 +1,14 @@
 import { expect } from "chai";
-import { jsonText } from "../../../../../cli/commands/diff/renderJson";
-import { terminalText } from "../../../../../cli/commands/diff/renderText";
-import { secretMark } from "../../../../../cli/lib/plan/compare/snapshot";
-import { type Plan, planBetween } from "../../../../../cli/lib/plan/plan";
-import { markerOf, markdownText } from "../../../../../cli/lib/plan/render/markdown";
+import { renderPlanJson } from "../../../../../cli/commands/diff/renderJson";
+import { renderPlanText } from "../../../../../cli/commands/diff/renderText";
+import { createSecretMark } from "../../../../../cli/lib/plan/compare/snapshot";
+import { type StackPlan, computePlan } from "../../../../../cli/lib/plan/plan";
+import { getCommentMarker, renderPlanMarkdown } from "../../../../../cli/lib/plan/render/markdown";
 import {
-  fieldLine,
-  fieldLines,
-  orderedSteps,
-  stepTitle,
+  formatFieldChange,
+  formatFieldChanges,
+  sortSteps,
+  formatStepTitle,
 } from "../../../../../cli/lib/plan/render/text";
 import type { Json } from "../../../../../cli/lib/util/json";
 import { planOf, quietPlan, roleStep } from "../../../../support/plans";
@@ -16,7 +16,7 @@ import { frontEnd, sideOf } from "../../../../support/sides";
 
 const step = roleStep("a", "b");
 const destructive = planOf("!Something goes.", [step]);
-const differing = { chapters: planOf("b").chapters, steps: [], disagreements: ["drift"] };
+const differing = { sections: planOf("b").sections, steps: [], disagreements: ["drift"] };
 const missing = planOf("a", [], { missing: "no pulumi" });
 
 describe("field diffs", () => {
@@ -25,13 +25,18 @@ describe("field diffs", () => {
     ["an added value", undefined, "", 'x: added ""'],
     ["a removed value", ["a"], undefined, 'x: removed ["a"]'],
     ["a multi-line string on one line", "a\nb", "c", "x: a⏎b → c"],
-    ["a secret only as changed", secretMark("1"), secretMark("2"), "x: secret, changed"],
-    ["a nested secret only as added", undefined, { a: secretMark("1") }, "x: secret, added"],
+    [
+      "a secret only as changed",
+      createSecretMark("1"),
+      createSecretMark("2"),
+      "x: secret, changed",
+    ],
+    ["a nested secret only as added", undefined, { a: createSecretMark("1") }, "x: secret, added"],
     ["a long value truncated", undefined, "a".repeat(500), `x: added ${"a".repeat(160)}…`],
   ];
   for (const [title, before, after, line] of cases) {
     it(`show ${title}`, () => {
-      expect(fieldLine({ path: "x", before, after })).to.equal(line);
+      expect(formatFieldChange({ path: "x", before, after })).to.equal(line);
     });
   }
 
@@ -41,15 +46,15 @@ describe("field diffs", () => {
       before: "a",
       after: "b",
     }));
-    const lines = fieldLines({ ...step, changes });
+    const lines = formatFieldChanges({ ...step, changes });
     expect(lines).to.deep.equal(["spec.containers[oned, sshd].image: a → b"]);
   });
 
   it("list the component first, then kinds alphabetically, with previous names", () => {
     const [b, a] = [roleStep("a", "b", "b"), roleStep("a", "b", "a")];
     const component = { ...b, kind: "OpenNebula" };
-    expect(orderedSteps({ steps: [b, a, component] })).to.deep.equal([component, a, b]);
-    const title = stepTitle({ ...step, operation: "rename", name: "two" });
+    expect(sortSteps({ steps: [b, a, component] })).to.deep.equal([component, a, b]);
+    const title = formatStepTitle({ ...step, operation: "rename", name: "two" });
     expect(title).to.equal("→ Role two (was one)");
   });
 });
@@ -57,7 +62,7 @@ describe("field diffs", () => {
 describe("untrusted text in the Markdown plan", () => {
   it("produces no markup, line break or mention", () => {
     const name = "a&commat;b @root <b>#1\n\n# x\u202E\u009B `";
-    const text = markdownText([
+    const text = renderPlanMarkdown([
       { ...quietPlan, stack: name },
       { ...destructive, stack: name },
     ]);
@@ -69,24 +74,24 @@ describe("untrusted text in the Markdown plan", () => {
 
 describe("renderPlanText", () => {
   it("lists the items, marks destructive ones, and then lists the fields", () => {
-    expect(terminalText([quietPlan, destructive])).to.equal(
+    expect(renderPlanText([quietPlan, destructive])).to.equal(
       "Stack dev: no changes.\n\nStack dev, front-end one:\n  ! Something goes.\n\n" +
         "Fields:\n  ~ Role one\n      text: a → b\n",
     );
   });
 
   it("appends the preview's summary, or its plan with the mismatches", () => {
-    expect(terminalText([missing])).to.match(/\n\nThe Pulumi preview .* failed: no pulumi\.\n$/);
-    const same = { ...differing, chapters: planOf("a").chapters, disagreements: [] };
-    expect(terminalText([planOf("a", [], same)])).to.contain("stack dev matches this plan.");
-    expect(terminalText([planOf("a", [], differing)])).to.contain(
+    expect(renderPlanText([missing])).to.match(/\n\nThe Pulumi preview .* failed: no pulumi\.\n$/);
+    const same = { ...differing, sections: planOf("a").sections, disagreements: [] };
+    expect(renderPlanText([planOf("a", [], same)])).to.contain("stack dev matches this plan.");
+    expect(renderPlanText([planOf("a", [], differing)])).to.contain(
       "\nPulumi preview:\n  ≠ drift\nStack dev, front-end one:\n  - b",
     );
   });
 });
 
 it("renderPlanJson includes the verdict, items, resources and preview", () => {
-  const parse = (plan: Plan): unknown => JSON.parse(jsonText([plan]));
+  const parse = (plan: StackPlan): unknown => JSON.parse(renderPlanJson([plan]));
   expect(parse(quietPlan)).to.deep.equal({
     verdict: "nothing",
     stacks: [{ stack: "dev", plan: [], resources: [] }],
@@ -100,12 +105,12 @@ it("renderPlanJson includes the verdict, items, resources and preview", () => {
     "stacks[0].resources[0].changes": ["text: a → b"],
     "stacks[0].resources[0].formerName": "one",
   });
-  expect(parse(planBetween(sideOf(frontEnd), sideOf()))).to.have.nested.property(
+  expect(parse(computePlan(sideOf(frontEnd), sideOf()))).to.have.nested.property(
     "stacks[0].plan[0].sentences[0].code",
     "FrontEndDeleted",
   );
   expect(parse(missing)).to.have.nested.property("stacks[0].engine.missing", "no pulumi");
-  const quiet = { ...differing, chapters: [] };
+  const quiet = { ...differing, sections: [] };
   expect(parse(planOf("a", [], quiet))).to.deep.nested.include({
     "stacks[0].engine": { disagreements: ["drift"], plan: [], resources: [] },
   });
@@ -113,14 +118,17 @@ it("renderPlanJson includes the verdict, items, resources and preview", () => {
 
 describe("renderPlanMarkdown", () => {
   it("starts with the marker, shows the items and collapses the field diffs", () => {
-    const text = markdownText([quietPlan, planOf("Something changes.", [roleStep("old", "new")])]);
-    expect(text.startsWith(markerOf())).to.equal(true);
+    const text = renderPlanMarkdown([
+      quietPlan,
+      planOf("Something changes.", [roleStep("old", "new")]),
+    ]);
+    expect(text.startsWith(getCommentMarker())).to.equal(true);
     expect(text.indexOf("- Something changes.")).to.be.lessThan(text.indexOf("<details>"));
     expect(text).to.contain("text: old → new").and.not.contain("truncated");
     expect(text).to.contain("Stack `dev`: no changes.");
   });
 
-  const long = (text: string): Plan => planOf(text, [roleStep("a", "b".repeat(150))]);
+  const long = (text: string): StackPlan => planOf(text, [roleStep("a", "b".repeat(150))]);
   const plans = [
     ...Array.from({ length: 20 }, (_, i) => long(`Light ${String(i)}.`)),
     long("!Grave."),
@@ -133,7 +141,7 @@ describe("renderPlanMarkdown", () => {
     [230, 0, 1, 0],
   ] as const) {
     it(`drops field diffs first and destructive items last (${String(bytes)} bytes)`, () => {
-      const text = markdownText(plans, { bytes, rest: "[the summary](url)" });
+      const text = renderPlanMarkdown(plans, { bytes, rest: "[the summary](url)" });
       expect(Buffer.byteLength(text)).to.be.at.most(bytes);
       const found = [/Light/g, /Grave/g, /<details>/g].map(
         (pattern) => text.match(pattern)?.length ?? 0,
@@ -145,7 +153,7 @@ describe("renderPlanMarkdown", () => {
 
   for (const text of ["@everyone", "<img src=x>", "a | b", "[link](x)", "`co de`", "**bold**"]) {
     it(`escapes ${text}`, () => {
-      const lines = markdownText([planOf(text)]).split("\n");
+      const lines = renderPlanMarkdown([planOf(text)]).split("\n");
       const line = lines.find((candidate) => candidate.startsWith("- ")) ?? "";
       const shown = line.replace(/\\(?=[^A-Za-z0-9])/g, "").replaceAll("\u200b", "");
       expect(shown).to.equal(`- ${text}`).and.not.to.equal(line);
@@ -153,12 +161,12 @@ describe("renderPlanMarkdown", () => {
   }
 
   it("shows input names as code", () => {
-    const text = markdownText([planOf("It restarts because `expose.type` changes.")]);
+    const text = renderPlanMarkdown([planOf("It restarts because `expose.type` changes.")]);
     expect(text).to.contain("- It restarts because `expose.type` changes.\n");
   });
 
   it("uses a longer code fence than any in the values", () => {
-    const text = markdownText([planOf("x", [roleStep("a", "a\n```\n# loud")])]);
+    const text = renderPlanMarkdown([planOf("x", [roleStep("a", "a\n```\n# loud")])]);
     expect(text).to.contain("````diff");
   });
 });

@@ -1,42 +1,44 @@
 import { expect } from "chai";
-import { versionFinding } from "../../../../../cli/commands/doctor/runChecks";
-import { addressesOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
-import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
-import { accessFindings } from "../../../../../cli/lib/preflight/cluster/rbac";
-import { storageFindings } from "../../../../../cli/lib/preflight/cluster/storage";
-import { balancerFindings } from "../../../../../cli/lib/preflight/network/loadBalancer";
-import { sshFindings, sysctlFindings } from "../../../../../cli/lib/preflight/network/sshPort";
+import { checkKubernetesVersion } from "../../../../../cli/commands/doctor/runChecks";
+import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/namespace";
+import { checkPermissions } from "../../../../../cli/lib/preflight/cluster/rbac";
+import { checkStorage } from "../../../../../cli/lib/preflight/cluster/storage";
+import { checkLoadBalancer } from "../../../../../cli/lib/preflight/network/loadBalancer";
+import { checkSshPort, checkSysctl } from "../../../../../cli/lib/preflight/network/sshPort";
 import {
-  about,
-  exitCodeOf,
-  fails,
-  findingLines,
-  ok,
-  warning,
+  addSubject,
+  getPreflightExitCode,
+  fail,
+  formatPreflightFindings,
+  pass,
+  warn,
 } from "../../../../../cli/lib/preflight/result";
-import { type JsonObject, textAt } from "../../../../../cli/lib/util/json";
+import { type JsonObject, getString } from "../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";
 import { doctorSays, type Special } from "../../../../support/looks";
 
 describe("preflight findings", () => {
   it("are printed one per line, and exit with 1 only if a check fails", () => {
-    expect(findingLines(about("Subject", ok("a."), warning("b."), fails("c.")))).to.equal(
-      "ok       Subject: a.\nwarning  Subject: b.\nfails    Subject: c.\n",
-    );
+    expect(
+      formatPreflightFindings(addSubject("Subject", pass("a."), warn("b."), fail("c."))),
+    ).to.equal("ok       Subject: a.\nwarning  Subject: b.\nfails    Subject: c.\n");
     expect(
       [
-        [ok("a."), warning("b.")],
-        [ok("a."), fails("c.")],
-      ].map(exitCodeOf),
+        [pass("a."), warn("b.")],
+        [pass("a."), fail("c.")],
+      ].map(getPreflightExitCode),
     ).to.deep.equal([0, 1]);
   });
 
   it("require Kubernetes 1.29", () => {
-    const { text } = versionFinding("here", "1.28.15");
+    const { text } = checkKubernetesVersion("here", "1.28.15");
     expect(text).to.match(/^here runs Kubernetes 1\.28\.15, .* need 1\.29\. Upgrade/);
-    expect(versionFinding("here", "1.29.0").verdict).to.equal("ok");
-    expect(versionFinding("here", "v1.31.4+k3s1").text).to.equal("Kubernetes 1.31.4, here.");
-    expect(versionFinding("here", "unknown").verdict).to.equal("fails");
+    expect(checkKubernetesVersion("here", "1.29.0").verdict).to.equal("ok");
+    expect(checkKubernetesVersion("here", "v1.31.4+k3s1").text).to.equal(
+      "Kubernetes 1.31.4, here.",
+    );
+    expect(checkKubernetesVersion("here", "unknown").verdict).to.equal("fails");
   });
 });
 
@@ -49,10 +51,10 @@ const [configMap, secret] = [objectOf("ConfigMap", "one"), objectOf("Secret", "o
 const reviewKeys = ["verb", "group", "resource", "namespace", "name"];
 /** Denies the access reviews that match the pattern. */
 const denied = (pattern: RegExp): Special => ({
-  denies: (review) => pattern.test(reviewKeys.map((key) => textAt(review, key) ?? "").join(" ")),
+  denies: (review) => pattern.test(reviewKeys.map((key) => getString(review, key) ?? "").join(" ")),
 });
 
-doctorSays("RBAC permissions", accessFindings, [
+doctorSays("RBAC permissions", checkPermissions, [
   [configMap, [], /^ok .*ConfigMap in namespace one: create, get, patch and delete/],
   [objectOf("Namespace", "one"), [], /: Namespace: create, get, patch and delete\.\n$/],
   [
@@ -78,7 +80,7 @@ const forbidden = 'pods is forbidden: User "me" cannot create resource "pods"';
 const constraint = "unable to validate against any security context constraint: []";
 const hostNetworkFrontEnd = frontEndOf({ hostNetwork: true });
 
-doctorSays("namespace", namespaceFindings, [
+doctorSays("namespace", checkNamespaces, [
   [[objectOf("Namespace", "one"), frontEndOf()], [], /^ok .*doesn't exist yet\. `up` creates it/],
   [frontEndOf(), [], /^fails .*Create it, or set createNamespace: true/],
   [frontEndOf(), enforcing("restricted"), /^ok .*Pod Security "restricted"[^]*accepts the pod/],
@@ -117,7 +119,7 @@ const pvc = (spec: JsonObject = {}, name = "data-one-0", more: JsonObject = {}):
 const mounting = (name: string, claimName: string): JsonObject =>
   frontEndOf({ volumes: [{ name, persistentVolumeClaim: { claimName } }, { name: "run" }] });
 
-doctorSays("storage", storageFindings, [
+doctorSays("storage", checkStorage, [
   [
     [pvc(), mounting("data", "data-one-0")],
     both,
@@ -162,7 +164,7 @@ const loadBalancer = (protocols: readonly string[], ...ingress: JsonObject[]): J
 const [tcp, mixed] = [loadBalancer(["TCP"]), loadBalancer(["UDP", "TCP"])];
 const assigned = (ip: string): JsonObject => loadBalancer(["TCP"], { ip });
 
-doctorSays("load balancer", balancerFindings, [
+doctorSays("load balancer", checkLoadBalancer, [
   [objectOf("Service", "one", { spec: { type: "ClusterIP" } }), [], /^ok .*Not needed/],
   [mixed, [], /^ok .*UDP and TCP in one Service \(one\)/],
   [tcp, [], /^(?!.*UDP)/],
@@ -174,7 +176,7 @@ doctorSays("load balancer", balancerFindings, [
 
 it("a load balancer's addresses include both hostnames and IP addresses", () => {
   const service = loadBalancer(["TCP"], { hostname: "lb.example.net" }, { ip: "192.0.2.1" });
-  expect(addressesOf(service)).to.deep.equal(["lb.example.net", "192.0.2.1"]);
+  expect(getLoadBalancerAddresses(service)).to.deep.equal(["lb.example.net", "192.0.2.1"]);
 });
 
 const node = objectOf("Node", "node1", {
@@ -184,7 +186,7 @@ const service = (spec: JsonObject, port = 22): JsonObject =>
   objectOf("Service", "one", { spec: { ...spec, ports: [{ port }] } });
 const conflict = /^warning .*Port 22 of Service one shadows .*\(192\.0\.2\.1\)\. Move/;
 
-doctorSays("SSH port conflicts with nodes", sshFindings, [
+doctorSays("SSH port conflicts with nodes", checkSshPort, [
   [service({ type: "LoadBalancer" }), [node, assigned("192.0.2.1")], conflict],
   [service({ type: "ClusterIP", externalIPs: ["192.0.2.1"] }), node, conflict],
   [service({ type: "LoadBalancer" }), [node, assigned("192.0.2.9")], ""],
@@ -192,7 +194,7 @@ doctorSays("SSH port conflicts with nodes", sshFindings, [
   [service({ type: "LoadBalancer" }, 80), [node, assigned("192.0.2.1")], ""],
 ]);
 
-doctorSays("sysctls", sysctlFindings, [
+doctorSays("sysctls", checkSysctl, [
   [hostNetworkFrontEnd, [], /^warning .*22 or lower on the node/],
   [frontEndOf(), [], ""],
 ]);

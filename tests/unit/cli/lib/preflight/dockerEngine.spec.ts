@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { askDocker } from "../../../../../cli/lib/preflight/dockerEngine";
-import { about, findingLines } from "../../../../../cli/lib/preflight/result";
+import { checkDocker } from "../../../../../cli/lib/preflight/dockerEngine";
+import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
 import { buildOf } from "../../../../support/declaredStack";
 import { scratchForEach } from "../../../../support/scratch";
 
@@ -16,13 +16,13 @@ describe("the Docker check", () => {
   /** Runs the check with a fake `docker` script; an empty script means that Docker isn't installed. */
   async function runCheck(script = ""): Promise<[line: string, insecure: readonly string[]]> {
     if (script !== "") scratch.write("docker", `#!/bin/sh\n${script}\n`, 0o755);
-    const { finding, insecure } = await askDocker([build]);
-    return [findingLines(about("Docker", finding)), insecure];
+    const { finding, insecure } = await checkDocker([build]);
+    return [formatPreflightFindings(addSubject("Docker", finding)), insecure];
   }
 
   it("is skipped if the stack builds no image", async () => {
-    const { finding } = await askDocker([]);
-    expect(findingLines(about("Docker", finding))).to.equal(
+    const { finding } = await checkDocker([]);
+    expect(formatPreflightFindings(addSubject("Docker", finding))).to.equal(
       "ok       Docker: Not needed: the stack builds no image.\n",
     );
   });

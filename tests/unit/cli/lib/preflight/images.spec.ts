@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { deliveryFindings } from "../../../../../cli/lib/preflight/images";
+import { checkImageDelivery } from "../../../../../cli/lib/preflight/images";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { buildOf, objectOf } from "../../../../support/declaredStack";
@@ -22,7 +22,7 @@ describe("checkImageDelivery", () => {
       cluster.objects.push(objectOf("Node", "a", { status }));
       const login = { kubeconfig: {}, context, server: cluster.address };
       const image = { ...buildOf("one:1"), push: false };
-      const findings = await deliveryFindings([image], { api: await cluster.api(), login });
+      const findings = await checkImageDelivery([image], { api: await cluster.api(), login });
       expect(findings).to.have.length(1);
       expect(findings[0]).to.include({ verdict }).and.have.property("text").that.contains(text);
     });
@@ -30,7 +30,7 @@ describe("checkImageDelivery", () => {
 
   it("reports nothing for an image that is pushed", async () => {
     const login = { kubeconfig: {}, context: "live", server: cluster.address };
-    const found = await deliveryFindings([buildOf("one:1")], { api: await cluster.api(), login });
+    const found = await checkImageDelivery([buildOf("one:1")], { api: await cluster.api(), login });
     expect(found).to.deep.equal([]);
   });
 });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { refusedPods } from "../../../../../cli/lib/preflight/cluster/admission";
-import { namespaceFindings } from "../../../../../cli/lib/preflight/cluster/namespace";
+import { findRejectedPods } from "../../../../../cli/lib/preflight/cluster/admission";
+import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/namespace";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
 import { OpenShift, userRange } from "../../../../support/openShift";
@@ -19,13 +19,13 @@ describe("the OpenShift SCC check", () => {
 
   it("uses an access review if the namespace doesn't exist yet", async () => {
     const stack = stackOf(frontEndOf({ securityContext }), objectOf("Namespace", "one"));
-    const [, problem] = await namespaceFindings({ api: await cluster.api(), stack });
-    expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([problem?.text]);
+    const [, problem] = await checkNamespaces({ api: await cluster.api(), stack });
+    expect(await findRejectedPods(await cluster.api(), stack)).to.deep.equal([problem?.text]);
     const [, scc = "", group = ""] =
       /add-scc-to-group (\S+) (\S+)`/.exec(problem?.text ?? "") ?? [];
     cluster.given.set(scc, group);
-    expect(await namespaceFindings({ api: await cluster.api(), stack })).to.have.lengthOf(1);
-    expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([]);
+    expect(await checkNamespaces({ api: await cluster.api(), stack })).to.have.lengthOf(1);
+    expect(await findRejectedPods(await cluster.api(), stack)).to.deep.equal([]);
   });
 
   for (const [title, level, more, expectedScc] of [
@@ -40,15 +40,15 @@ describe("the OpenShift SCC check", () => {
       cluster.objects.push(objectOf("Namespace", "one", { metadata }));
       const containers: JsonObject[] = [{ name: "oned" }];
       const stack = stackOf(frontEndOf({ securityContext, containers, ...more }));
-      const [, pod] = await namespaceFindings({ api: await cluster.api(), stack });
+      const [, pod] = await checkNamespaces({ api: await cluster.api(), stack });
       expect(pod?.verdict).to.equal("fails");
       const [, scc = "", group = ""] = /add-scc-to-group (\S+) (\S+)`/.exec(pod?.text ?? "") ?? [];
       expect(scc).to.equal(expectedScc);
-      expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([pod?.text]);
+      expect(await findRejectedPods(await cluster.api(), stack)).to.deep.equal([pod?.text]);
       cluster.given.set(scc, group);
-      const [, after] = await namespaceFindings({ api: await cluster.api(), stack });
+      const [, after] = await checkNamespaces({ api: await cluster.api(), stack });
       expect(after?.verdict).to.equal("ok");
-      expect(await refusedPods(await cluster.api(), stack)).to.deep.equal([]);
+      expect(await findRejectedPods(await cluster.api(), stack)).to.deep.equal([]);
     });
   }
 });

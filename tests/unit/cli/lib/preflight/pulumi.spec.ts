@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { engineFinding, stateFinding } from "../../../../../cli/lib/preflight/pulumi";
-import { about, findingLines } from "../../../../../cli/lib/preflight/result";
-import { MissingPulumi } from "../../../../../cli/lib/pulumi/cli/runner";
+import { checkPulumiCli, checkStateBackend } from "../../../../../cli/lib/preflight/pulumi";
+import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
+import { PulumiUnavailableError } from "../../../../../cli/lib/pulumi/cli/runner";
 import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
 import { PulumiStub } from "../../../../support/pulumiStub";
 
-const execOptions = { folder: "/", env: {} };
-const missing = new MissingPulumi("there is no pulumi command on PATH");
+const execOptions = { cwd: "/", env: {} };
+const missing = new PulumiUnavailableError("there is no pulumi command on PATH");
 
 describe("checkPulumiVersion", () => {
   // The stub reports version 3.270.0.
@@ -22,15 +22,17 @@ describe("checkPulumiVersion", () => {
   ] as const) {
     it(title, async () => {
       expect(
-        findingLines(about("Engine", await engineFinding(new PulumiStub(), execOptions, required))),
+        formatPreflightFindings(
+          addSubject("Engine", await checkPulumiCli(new PulumiStub(), execOptions, required)),
+        ),
       ).to.match(line);
     });
   }
 
   it("fails if Pulumi isn't installed", async () => {
     const pulumi = Object.assign(new PulumiStub(), { ask: () => Promise.reject(missing) });
-    const finding = await engineFinding(pulumi, execOptions, undefined);
-    expect(findingLines(about("Engine", finding))).to.match(
+    const finding = await checkPulumiCli(pulumi, execOptions, undefined);
+    expect(formatPreflightFindings(addSubject("Engine", finding))).to.match(
       /^fails .*no pulumi command on PATH; install/,
     );
   });
@@ -51,7 +53,9 @@ describe("checkStateBackend", () => {
     ["is skipped if Pulumi isn't installed", () => Promise.reject(missing), /^warning .*Skipped/],
   ] as const) {
     it(title, async () => {
-      expect(findingLines(about("State", await stateFinding(backend())))).to.match(line);
+      expect(
+        formatPreflightFindings(addSubject("State", await checkStateBackend(backend()))),
+      ).to.match(line);
     });
   }
 });

@@ -1,8 +1,8 @@
 import type { ServerResponse } from "node:http";
 import { expect } from "chai";
-import { repositoryOf, tokenServer } from "../../../../../cli/lib/images/registryClient";
-import { imageFinding, pushFindings } from "../../../../../cli/lib/preflight/registry";
-import { about, findingLines } from "../../../../../cli/lib/preflight/result";
+import { parseImageReference, getTokenUrl } from "../../../../../cli/lib/images/registryClient";
+import { checkImageExists, checkPushAccess } from "../../../../../cli/lib/preflight/registry";
+import { addSubject, formatPreflightFindings } from "../../../../../cli/lib/preflight/result";
 import { buildOf } from "../../../../support/declaredStack";
 import { RegistryStub } from "../../../../support/registryStub";
 import { scratchForEach } from "../../../../support/scratch";
@@ -18,7 +18,7 @@ describe("parseImageReference", () => {
     ["one", "docker.io", "library/one", "latest"],
   ] as const) {
     it(`parses ${image}`, () => {
-      expect(repositoryOf(image)).to.deep.equal({ host, path, reference });
+      expect(parseImageReference(image)).to.deep.equal({ host, path, reference });
     });
   }
 });
@@ -38,11 +38,11 @@ describe("the registry checks", () => {
   });
 
   const checkPush = async (): Promise<string> =>
-    findingLines(
-      about("Registry", ...(await pushFindings([buildOf(`${host}/cloud/one:7.4.0`)], []))),
+    formatPreflightFindings(
+      addSubject("Registry", ...(await checkPushAccess([buildOf(`${host}/cloud/one:7.4.0`)], []))),
     );
   const checkImage = async (): Promise<string> =>
-    findingLines(about("Registry", await imageFinding(`${host}/one:7.4.0`)));
+    formatPreflightFindings(addSubject("Registry", await checkImageExists(`${host}/one:7.4.0`)));
   const logIn = (password: string): void => {
     const auth = Buffer.from(`me:${password}`).toString("base64");
     scratch.write("config.json", JSON.stringify({ auths: { [host]: { auth } } }));
@@ -92,9 +92,9 @@ describe("the registry checks", () => {
     const challenge = (scheme: string): string =>
       `Bearer realm="${scheme}://auth.example.net/token",service="registry"`;
     const url = "https://auth.example.net/token?service=registry";
-    expect(tokenServer(challenge("https"), false).href).to.equal(url);
-    expect(tokenServer(challenge("http"), true).protocol).to.equal("http:");
-    expect(() => tokenServer(challenge("http"), false)).to.throw("without TLS");
+    expect(getTokenUrl(challenge("https"), false).href).to.equal(url);
+    expect(getTokenUrl(challenge("http"), true).protocol).to.equal("http:");
+    expect(() => getTokenUrl(challenge("http"), false)).to.throw("without TLS");
   });
 
   it("fail if the registry is unreachable", async () => {
@@ -113,7 +113,7 @@ describe("the registry checks", () => {
   });
 
   it("skip an image that isn't pushed", async () => {
-    expect(await pushFindings([buildOf(`${host}/one:7`, false)], [])).to.deep.equal([]);
+    expect(await checkPushAccess([buildOf(`${host}/one:7`, false)], [])).to.deep.equal([]);
     expect(stub.requests).to.deep.equal([]);
   });
 

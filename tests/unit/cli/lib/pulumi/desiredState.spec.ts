@@ -1,14 +1,17 @@
 import { expect } from "chai";
-import { marked, settingPlaceholder } from "../../../../../cli/lib/evaluate/resources/secrets";
-import { providerOf } from "../../../../../cli/lib/pulumi/desiredState";
+import {
+  markSecret,
+  createSettingPlaceholder,
+} from "../../../../../cli/lib/evaluate/resources/secrets";
+import { getDefaultProviderSettings } from "../../../../../cli/lib/pulumi/desiredState";
 
 describe("getDefaultProviderSettings", () => {
   for (const [title, defaultProvider, hasEnvironment, expected] of [
     ["reads the stack configuration", { context: "one" }, false, { context: "one" }],
-    ["unwraps a plaintext secret", { context: marked("one") }, false, { context: "one" }],
+    ["unwraps a plaintext secret", { context: markSecret("one") }, false, { context: "one" }],
     [
       "reports an encrypted setting as encrypted",
-      { kubeconfig: marked(settingPlaceholder("k")) },
+      { kubeconfig: markSecret(createSettingPlaceholder("k")) },
       false,
       { isEncrypted: true },
     ],
@@ -20,7 +23,7 @@ describe("getDefaultProviderSettings", () => {
     ],
   ] as const) {
     it(title, () => {
-      expect(providerOf({ defaultProvider, hasEnvironment })).to.include(expected);
+      expect(getDefaultProviderSettings({ defaultProvider, hasEnvironment })).to.include(expected);
     });
   }
 });

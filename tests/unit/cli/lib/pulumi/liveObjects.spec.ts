@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { instanceOf } from "../../../../../cli/lib/kubernetes/frontEndLabels";
-import { nameOf } from "../../../../../cli/lib/kubernetes/objectMeta";
-import type { DeclaredResource } from "../../../../../cli/lib/pulumi/desiredState";
-import { liveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
+import { getInstanceName } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
+import type { DesiredResource } from "../../../../../cli/lib/pulumi/desiredState";
+import { readLiveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { objectOf, resourceOf } from "../../../../support/declaredStack";
@@ -11,7 +11,7 @@ const labels = {
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",
   "app.kubernetes.io/instance": "one",
 };
-const buildAutoNamed = (kind: string, resource: string): DeclaredResource =>
+const buildAutoNamed = (kind: string, resource: string): DesiredResource =>
   resourceOf(objectOf(kind, `${resource}-00000000`, { metadata: { labels } }), {
     name: resource,
     isUnnamed: true,
@@ -25,10 +25,10 @@ const buildConfigMap = (
 describe("readLiveStack", () => {
   const stub = clusterForEach();
 
-  const live = async (...resources: DeclaredResource[]): Promise<LiveStack> =>
-    liveStack(await stub.api(), resources);
-  const getLiveNames = async (...resources: DeclaredResource[]): Promise<(string | undefined)[]> =>
-    (await live(...resources)).pairs.map((pair) => nameOf(pair.live ?? {}));
+  const live = async (...resources: DesiredResource[]): Promise<LiveStack> =>
+    readLiveStack(await stub.api(), resources);
+  const getLiveNames = async (...resources: DesiredResource[]): Promise<(string | undefined)[]> =>
+    (await live(...resources)).pairs.map((pair) => getName(pair.live ?? {}));
   const service = resourceOf(objectOf("Service", "one"));
 
   it("finds an object by its name", async () => {
@@ -77,7 +77,7 @@ describe("readLiveStack", () => {
       objectOf("ConfigMap", "kube-root-ca.crt"),
     );
     const { leftOver } = await live(buildAutoNamed("ConfigMap", "one-settings"));
-    expect(leftOver.map(nameOf)).to.deep.equal(["one-old-11111111"]);
+    expect(leftOver.map(getName)).to.deep.equal(["one-old-11111111"]);
   });
 
   it("omits read-only resources and merged patches", async () => {
@@ -87,7 +87,7 @@ describe("readLiveStack", () => {
   });
 
   it("identifies an object's front-end by its instance label", () => {
-    expect(instanceOf(buildConfigMap("a", ""))).to.equal("one");
-    expect(instanceOf(objectOf("ConfigMap", "a"))).to.equal(undefined);
+    expect(getInstanceName(buildConfigMap("a", ""))).to.equal("one");
+    expect(getInstanceName(objectOf("ConfigMap", "a"))).to.equal(undefined);
   });
 });

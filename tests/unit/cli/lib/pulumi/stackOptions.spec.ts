@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { flag } from "../../../../../cli/lib/args/commandSpec";
-import { jsonOption, readOptions } from "../../../../../cli/lib/pulumi/stackOptions";
+import { jsonOption, parseStackOptions } from "../../../../../cli/lib/pulumi/stackOptions";
 import { PulumiStub } from "../../../../support/pulumiStub";
 import { scratchForEach } from "../../../../support/scratch";
 
@@ -15,13 +15,16 @@ describe("parseStackOptions", () => {
   function read(
     line = "",
     env: NodeJS.ProcessEnv = {},
-  ): ReturnType<typeof readOptions<typeof options>> {
+  ): ReturnType<typeof parseStackOptions<typeof options>> {
     const args = line === "" ? [] : line.split(" ");
     scratch.write("Pulumi.yaml", 'name: a\nruntime: nodejs\nrequiredPulumiVersion: ">=3"\n');
     const pulumi = new PulumiStub();
     pulumi.selected = env["SELECTED"];
-    const execOptions = { folder: scratch.path, env };
-    return readOptions({ name: "status", options }, args, { place: execOptions, pulumi });
+    const execOptions = { cwd: scratch.path, env };
+    return parseStackOptions({ name: "status", options }, args, {
+      execOptions: execOptions,
+      pulumi,
+    });
   }
 
   it("prefers --stack to the selected stack", async () => {

@@ -1,7 +1,7 @@
 import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { expect } from "chai";
-import { EventLog } from "../../../../../cli/lib/pulumi/cli/eventLog";
-import { writeWhole } from "../../../../../cli/lib/util/atomicWrite";
+import { EventLogReader } from "../../../../../cli/lib/pulumi/cli/eventLog";
+import { writeFileAtomically } from "../../../../../cli/lib/util/atomicWrite";
 import { scratchForEach } from "../../../../support/scratch";
 
 describe("file writes that fail part-way", () => {
@@ -12,7 +12,7 @@ describe("file writes that fail part-way", () => {
     const temporary = `${file}.${String(process.pid)}.part`;
     symlinkSync("/dev/full", temporary);
     expect(() => {
-      writeWhole(file, "config:\n  a: b\n");
+      writeFileAtomically(file, "config:\n  a: b\n");
     }).to.throw("ENOSPC");
     expect([readFileSync(file, "utf8"), readdirSync(folder.path)]).to.deep.equal([
       "config: {}\n",
@@ -24,14 +24,14 @@ describe("file writes that fail part-way", () => {
     const file = folder.write("real.yaml", "a");
     chmodSync(file, 0o600);
     symlinkSync(file, folder.at("link.yaml"));
-    writeWhole(folder.at("link.yaml"), "b");
+    writeFileAtomically(folder.at("link.yaml"), "b");
     expect([readFileSync(file, "utf8"), statSync(file).mode & 0o777]).to.deep.equal(["b", 0o600]);
   });
 
   it("EventLog skips a truncated engine event without throwing", () => {
     const sequences: number[] = [];
     const file = folder.write("events", '{"sequence":1}\n{"sequence":2,"resou{"sequence":3}\n');
-    new EventLog(file, ({ sequence }) => void sequences.push(sequence)).read();
+    new EventLogReader(file, ({ sequence }) => void sequences.push(sequence)).read();
     expect(sequences).to.deep.equal([1]);
   });
 });

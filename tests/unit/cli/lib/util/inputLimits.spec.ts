@@ -1,10 +1,10 @@
 import { createServer } from "node:http";
 import { expect } from "chai";
-import { allPages } from "../../../../../cli/lib/kubernetes/responses";
-import { jsonOf, limits } from "../../../../../cli/lib/util/inputLimits";
+import { collectPages } from "../../../../../cli/lib/kubernetes/responses";
+import { readJsonResponse, limits } from "../../../../../cli/lib/util/inputLimits";
 import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
 import { resolveSettings } from "../../../../../components/resolve";
-import { amountOf } from "../../../../../components/validation";
+import { parseQuantity } from "../../../../../components/validation";
 import { expectRejection } from "../../../../support/errors";
 import { listen, shut } from "../../../../support/listen";
 import { minimal } from "../../../../support/scenarios";
@@ -42,11 +42,13 @@ describe("input limits", () => {
       { apiVersion: "v1", items: [{ a: 1 }], metadata: { _continue: "more" } },
       { apiVersion: "v1", items: [{ a: 2 }], metadata: {} },
     ];
-    const all = await allPages("Pod", (next) => Promise.resolve(pages[next === "more" ? 1 : 0]));
+    const all = await collectPages("Pod", (next) =>
+      Promise.resolve(pages[next === "more" ? 1 : 0]),
+    );
     expect(all).to.deep.equal([{ a: 1 }, { a: 2 }]);
     const metadata = { _continue: "more", remainingItemCount: limits.objects };
     const endless = { apiVersion: "v1", items: [{}], metadata };
-    expect(await allPages("Pod", () => Promise.resolve(endless)).catch(String)).to.match(
+    expect(await collectPages("Pod", () => Promise.resolve(endless)).catch(String)).to.match(
       /50,?000.*Pod|Pod.*50,?000/,
     );
   });
@@ -61,9 +63,9 @@ describe("input limits", () => {
     });
     const address = await listen(server);
     const response = await fetch(`http://${address}/`);
-    expect((await expectRejection(jsonOf(response), "ResponseTooLarge")).message).to.contain(
-      "16 MiB",
-    );
+    expect(
+      (await expectRejection(readJsonResponse(response), "ResponseTooLarge")).message,
+    ).to.contain("16 MiB");
     shut(server);
   });
 
@@ -74,8 +76,13 @@ describe("input limits", () => {
 
   it("hold for quantity parsing, which takes linear time", () => {
     const startedAt = performance.now();
-    expect(amountOf(`${"1".repeat(100_000)}!`)).to.be.NaN;
+    expect(parseQuantity(`${"1".repeat(100_000)}!`)).to.be.NaN;
     expect(performance.now() - startedAt).to.be.lessThan(2000);
-    expect(["1.5Gi", "1.", ".5", "2e3"].map(amountOf)).to.deep.equal([1.5 * 2 ** 30, 1, 0.5, 2000]);
+    expect(["1.5Gi", "1.", ".5", "2e3"].map(parseQuantity)).to.deep.equal([
+      1.5 * 2 ** 30,
+      1,
+      0.5,
+      2000,
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 import { symlinkSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { accountHome } from "../../../../../cli/lib/util/homeDir";
+import { getUserHomeDir } from "../../../../../cli/lib/util/homeDir";
 import { findExecutable, findPlugin } from "../../../../../cli/lib/util/pulumiBinaries";
 import { scratchForEach } from "../../../../support/scratch";
 
@@ -52,7 +52,7 @@ describe("lookup of Pulumi executables", () => {
 
   it("uses the home directory from the user database, not HOME", () => {
     process.env["HOME"] = folder.path;
-    expect(accountHome()).to.equal(userInfo().homedir).and.not.to.equal(folder.path);
+    expect(getUserHomeDir()).to.equal(userInfo().homedir).and.not.to.equal(folder.path);
   });
 
   it("finds a plugin on PATH", () => {

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  powerRoles,
-  recoveryPlan,
-  recoveryWarnings,
+  listFencingRoles,
+  buildRecoveryPlan,
+  getRecoveryWarnings,
 } from "../../../../../components/hypervisors/fencing/settings";
 import { valueOf } from "../../../../support/settle";
 import { describeValidation } from "../../../../support/validation";
@@ -71,7 +71,7 @@ describe("VM failover settings", () => {
   const withoutDevice = { name: "kvm2" };
 
   it("applies the shared credentials to fencing devices that set none", async () => {
-    const plan = await valueOf(recoveryPlan(recovery, [withDevice, withoutDevice]));
+    const plan = await valueOf(buildRecoveryPlan(recovery, [withDevice, withoutDevice]));
     expect(JSON.parse(plan)).to.deep.equal({
       afterSeconds: 5,
       hosts: [
@@ -80,28 +80,32 @@ describe("VM failover settings", () => {
       ],
     });
     expect(plan).not.to.contain("\n");
-    const leased = await valueOf(recoveryPlan({ ...recovery, lease: true }));
+    const leased = await valueOf(buildRecoveryPlan({ ...recovery, lease: true }));
     expect(JSON.parse(leased)).to.deep.equal({ afterSeconds: 5, lease: true, hosts: [] });
   });
 
   it("warns about hosts that cannot be fenced and about unused fencing devices", () => {
-    expect(recoveryWarnings({ recovery, hypervisors: [withDevice] })).to.deep.equal([]);
-    expect(recoveryWarnings({ recovery, hypervisors: [withDevice, withoutDevice] })[0]).to.match(
+    expect(getRecoveryWarnings({ recovery, hypervisors: [withDevice] })).to.deep.equal([]);
+    expect(getRecoveryWarnings({ recovery, hypervisors: [withDevice, withoutDevice] })[0]).to.match(
       /^kvm2: .*`recovery.lease: true`/,
     );
     expect(
-      recoveryWarnings({ recovery: { ...recovery, lease: true }, hypervisors: [withoutDevice] }),
+      getRecoveryWarnings({ recovery: { ...recovery, lease: true }, hypervisors: [withoutDevice] }),
     ).to.deep.equal([]);
-    expect(recoveryWarnings({ hypervisors: [withDevice, withoutDevice] })[0]).to.match(
+    expect(getRecoveryWarnings({ hypervisors: [withDevice, withoutDevice] })[0]).to.match(
       /^kvm1: .*`recovery: \{\}`/,
     );
-    expect(recoveryWarnings({ hypervisors: [withoutDevice] })).to.deep.equal([]);
+    expect(getRecoveryWarnings({ hypervisors: [withoutDevice] })).to.deep.equal([]);
   });
 
   it("adds the fencing packages to the image only for devices other than Redfish", () => {
     const ipmi = { name: "kvm3", powerControl: { ipmi: "bmc" } };
-    expect(powerRoles({ recovery, hypervisors: [withDevice, withoutDevice] })).to.deep.equal([]);
-    expect(powerRoles({ recovery, hypervisors: [withDevice, ipmi] })).to.deep.equal(["power"]);
-    expect(powerRoles({ hypervisors: [ipmi] })).to.deep.equal([]);
+    expect(listFencingRoles({ recovery, hypervisors: [withDevice, withoutDevice] })).to.deep.equal(
+      [],
+    );
+    expect(listFencingRoles({ recovery, hypervisors: [withDevice, ipmi] })).to.deep.equal([
+      "power",
+    ]);
+    expect(listFencingRoles({ hypervisors: [ipmi] })).to.deep.equal([]);
   });
 });

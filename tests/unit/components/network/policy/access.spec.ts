@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { policySpec } from "../../../../../components/network/policy/networkPolicy";
+import { buildNetworkPolicySpec } from "../../../../../components/network/policy/networkPolicy";
 import type { OpenNebulaArgs } from "../../../../../index";
 import { settingsOf } from "../../../../support/podParts";
 import { describeValidation } from "../../../../support/validation";
@@ -72,7 +72,7 @@ describeValidation("access", (args) => ({ access, ...args }), {
 describe("the ingress rules of the NetworkPolicy", () => {
   /** Formats each rule as "sources ports". */
   const formatRules = (args: Partial<OpenNebulaArgs>): string[] => {
-    const { ingress } = policySpec(settingsOf({ access, ...args }));
+    const { ingress } = buildNetworkPolicySpec(settingsOf({ access, ...args }));
     return (ingress as { from?: unknown; ports?: { port: string }[] }[]).map(
       ({ from, ports }) =>
         `${JSON.stringify(from)} ${ports?.map(({ port }) => port).join(" ") ?? "all"}`,

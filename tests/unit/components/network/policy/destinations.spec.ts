@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { externalServers } from "../../../../../components/externalServers";
-import { policySpec } from "../../../../../components/network/policy/networkPolicy";
+import { listExternalServers } from "../../../../../components/externalServers";
+import { buildNetworkPolicySpec } from "../../../../../components/network/policy/networkPolicy";
 import type { Access, OpenNebulaArgs, PowerControl } from "../../../../../index";
 import { settingsOf } from "../../../../support/podParts";
 import { sampleKeys } from "../../../../support/sampleKeys";
@@ -14,7 +14,7 @@ async function formatEgressRules(
   args: Partial<OpenNebulaArgs> = {},
 ): Promise<string[]> {
   const settings = settingsOf({ ...args, access });
-  const spec = await valueOf(policySpec(settings, externalServers(settings)));
+  const spec = await valueOf(buildNetworkPolicySpec(settings, listExternalServers(settings)));
   return (spec.egress ?? []).map(({ to, ports }) => {
     const targets = to?.map(({ ipBlock, namespaceSelector }) => {
       const labels = Object.values(namespaceSelector?.matchLabels ?? {});

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { typeAt } from "../../../../../components/validation";
+import { getInputType } from "../../../../../components/validation";
 import { helmAndAnsibleKeys } from "../../../../../components/validation/hints/helmAndAnsibleKeys";
 import type { LooseArgs } from "../../../../support/refusals";
 import { expectProblems, validate } from "../../../../support/validation";
@@ -58,7 +58,7 @@ describe("table of opennebula-helm and one-deploy keys", () => {
       expectProblems(problems, ["UnknownProperty", key.replace("hypervisors.", "hypervisors[0].")]);
       expect(problems[0]?.message).to.contain(hint).and.not.to.contain("canary");
       for (const [, input = ""] of hint.matchAll(/`([^`]+)`/g)) {
-        expect(typeAt(input.replace("[]", "")), input).not.to.equal(undefined);
+        expect(getInputType(input.replace("[]", "")), input).not.to.equal(undefined);
       }
     });
   }

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import * as rules from "../../../../../components/validation/rules/addresses";
 import { kubernetesValues } from "../../../../support/kubernetesValues";
-import { itDecides } from "../../../../support/ruleTable";
+import { describeRule } from "../../../../support/ruleTable";
 
 const longName = `${"a".repeat(63)}.${"b".repeat(63)}.${"c".repeat(63)}.${"d".repeat(61)}`;
 
@@ -21,7 +21,7 @@ const unreachableIPv6 = [
 const obfuscatedIPv4 = ["0x7f.1", "0x7f000001", "127.1", "2130706433", "0177.0.0.1", "1.2.3"];
 
 describe("address rules", () => {
-  itDecides("hostname", rules.hostnameRule, {
+  describeRule("hostname", rules.hostnameRule, {
     allowed: [
       ...["auto", "one", "n1", "one.example.net", "One.Example", "192.0.2.1", "1.example"],
       ...["one.example.net.", "localhost.example.net", "mylocalhost", "auto.example.net", longName],
@@ -35,7 +35,7 @@ describe("address rules", () => {
     ],
   });
 
-  itDecides("monitorAddress", rules.monitorAddressRule, {
+  describeRule("monitorAddress", rules.monitorAddressRule, {
     allowed: [
       ...["auto", "one.example.net", "one.example.net.", "n1", "192.0.2.1", "10.0.0.1"],
       ...["fd00::1", "2001:db8::1", "::ffff:192.0.2.1", "fe00::1"],
@@ -46,7 +46,7 @@ describe("address rules", () => {
     ],
   });
 
-  itDecides("address of OneGate behind the proxy", rules.proxyAddressRule, {
+  describeRule("address of OneGate behind the proxy", rules.proxyAddressRule, {
     allowed: ["192.0.2.1", "10.0.0.1", "gate.example.net", "gate.example.net.", "gate"],
     refused: [
       ...["", "auto:1", "fd00::1", "192.0.2.1:5030", "http://192.0.2.1", "a b", "1.2.3.4.5"],
@@ -54,12 +54,12 @@ describe("address rules", () => {
     ],
   });
 
-  itDecides("address of another service behind the proxy", rules.proxiedAddressRule, {
+  describeRule("address of another service behind the proxy", rules.proxiedAddressRule, {
     allowed: ["192.0.2.1", "ntp.example.net", ...loopback, "localhost", ...linkLocal],
     refused: ["", "fd00::1", "::1", "a b", "a:1", ...nonUnicast],
   });
 
-  itDecides("address of a hypervisor", rules.hypervisorAddressRule, {
+  describeRule("address of a hypervisor", rules.hypervisorAddressRule, {
     allowed: ["kvm1", "kvm1.example.net", "kvm1.example.net.", "192.0.2.1", "fd00::1"],
     refused: [
       ...["", "ssh://kvm1", "kvm1:22", "a b", ...unreachable, ...unreachableIPv6],
@@ -67,7 +67,7 @@ describe("address rules", () => {
     ],
   });
 
-  itDecides("host of the database", rules.databaseHostRule(false), {
+  describeRule("host of the database", rules.databaseHostRule(false), {
     allowed: ["db", "db.example.net", "db.example.net.", "192.0.2.1", "fd00::1", "db.one.svc"],
     refused: [
       ...["", "tcp://db", "db:3306", "/run/mysql.sock", ...unreachable, ...unreachableIPv6],
@@ -75,33 +75,33 @@ describe("address rules", () => {
     ],
   });
 
-  itDecides("host of the database with hostNetwork", rules.databaseHostRule(true), {
+  describeRule("host of the database with hostNetwork", rules.databaseHostRule(true), {
     allowed: ["127.0.0.1", "::1", "db.example.net"],
     refused: [...localhosts, ...nonUnicast, ...linkLocal],
   });
 
-  itDecides("host of OneGate", rules.onegateHostRule, {
+  describeRule("host of OneGate", rules.onegateHostRule, {
     allowed: ["192.0.2.1", "gate.example.net", "fd00::1", "169.254.16.9", "169.254.169.254"],
     refused: [
       ...["::1", "::", "ff02::1", "::ffff:7f00:1", ...loopback, ...localhosts, ...nonUnicast],
     ],
   });
 
-  itDecides("external IP", rules.externalIPRule, kubernetesValues.externalIP);
+  describeRule("external IP", rules.externalIPRule, kubernetesValues.externalIP);
 
-  itDecides("external IP that only Kubernetes accepts", rules.externalIPRule, {
+  describeRule("external IP that only Kubernetes accepts", rules.externalIPRule, {
     allowed: [],
     refused: ["192.0.2.010", "fd00::1%eth0", "239.1.1.1", "255.255.255.255", "0.1.2.3"],
   });
 
-  itDecides("URL", rules.urlRule, {
+  describeRule("URL", rules.urlRule, {
     allowed: ["http://169.254.16.9:5030", "https://mirror.example.net/repo/", "http://[fd00::1]:1"],
     refused: [
       ...["", "mirror", "ftp://mirror", "file:///etc", "http://", 'http://a/"b', "http://a b"],
     ],
   });
 
-  itDecides("CIDR range", rules.cidrRule, {
+  describeRule("CIDR range", rules.cidrRule, {
     allowed: [
       ...["0.0.0.0/0", "192.0.2.0/24", "192.0.2.1/32", "192.0.2.7/24", "fd00::/8", "::/0"],
       "fd00::1/128",
@@ -112,7 +112,7 @@ describe("address rules", () => {
     ],
   });
 
-  itDecides("port", rules.portRule, {
+  describeRule("port", rules.portRule, {
     allowed: [1, 22, 65535],
     refused: [0, -1, 65536, 22.5, NaN, Infinity],
   });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { networkOf, plainAddress } from "../../../../../components/validation/rules/cidrRanges";
+import { toNetworkCidr, unmapIPv4 } from "../../../../../components/validation/rules/cidrRanges";
 import { settingsOf } from "../../../../support/podParts";
 
 describe("normalization of CIDR ranges", () => {
@@ -15,7 +15,7 @@ describe("normalization of CIDR ranges", () => {
   };
   for (const [given, range] of Object.entries(cases)) {
     it(`converts ${given} to ${range}`, () => {
-      expect(networkOf(given)).to.equal(range);
+      expect(toNetworkCidr(given)).to.equal(range);
     });
   }
 
@@ -24,7 +24,7 @@ describe("normalization of CIDR ranges", () => {
       ...["192.0.2.0/24", "192.0.2.7/32", "0.0.0.0/0", "::/0", "fd00::1/128"],
       ...["2001:DB8::/32", "2001:0db8:0:0::/64"],
     ]) {
-      expect(networkOf(range)).to.equal(range);
+      expect(toNetworkCidr(range)).to.equal(range);
     }
   });
 
@@ -53,7 +53,7 @@ describe("normalization of CIDR ranges", () => {
 
 describe("normalization of IP addresses", () => {
   it("converts an IPv4-mapped address to IPv4 and keeps other addresses", () => {
-    expect(["::ffff:192.0.2.7", "192.0.2.7", "fd00::1"].map(plainAddress)).to.deep.equal([
+    expect(["::ffff:192.0.2.7", "192.0.2.7", "fd00::1"].map(unmapIPv4)).to.deep.equal([
       ...["192.0.2.7", "192.0.2.7", "fd00::1"],
     ]);
   });

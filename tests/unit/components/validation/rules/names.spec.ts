@@ -2,29 +2,33 @@ import { expect } from "chai";
 import fc from "fast-check";
 import * as rules from "../../../../../components/validation/rules/names";
 import { kubernetesValues } from "../../../../support/kubernetesValues";
-import { itDecides } from "../../../../support/ruleTable";
+import { describeRule } from "../../../../support/ruleTable";
 
 const forbidden = Array.from("&|:\\\";/'#{}$<>\t\n").map((character) => `a${character}b`);
 
 describe("name rules", () => {
-  itDecides("Kubernetes name", rules.dnsLabelRule, {
+  describeRule("Kubernetes name", rules.dnsLabelRule, {
     allowed: ["a", "1", "one-2", "a".repeat(63)],
     refused: ["", "A", "a.b", "-a", "a-", "a_b", "a".repeat(64), "a\n"],
   });
-  itDecides("name of a Kubernetes object", rules.objectNameRule, kubernetesValues.objectName);
-  itDecides("name of the component", rules.componentNameRule, {
+  describeRule("name of a Kubernetes object", rules.objectNameRule, kubernetesValues.objectName);
+  describeRule("name of the component", rules.componentNameRule, {
     allowed: ["a", "one", "one-2", "a".repeat(42)],
     refused: ["", "One", "one.two", "1one", "-one", "one-", "a".repeat(43)],
   });
-  itDecides("DNS domain", rules.dnsDomainRule, {
+  describeRule("DNS domain", rules.dnsDomainRule, {
     allowed: ["cluster.local", "cluster.local.", "local", "k8s.example.net"],
     refused: ["", ".local", "a b", "1.2.3.4", "Cluster.Local", "cluster..local", "-a", "a_b.local"],
   });
-  itDecides("key of a label", rules.labelKeyRule, kubernetesValues.labelKey);
-  itDecides("value of a label", rules.labelValueRule, kubernetesValues.labelValue);
-  itDecides("key of an annotation", rules.annotationKeyRule, kubernetesValues.annotationKey);
-  itDecides("class of load balancers", rules.classRule, kubernetesValues.loadBalancerClass);
-  itDecides("host of OpenNebula", rules.hostNameRule, {
+  describeRule("key of a label", rules.labelKeyRule, kubernetesValues.labelKey);
+  describeRule("value of a label", rules.labelValueRule, kubernetesValues.labelValue);
+  describeRule("key of an annotation", rules.annotationKeyRule, kubernetesValues.annotationKey);
+  describeRule(
+    "class of load balancers",
+    rules.loadBalancerClassRule,
+    kubernetesValues.loadBalancerClass,
+  );
+  describeRule("host of OpenNebula", rules.hostNameRule, {
     allowed: [
       ...["kvm1", "kvm1.example.net", "a_b", "1a", "KVM-1", "192.0.2.1", "a..b", "a-_.b"],
       "a".repeat(63),
@@ -35,15 +39,15 @@ describe("name rules", () => {
       ...["localhost", "LocalHost", "localhost.localdomain", "127.0.0.1", "0.0.0.0", "224.0.0.1"],
     ],
   });
-  itDecides("cluster of OpenNebula", rules.clusterNameRule, {
+  describeRule("cluster of OpenNebula", rules.clusterNameRule, {
     allowed: ["default", "0", "my cluster", "rack-1", "büro", "a,b", "a(b)", "c".repeat(128)],
     refused: ["", " a", "a ", ...forbidden, "c".repeat(129), "ä".repeat(65)],
   });
-  itDecides("virtual network", rules.networkRule, {
+  describeRule("virtual network", rules.virtualNetworkRule, {
     allowed: ["0", "private", "DMZ-1", "büro", "my network", "a.b", "[a]", "n".repeat(128)],
     refused: ["", " ", " a", ...forbidden, "n".repeat(129)],
   });
-  itDecides("time zone", rules.timeZoneRule, {
+  describeRule("time zone", rules.timeZoneRule, {
     allowed: [
       ...["UTC", "Etc/GMT+5", "Europe/Berlin", "Asia/Kolkata", "Asia/Calcutta", "EST5EDT"],
       ...["Africa/Dar_es_Salaam", "America/Port-au-Prince", "America/Argentina/Buenos_Aires"],
@@ -66,7 +70,8 @@ describe("truncated object name", () => {
     )
     .map((parts) => parts.join(""));
   const part = fc.constantFrom("backup", "backup-verify", "backup-datastores");
-  const buildName = (name: string, suffix: string) => rules.nameOfAtMost(maxLength, name, suffix);
+  const buildName = (name: string, suffix: string) =>
+    rules.buildTruncatedName(maxLength, name, suffix);
   const assertProperty = (property: fc.IProperty<[string, string, string]>): void => {
     fc.assert(property, { numRuns: 2000, seed: 52 });
   };

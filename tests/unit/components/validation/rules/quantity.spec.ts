@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import {
-  amountOf,
+  parseQuantity,
   resourceRule,
   sizeRule,
   wholeNumberRule,
 } from "../../../../../components/validation/rules/quantity";
 import { kubernetesValues } from "../../../../support/kubernetesValues";
-import { itDecides } from "../../../../support/ruleTable";
+import { describeRule } from "../../../../support/ruleTable";
 
 describe("Kubernetes quantity", () => {
   it("is parsed as Kubernetes parses it", () => {
@@ -25,20 +25,21 @@ describe("Kubernetes quantity", () => {
       "5e-1": 0.5,
       "-1Mi": -(2 ** 20),
     };
-    for (const [text, amount] of Object.entries(amounts)) expect(amountOf(text)).to.equal(amount);
+    for (const [text, amount] of Object.entries(amounts))
+      expect(parseQuantity(text)).to.equal(amount);
   });
 
-  itDecides("of a volume", sizeRule, {
+  describeRule("of a volume", sizeRule, {
     ...kubernetesValues.size,
     refused: [...kubernetesValues.size.refused, "", "100m", "512m", "50", "1", "20M", "50Ki"],
   });
 
-  itDecides("of memory", resourceRule("memory"), {
+  describeRule("of memory", resourceRule("memory"), {
     ...kubernetesValues.memory,
     refused: [...kubernetesValues.memory.refused, "", "512m", "1n", "1u", "512", "1k"],
   });
 
-  itDecides("of cpu", resourceRule("cpu"), {
+  describeRule("of cpu", resourceRule("cpu"), {
     allowed: ["0", "1", "2", "99", "250m", "0.25", "1e0", ".5", "1k", "100u"],
     refused: ["", "-1", "500", "1 core", "250M m", "x", "1cpu", "--1", "1e", "m", "1.5.1"],
   });
@@ -46,7 +47,7 @@ describe("Kubernetes quantity", () => {
 
 const rule = wholeNumberRule("a timeout", 10, 20, "seconds");
 
-itDecides("a whole number within bounds", rule, {
+describeRule("a whole number within bounds", rule, {
   allowed: [10, 15, 20],
   refused: [9, 21, 10.5, -10, NaN, Infinity],
 });

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, readlinkSync, rmSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { checkOut, isDirty } from "../../../../../../cli/commands/diff/git/checkout";
+import { checkOutCommit, isDirty } from "../../../../../../cli/commands/diff/git/checkout";
 import { DiffProject } from "../../../../../support/diffProject";
 import { expectError } from "../../../../../support/errors";
 
@@ -23,7 +23,7 @@ describe("checkOutCommit", () => {
   });
 
   it("checks out the commit's files and links unchanged dependencies", () => {
-    const { folder: directory = "", remove } = checkOut(project.folder, "first");
+    const { directory = "", remove } = checkOutCommit(project.folder, "first");
     try {
       expect(readdirSync(directory)).to.include("text");
       expect(readlinkSync(join(directory, "node_modules"))).to.equal(
@@ -39,7 +39,7 @@ describe("checkOutCommit", () => {
   it("returns the project's subdirectory", () => {
     project.write("cloud/Pulumi.yaml", "name: cloud\nruntime: nodejs\n");
     project.commit();
-    const { folder: directory, remove } = checkOut(join(project.folder, "cloud"), "HEAD");
+    const { directory, remove } = checkOutCommit(join(project.folder, "cloud"), "HEAD");
     remove();
     expect(directory).to.match(/\/cloud$/);
   });
@@ -50,7 +50,7 @@ describe("checkOutCommit", () => {
     project.git("mv", "old", "new");
     project.commit("moved");
     const found = ["HEAD~1", "first"].map((ref) => {
-      const { folder: directory, remove } = checkOut(join(project.folder, "new"), ref);
+      const { directory, remove } = checkOutCommit(join(project.folder, "new"), ref);
       remove();
       return directory?.split("/").at(-1);
     });
@@ -70,7 +70,7 @@ describe("checkOutCommit", () => {
       project.git("config", `filter.${name}.smudge`, smudge);
       project.git("config", `filter.${name}.required`, "true");
     }
-    const { folder: directory = "", remove } = checkOut(project.folder, "HEAD");
+    const { directory = "", remove } = checkOutCommit(project.folder, "HEAD");
     const found = ["text", "large"].map((name) => readFileSync(join(directory, name), "utf8"));
     remove();
     expect(found).to.deep.equal(["opened", "pointer"]);
@@ -88,7 +88,7 @@ describe("checkOutCommit", () => {
     try {
       project.write("text", "third");
       project.git("add", "text");
-      checkOut(project.folder, "first").remove();
+      checkOutCommit(project.folder, "first").remove();
       expect(project.git("diff", "--cached", "--name-only").trim()).to.equal("text");
     } finally {
       for (const name of ["GIT_INDEX_FILE", "GIT_DIR"]) Reflect.deleteProperty(process.env, name);
@@ -101,7 +101,7 @@ describe("checkOutCommit", () => {
   it("writes nothing to the repository, and supports git commands in the checkout", () => {
     const all = () => readdirSync(project.at(".git"), { recursive: true }).sort();
     const before = all();
-    const { folder: directory = "", remove } = checkOut(project.folder, "first");
+    const { directory = "", remove } = checkOutCommit(project.folder, "first");
     const tag = execFileSync("git", ["describe", "--tags"], { cwd: directory, encoding: "utf8" });
     expect(all()).to.deep.equal(before);
     remove();
@@ -116,7 +116,7 @@ describe("checkOutCommit", () => {
     process.env["PATH"] = `${project.at("node_modules/tools")}:${originalPath}`;
     try {
       expect(isDirty(project.folder)).to.equal(false);
-      checkOut(project.folder, "first").remove();
+      checkOutCommit(project.folder, "first").remove();
     } finally {
       process.env["PATH"] = originalPath;
     }
@@ -132,7 +132,7 @@ describe("checkOutCommit", () => {
     other.commit();
     project.git("-C", "lib", "pull", "-q");
     project.commit();
-    const { folder: directory = "", remove } = checkOut(project.folder, "HEAD~1");
+    const { directory = "", remove } = checkOutCommit(project.folder, "HEAD~1");
     const text = readFileSync(join(directory, "lib", "address"), "utf8");
     remove();
     expect(text).to.equal("former");
@@ -144,7 +144,7 @@ describe("checkOutCommit", () => {
       ["--all", "git rev-parse"],
       ["0".repeat(40), "new branch"],
     ] as const) {
-      const { message } = expectError(() => checkOut(project.folder, ref), "CommitNotFound");
+      const { message } = expectError(() => checkOutCommit(project.folder, ref), "CommitNotFound");
       expect(message).to.contain(`"${ref}"`).and.contain(hint);
     }
   });
@@ -152,19 +152,19 @@ describe("checkOutCommit", () => {
   it("returns no project before the first commit", () => {
     const other = new DiffProject();
     other.git("init", "--quiet");
-    expect(checkOut(other.folder, "HEAD").folder).to.equal(undefined);
+    expect(checkOutCommit(other.folder, "HEAD").directory).to.equal(undefined);
   });
 
   it("suggests fetching a commit that a shallow clone lacks", () => {
     const clone = `${project.folder}-clone`;
     project.git("clone", "--quiet", "--depth=1", `file://${project.folder}`, clone);
-    const { message } = expectError(() => checkOut(clone, "HEAD~1"), "CommitNotFound");
+    const { message } = expectError(() => checkOutCommit(clone, "HEAD~1"), "CommitNotFound");
     expect(message).to.contain("git fetch --unshallow");
     rmSync(clone, { recursive: true });
   });
 
   it("rejects a directory outside a git repository", () => {
-    expectError(() => checkOut(tmpdir(), "main"), "NotAGitRepository");
+    expectError(() => checkOutCommit(tmpdir(), "main"), "NotAGitRepository");
   });
 
   it("isDirty detects changes to tracked files only", () => {

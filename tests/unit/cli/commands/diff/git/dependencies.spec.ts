@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect } from "chai";
-import { bringPackages } from "../../../../../../cli/commands/diff/git/dependencies";
+import { provideDependencies } from "../../../../../../cli/commands/diff/git/dependencies";
 import { expectError } from "../../../../../support/errors";
 import { scratchForEach } from "../../../../../support/scratch";
 
@@ -25,7 +25,10 @@ describe("provideDependencies", () => {
    */
   function provide(projectDir = "", ...different: string[]): void {
     const differs = (path: string): boolean => different.includes(path);
-    bringPackages({ root: workingTree, place: checkout, ref: "other", differs }, projectDir);
+    provideDependencies(
+      { root: workingTree, checkoutDir: checkout, ref: "other", differs },
+      projectDir,
+    );
   }
 
   /** Puts fake commands on PATH, and returns a function that reads their recorded calls. */

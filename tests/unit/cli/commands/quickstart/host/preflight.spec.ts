@@ -4,7 +4,11 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect } from "chai";
 import { needsImage } from "../../../../../../cli/commands/quickstart/frontEndImage";
-import { hasKvm, Host, knownSystem } from "../../../../../../cli/commands/quickstart/host/host";
+import {
+  hasKvm,
+  Host,
+  parseSupportedDistribution,
+} from "../../../../../../cli/commands/quickstart/host/host";
 import {
   allowForwarding,
   findForwardingWarning,
@@ -16,10 +20,10 @@ import {
   readHostNetwork,
 } from "../../../../../../cli/commands/quickstart/host/preflight";
 import { inspectSshServer } from "../../../../../../cli/commands/quickstart/host/sshServer";
-import { planFor } from "../../../../../../cli/commands/quickstart/plan";
+import { createPlan } from "../../../../../../cli/commands/quickstart/plan";
 import { normalizeProxyVariables, readProxy } from "../../../../../../cli/lib/images/buildProxy";
 import { findDockerProblem } from "../../../../../../cli/lib/images/dockerAccess";
-import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
+import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../../support/apiStub";
 import { outputOf } from "../../../../../support/command";
 import { projectFolder } from "../../../../../support/projectFiles";
@@ -42,7 +46,7 @@ class FakeHost extends Host {
   };
 
   constructor(proxyVariables: string[] = [], isRoot = true) {
-    super(new Shell({ folder: ".", env: {} }), proxyVariables, isRoot);
+    super(new ProcessRunner({ cwd: ".", env: {} }), proxyVariables, isRoot);
     this.shell.output = (...args) => {
       const line = args.join(" ");
       this.calls.push(line);
@@ -52,10 +56,10 @@ class FakeHost extends Host {
     };
   }
 
-  override has = (command: string) => !this.missing.has(command);
+  override hasCommand = (command: string) => !this.missing.has(command);
   override exists = (path: string) => path in this.files;
   override read = (path: string) => this.files[path] ?? "";
-  override listens = () => Promise.resolve(false);
+  override isListening = () => Promise.resolve(false);
 }
 
 const options = { stack: "quick", disk: undefined, image: "one:1", registry: undefined };
@@ -72,17 +76,17 @@ describe("the preflight checks of quickstart", () => {
     // The disk of the computer that runs the tests doesn't count for a stack that has hypervisors.
     operation.write("Pulumi.quick.yaml", "config:\n  opennebula-kubernetes:hypervisors: []\n");
     const place = {
-      folder: operation.folder,
+      cwd: operation.folder,
       env: { ...operation.env, KUBECONFIG: "none", ...env },
     };
     host.answersSsh = (_, port) => Promise.resolve(port === 22);
     const tools = {
-      place,
+      execOptions: place,
       pulumi: operation.pulumi,
-      say: () => undefined,
-      rehearse: () => Promise.reject(new Error("unused")),
+      log: () => undefined,
+      evaluate: () => Promise.reject(new Error("unused")),
     };
-    return planFor({ ...options, image: image ?? undefined }, host, tools).then(
+    return createPlan({ ...options, image: image ?? undefined }, host, tools).then(
       ({ text }) => text,
       String,
     );
@@ -138,9 +142,10 @@ describe("the preflight checks of quickstart", () => {
     expect([...supported]).to.include("ubuntu/26.04");
     for (const system of [...supported, "debian/11", "ubuntu/22.04", "ubuntu/25.10"]) {
       const [id = "", version = ""] = system.split("/");
-      expect(knownSystem(`ID=${id}\nVERSION_ID="${version}"\n`) !== undefined, system).to.equal(
-        supported.has(system),
-      );
+      expect(
+        parseSupportedDistribution(`ID=${id}\nVERSION_ID="${version}"\n`) !== undefined,
+        system,
+      ).to.equal(supported.has(system));
     }
   });
 
@@ -286,7 +291,7 @@ describe("the preflight checks of quickstart", () => {
         NO_PROXY: "localhost",
       });
       host = new FakeHost(Object.keys(variables), false);
-      await host.asRoot("apt-get");
+      await host.runAsRoot("apt-get");
       expect(host.calls).to.deep.equal([
         "sudo --preserve-env=https_proxy,HTTPS_PROXY,no_proxy,NO_PROXY apt-get",
       ]);
@@ -305,7 +310,7 @@ describe("the preflight checks of quickstart", () => {
               )
             : Promise.resolve(current);
         await configureAptProxy(
-          { asRoot, usesProxy: true },
+          { runAsRoot: asRoot, usesProxy: true },
           { packages: { version: "7.4.0" } },
           () => true,
         );

@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import {
   emptyCloud,
-  isShared,
-  othersIn,
-  ownNamespace,
+  isNamespaceShared,
+  listForeignObjects,
+  findManagedNamespace,
   releaseVolumes,
   removeVolumes,
 } from "../../../../../../cli/commands/quickstart/teardown/inventory";
-import type { Api } from "../../../../../../cli/lib/kubernetes/client";
+import type { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { outputOf } from "../../../../../support/command";
@@ -34,7 +34,7 @@ describe("quickstart teardown", () => {
   ];
   const stack = {
     ...{ name: "quick", namespace: "quick", hypervisor: "box" },
-    resources: () => Promise.resolve([...resources]),
+    listResources: () => Promise.resolve([...resources]),
   };
   let one: FakeOneCommands;
   beforeEach(() => {
@@ -43,7 +43,7 @@ describe("quickstart teardown", () => {
     one.export("Alpine Linux 3.24", "alpine");
     one.instantiate("alpine", "first");
   });
-  const connect = async (): Promise<Api> => {
+  const connect = async (): Promise<KubeApi> => {
     const api = await cluster.api();
     api.output = (...args) => one.output(...args);
     return api;
@@ -54,7 +54,7 @@ describe("quickstart teardown", () => {
 
   it("finds no foreign objects in a new cloud, and deletes its VM and host by ID", async () => {
     addNamespace();
-    expect(await othersIn(await connect(), stack)).to.deep.equal([]);
+    expect(await listForeignObjects(await connect(), stack)).to.deep.equal([]);
     const [vm, host] = [readText(one.all("vm")[0], "ID"), readText(one.all("host")[0], "ID")];
     await emptyCloud(await connect(), stack);
     expect(one.changes.filter((command) => command.startsWith("one"))).to.deep.equal([
@@ -74,7 +74,7 @@ describe("quickstart teardown", () => {
     it(`deletes nothing if a user has added the ${expected}`, async () => {
       addNamespace();
       one.add(kind, fields);
-      expect(await othersIn(await connect(), stack)).to.deep.equal([expected]);
+      expect(await listForeignObjects(await connect(), stack)).to.deep.equal([expected]);
       expect(await emptyCloud(await connect(), stack).catch(String)).to.contain(
         "nothing was deleted",
       );
@@ -85,7 +85,7 @@ describe("quickstart teardown", () => {
   it("doesn't mistake another user's VM for the first VM", async () => {
     addNamespace();
     Object.assign(one.all("vm")[0] ?? {}, { UID: "5" });
-    expect(await othersIn(await connect(), stack)).to.deep.equal(["VM first"]);
+    expect(await listForeignObjects(await connect(), stack)).to.deep.equal(["VM first"]);
   });
 
   for (const failing of ["onevm", "onehost", "oneimage"]) {
@@ -97,7 +97,7 @@ describe("quickstart teardown", () => {
       const api = await cluster.api();
       api.output = (pod, container, args) =>
         args[0] === failing ? outputOf(failingScript, []) : one.output(pod, container, args);
-      expect(await othersIn(api, stack).catch(String)).to.match(
+      expect(await listForeignObjects(api, stack).catch(String)).to.match(
         /localhost:2633.*nothing was deleted/s,
       );
       expect(await emptyCloud(api, stack).catch(String)).to.contain("localhost:2633");
@@ -110,17 +110,20 @@ describe("quickstart teardown", () => {
       addNamespace();
       const api = await cluster.api();
       api.output = () => Promise.resolve(output);
-      expect((await othersIn(api, stack)).join()).to.contain("can't be identified");
+      expect((await listForeignObjects(api, stack)).join()).to.contain("can't be identified");
     });
   }
 
   it("checks a cloud without an enrolled host, and tolerates that oned is down", async () => {
     addNamespace();
-    const [api, unenrolled] = [await connect(), { ...stack, resources: () => Promise.resolve([]) }];
+    const [api, unenrolled] = [
+      await connect(),
+      { ...stack, listResources: () => Promise.resolve([]) },
+    ];
     one.add("image", { NAME: "golden" });
-    expect(await othersIn(api, unenrolled)).to.deep.equal(["image golden"]);
+    expect(await listForeignObjects(api, unenrolled)).to.deep.equal(["image golden"]);
     api.output = () => Promise.reject(new Error("there is no pod"));
-    expect(await othersIn(api, unenrolled)).to.deep.equal([]);
+    expect(await listForeignObjects(api, unenrolled)).to.deep.equal([]);
   });
 
   it("lists other pods and PVCs in the namespace as foreign", async () => {
@@ -132,7 +135,7 @@ describe("quickstart teardown", () => {
       buildObject("PersistentVolumeClaim", "data-quick-0"),
       ...others,
     );
-    expect(await othersIn(await connect(), stack)).to.deep.equal([
+    expect(await listForeignObjects(await connect(), stack)).to.deep.equal([
       "Pod shop-0",
       "PersistentVolumeClaim orders",
     ]);
@@ -146,10 +149,10 @@ describe("quickstart teardown", () => {
     );
     one.add("vm", { NAME: "web" });
     const api = await connect();
-    expect(await ownNamespace(api, stack)).to.equal(undefined);
-    expect(await isShared(api, stack)).to.equal(true);
+    expect(await findManagedNamespace(api, stack)).to.equal(undefined);
+    expect(await isNamespaceShared(api, stack)).to.equal(true);
     // OpenNebula is still checked for foreign VMs.
-    expect(await othersIn(api, stack)).to.deep.equal(["VM web"]);
+    expect(await listForeignObjects(api, stack)).to.deep.equal(["VM web"]);
     await removeVolumes(api, stack);
     expect(cluster.requests.filter((request) => request.startsWith("DELETE"))).to.deep.equal([
       "DELETE /api/v1/namespaces/quick/persistentvolumeclaims/data-quick-0",
@@ -184,8 +187,8 @@ describe("quickstart teardown", () => {
     cluster.objects.push({ ...namespace, metadata, status });
     const api = await cluster.api();
     api.output = () => Promise.reject(new Error("the pod is gone"));
-    expect(await othersIn(api, stack)).to.deep.equal([]);
+    expect(await listForeignObjects(api, stack)).to.deep.equal([]);
     await emptyCloud(api, stack);
-    expect(await isShared(api, stack)).to.equal(false);
+    expect(await isNamespaceShared(api, stack)).to.equal(false);
   });
 });

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { readerOfBackups } from "../../../../../../cli/commands/twin/backup/readerPod";
-import type { Subject } from "../../../../../../cli/commands/twin/context";
-import { type JsonObject, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
+import { buildVerificationReader } from "../../../../../../cli/commands/twin/backup/readerPod";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/context";
+import { type JsonObject, getObjects, getString } from "../../../../../../cli/lib/util/json";
 
 const release = { version: "7.4.0", image: "cloud/one:7.4.0" };
 const verification: JsonObject = {
@@ -20,7 +20,7 @@ const verification: JsonObject = {
 
 describe("backup reader pod", () => {
   const buildPod = (args: JsonObject): JsonObject => {
-    const target: Subject = {
+    const target: UpgradeTarget = {
       name: "one",
       namespace: "cloud",
       args,
@@ -30,21 +30,21 @@ describe("backup reader pod", () => {
         declared: release,
       },
     };
-    return readerOfBackups(target, verification).pod;
+    return buildVerificationReader(target, verification).pod;
   };
 
   it("uses the new image and exits on its own", () => {
     const pod = buildPod({});
-    const [container = {}] = objectsAt(pod, "spec", "containers");
+    const [container = {}] = getObjects(pod, "spec", "containers");
     expect(container).to.deep.include({ image: "cloud/one:7.4.0", command: ["sleep", "10800"] });
     expect(container).not.to.have.property("args");
-    expect(textAt(pod, "metadata", "labels", "app")).to.equal("one");
+    expect(getString(pod, "metadata", "labels", "app")).to.equal("one");
   });
 
   it("downloads migrators through the front-end's proxy", () => {
     const url = "http://proxy.example.net:3128";
-    const [container] = objectsAt(buildPod({ internetProxy: { url } }), "spec", "containers");
-    expect(objectsAt(container, "env")).to.deep.equal([
+    const [container] = getObjects(buildPod({ internetProxy: { url } }), "spec", "containers");
+    expect(getObjects(container, "env")).to.deep.equal([
       { name: "OPENNEBULA_MIGRATORS_PROXY", value: url },
     ]);
   });

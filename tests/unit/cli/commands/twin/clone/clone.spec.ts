@@ -1,9 +1,12 @@
 import type { Writable } from "node:stream";
 import { expect } from "chai";
-import { Twin } from "../../../../../../cli/commands/twin/clone/clone";
+import { FrontEndClone } from "../../../../../../cli/commands/twin/clone/clone";
 import { stageAnnotation } from "../../../../../../cli/commands/twin/clone/manifests";
-import { findCopies, removeCopies } from "../../../../../../cli/commands/twin/findClones";
-import { attended, type User } from "../../../../../../cli/commands/twin/interrupt";
+import { findClones, deleteClones } from "../../../../../../cli/commands/twin/findClones";
+import {
+  runInterruptible,
+  type InterruptibleSession,
+} from "../../../../../../cli/commands/twin/interrupt";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { frontEndOf, objectOf, stackOf } from "../../../../../support/declaredStack";
@@ -13,18 +16,18 @@ const silent = (): void => undefined;
 
 describe("FrontEndClone.waitUntilReady", () => {
   const stub = clusterForEach();
-  const createClone = async (session: User): Promise<Twin> =>
-    new Twin(await stub.api(), session, "one", "one-twin-1");
-  const waitForUpgrade = async (session: User): Promise<unknown> =>
-    (await createClone(session)).ready("after");
+  const createClone = async (session: InterruptibleSession): Promise<FrontEndClone> =>
+    new FrontEndClone(await stub.api(), session, "one", "one-twin-1");
+  const waitForUpgrade = async (session: InterruptibleSession): Promise<unknown> =>
+    (await createClone(session)).waitUntilReady("after");
 
   it("throws if the clone's namespace was deleted", async () => {
-    await expectRejection(attended(silent, waitForUpgrade), "CloneDeleted");
+    await expectRejection(runInterruptible(silent, waitForUpgrade), "CloneDeleted");
   });
 
   it("throws on an interrupt, even if npm repeats the signal", async () => {
     stub.objects.push(objectOf("Namespace", "one-twin-1"));
-    const interrupted = attended(silent, (session) => {
+    const interrupted = runInterruptible(silent, (session) => {
       for (const _ of [1, 2]) process.emit("SIGHUP");
       return waitForUpgrade(session);
     });
@@ -38,7 +41,7 @@ describe("FrontEndClone.waitUntilReady", () => {
         status: { conditions: [{ type: "Ready", status }] },
       });
     stub.objects.push(buildPod("before", "True"));
-    const ready = attended(silent, waitForUpgrade);
+    const ready = runInterruptible(silent, waitForUpgrade);
     stub.objects.splice(0, 1, buildPod("after", "True"));
     expect(await ready).to.deep.equal(buildPod("after", "True"));
   });
@@ -62,8 +65,8 @@ describe("FrontEndClone.rollOut", () => {
       },
       close: () => Promise.resolve(),
     };
-    await attended(silent, (session) =>
-      new Twin(api, session, "one", "one-twin-1").change([], "back", source),
+    await runInterruptible(silent, (session) =>
+      new FrontEndClone(api, session, "one", "one-twin-1").rollOut([], "back", source),
     );
     expect(sent).to.have.length(1);
   });
@@ -82,12 +85,12 @@ describe("clone cleanup", () => {
     stub.objects.push(buildNamespace("one-twin-1", "one"), buildNamespace("two-twin-1", "two"));
     stub.objects.push(objectOf("Pod", "one-twin-2", reader), objectOf("Pod", "one-0"));
     const api = await stub.api();
-    const found = await findCopies(api, stack);
+    const found = await findClones(api, stack);
     expect(found.map(({ kind, name }) => `${kind} ${name}`)).to.deep.equal([
       "Namespace one-twin-1",
       "Pod one-twin-2",
     ]);
-    expect(await removeCopies(api, stack)).to.equal(
+    expect(await deleteClones(api, stack)).to.equal(
       "Deleted: namespace one-twin-1, pod one-twin-2.\n",
     );
     expect(stub.requests.filter((request) => request.startsWith("DELETE"))).to.deep.equal([
@@ -118,7 +121,7 @@ describe("clone cleanup", () => {
     const provisioned = { "pv.kubernetes.io/provisioned-by": "csi" };
     stub.objects.push(buildNamespace("one-twin-1", "one"), ...buildVolume("pv-1", provisioned));
     stub.objects.push(...buildVolume("by-hand", {}));
-    expect(await removeCopies(await stub.api(), stack)).to.equal(
+    expect(await deleteClones(await stub.api(), stack)).to.equal(
       "Deleted: namespace one-twin-1.\nPersistentVolume by-hand remains and contains a copy of the database. Delete it manually.\n",
     );
     const changes = stub.requests.filter((request) => /^(PATCH|DELETE)/.test(request));

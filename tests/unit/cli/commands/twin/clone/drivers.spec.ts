@@ -1,10 +1,13 @@
 import { createHash } from "node:crypto";
 import { expect } from "chai";
-import { driverSentences, packagedIn } from "../../../../../../cli/commands/twin/clone/drivers";
+import {
+  describeDriverChanges,
+  parseDriverDigests,
+} from "../../../../../../cli/commands/twin/clone/drivers";
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const buildPackage = (version: string, files: Readonly<Record<string, string>>) =>
-  packagedIn(
+  parseDriverDigests(
     [version, ...Object.entries(files).map(([path, text]) => `${sha256(text)}  ${path}`)].join(
       "\n",
     ),
@@ -19,7 +22,7 @@ describe("custom driver files", () => {
   const after = buildPackage("7.4.0", { changed: "b", kept: "a", taken: "mine" });
 
   it("are compared with the packaged files of both versions", () => {
-    expect(driverSentences(files, before, after)).to.deep.equal([
+    expect(describeDriverChanges(files, before, after)).to.deep.equal([
       "Your `changed` differs from the packaged file, which has changed since 7.2.0: compare the two.",
       "Your `kept` differs from the packaged file.",
       "Your `gone` replaces a file that 7.4.0 no longer includes.",

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { provideImages } from "../../../../../../cli/commands/twin/clone/images";
-import type { Subject } from "../../../../../../cli/commands/twin/context";
-import type { User } from "../../../../../../cli/commands/twin/interrupt";
-import { Api } from "../../../../../../cli/lib/kubernetes/client";
+import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/images";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/context";
+import type { InterruptibleSession } from "../../../../../../cli/commands/twin/interrupt";
+import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildOf } from "../../../../../support/declaredStack";
 import { kubeconfigOf } from "../../../../../support/operation";
@@ -31,7 +31,7 @@ describe("ensureCloneImages", () => {
     );
     const env = { ...process.env, PATH: `${scratch.at("bin")}:${process.env["PATH"] ?? ""}` };
     const release = { version: "7.4.0", image };
-    const target: Subject = {
+    const target: UpgradeTarget = {
       name: "one",
       namespace: "one",
       args: {},
@@ -43,12 +43,15 @@ describe("ensureCloneImages", () => {
     };
     const images = [buildOf(image), buildOf(`${host}/another:1`)];
     const stack = { provider: {}, resources: [], images };
-    const session: User = { say: () => undefined, signal: new AbortController().signal };
+    const session: InterruptibleSession = {
+      log: () => undefined,
+      signal: new AbortController().signal,
+    };
     // The image is pulled from a registry, so this cluster is never contacted.
     const kubeconfig = JSON.parse(kubeconfigOf("https://127.0.0.1:1")) as JsonObject;
     const login = { kubeconfig, context: "sample", server: "https://127.0.0.1:1" };
-    const cluster = { api: await Api.open(login), login };
-    await provideImages(stack, [target], { folder: scratch.path, env }, session, cluster);
+    const cluster = { api: await KubeApi.open(login), login };
+    await ensureCloneImages(stack, [target], { cwd: scratch.path, env }, session, cluster);
     return existsSync(scratch.at("calls")) ? readFileSync(scratch.at("calls"), "utf8") : "";
   }
 

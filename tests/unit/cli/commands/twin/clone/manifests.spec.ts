@@ -1,14 +1,22 @@
 import { expect } from "chai";
-import { formerArgs, nextArgs } from "../../../../../../cli/commands/twin/clone/args";
 import {
-  twinObjects,
+  buildCurrentArgs,
+  buildUpgradedArgs,
+} from "../../../../../../cli/commands/twin/clone/args";
+import {
+  buildCloneManifests,
   withDatabasePassword,
 } from "../../../../../../cli/commands/twin/clone/manifests";
-import type { Subject } from "../../../../../../cli/commands/twin/context";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/context";
 import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/frontEndLabels";
-import { kindOf } from "../../../../../../cli/lib/kubernetes/objectMeta";
-import { newKeys, simulatedObjects } from "../../../../../../cli/lib/simulation/manifests";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../../../../cli/lib/util/json";
+import { getKind } from "../../../../../../cli/lib/kubernetes/objectMeta";
+import { generateSshKeys, renderSimulation } from "../../../../../../cli/lib/simulation/manifests";
+import {
+  type JsonObject,
+  getObject,
+  getObjects,
+  getString,
+} from "../../../../../../cli/lib/util/json";
 import { evaluating } from "../../../../../support/inProcess";
 
 const args = {
@@ -21,7 +29,7 @@ const args = {
   timeZone: "Europe/Berlin",
 };
 const running = { version: "7.2.0", image: "cloud/one:7.2.0" };
-const target: Subject = {
+const target: UpgradeTarget = {
   name: "one",
   namespace: "cloud",
   args,
@@ -39,53 +47,61 @@ describe("clone manifests", () => {
   let pod: JsonObject;
   const identity = {
     namespace: "one-twin-1",
-    credentials: { oneadminPassword: "a-password-1", ...newKeys() },
+    credentials: { oneadminPassword: "a-password-1", ...generateSshKeys() },
   };
   const options = { stage: "after", image: "cloud/one:7.4.0", isCutOff: true } as const;
   const findInitContainer = (name: string): JsonObject | undefined =>
-    objectsAt(pod, "initContainers").find((container) => container["name"] === name);
+    getObjects(pod, "initContainers").find((container) => container["name"] === name);
 
   before(async () => {
-    const objects = await simulatedObjects("one", nextArgs(target, identity, []), evaluating());
-    all = twinObjects(objects, options).map((object) =>
+    const objects = await renderSimulation(
+      "one",
+      buildUpgradedArgs(target, identity, []),
+      evaluating(),
+    );
+    all = buildCloneManifests(objects, options).map((object) =>
       withDatabasePassword(object, "a-password-2"),
     );
-    pod = objectAt(all.find(isFrontEnd), "spec", "template", "spec");
+    pod = getObject(all.find(isFrontEnd), "spec", "template", "spec");
   });
 
   it("refer to nothing outside the clone's namespace", () => {
     const text = JSON.stringify(all);
     expect(text).not.to.match(/example\.net|placeholder-for|"cloud"/);
-    expect(all.map(kindOf).filter((kind) => /Job|Ingress|Role|Policy/.test(kind))).to.deep.equal(
+    expect(all.map(getKind).filter((kind) => /Job|Ingress|Role|Policy/.test(kind))).to.deep.equal(
       [],
     );
   });
 
   it("disable the network before any other container runs, and simulate the drivers", () => {
-    const names = objectsAt(pod, "initContainers").map((container) => textAt(container, "name"));
+    const names = getObjects(pod, "initContainers").map((container) =>
+      getString(container, "name"),
+    );
     expect(names.slice(0, 5)).to.deep.equal(["cut-off", "server", "check", "twin", "prepare"]);
-    expect(objectsAt(findInitContainer("prepare"), "env")).to.deep.include({
+    expect(getObjects(findInitContainer("prepare"), "env")).to.deep.include({
       name: "OPENNEBULA_SIMULATION",
       value: "twin",
     });
-    expect(objectAt(findInitContainer("cut-off"), "securityContext", "capabilities")).to.deep.equal(
-      {
-        drop: ["ALL"],
-        add: ["NET_ADMIN"],
-      },
-    );
+    expect(
+      getObject(findInitContainer("cut-off"), "securityContext", "capabilities"),
+    ).to.deep.equal({
+      drop: ["ALL"],
+      add: ["NET_ADMIN"],
+    });
   });
 
   it("run the database as a sidecar, so that it needs no network", () => {
-    const hosts = objectsAt(pod, "containers").flatMap((container) =>
-      objectsAt(container, "env").filter(({ name }) => name === "OPENNEBULA_DB_HOST"),
+    const hosts = getObjects(pod, "containers").flatMap((container) =>
+      getObjects(container, "env").filter(({ name }) => name === "OPENNEBULA_DB_HOST"),
     );
     expect(hosts).to.deep.equal([{ name: "OPENNEBULA_DB_HOST", value: "127.0.0.1" }]);
-    const volumes = objectsAt(pod, "volumes").map(({ name }) => name);
+    const volumes = getObjects(pod, "volumes").map(({ name }) => name);
     const mounts = ["server", "twin"].flatMap((name) =>
-      objectsAt(findInitContainer(name), "volumeMounts").map((mount) => mount["name"]),
+      getObjects(findInitContainer(name), "volumeMounts").map((mount) => mount["name"]),
     );
-    const passwords = all.map((object) => textAt(object, "stringData", "password")).filter(Boolean);
+    const passwords = all
+      .map((object) => getString(object, "stringData", "password"))
+      .filter(Boolean);
     expect(passwords).to.deep.equal(["a-password-2", "a-password-2"]);
     expect(JSON.stringify(all)).to.contain("PASSWORD('a-password-2')");
     expect(volumes).to.include.members(mounts);
@@ -93,12 +109,12 @@ describe("clone manifests", () => {
   });
 
   it("request minimal CPU and the default storage size", () => {
-    const requests = objectsAt(pod, "containers").map((container) =>
-      textAt(container, "resources", "requests", "cpu"),
+    const requests = getObjects(pod, "containers").map((container) =>
+      getString(container, "resources", "requests", "cpu"),
     );
     expect([...new Set(requests)]).to.deep.equal(["10m"]);
-    const [pvcTemplate] = objectsAt(all.find(isFrontEnd), "spec", "volumeClaimTemplates");
-    expect(textAt(pvcTemplate, "spec", "resources", "requests", "storage")).to.equal("20Gi");
+    const [pvcTemplate] = getObjects(all.find(isFrontEnd), "spec", "volumeClaimTemplates");
+    expect(getString(pvcTemplate, "spec", "resources", "requests", "storage")).to.equal("20Gi");
   });
 
   it("use the front-end's image pull Secrets", () => {
@@ -106,12 +122,12 @@ describe("clone manifests", () => {
   });
 
   it("omit the hem and guacd containers", () => {
-    const names = objectsAt(pod, "containers").map(({ name }) => name);
+    const names = getObjects(pod, "containers").map(({ name }) => name);
     expect(names).to.include("fireedge").and.not.to.include.members(["hem", "guacd"]);
   });
 
   it("start from the running release, without the settings for the new release", () => {
-    const current = formerArgs(target, running, identity);
+    const current = buildCurrentArgs(target, running, identity);
     expect(current).to.deep.include({ version: "7.2.0", timeZone: "Europe/Berlin" });
     expect(current).not.to.have.any.keys("settings", "hypervisors", "recovery", "backup");
     expect(current["storage"]).to.deep.equal({ retain: false, storageClass: "fast" });

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { closesNetwork } from "../../../../../../cli/commands/twin/clone/networkPolicyCheck";
-import type { User } from "../../../../../../cli/commands/twin/interrupt";
+import { verifyNetworkPolicies } from "../../../../../../cli/commands/twin/clone/networkPolicyCheck";
+import type { InterruptibleSession } from "../../../../../../cli/commands/twin/interrupt";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../../support/errors";
 
@@ -20,8 +20,11 @@ describe("verifyNetworkPolicies", () => {
       remove: () => Promise.resolve(),
     };
     const release = { version: "7.4.0", image: "one:7.4.0" };
-    const user: User = { say: () => undefined, signal: new AbortController().signal };
-    return closesNetwork({ api, user }, "one-twin-1", release, 0);
+    const session: InterruptibleSession = {
+      log: () => undefined,
+      signal: new AbortController().signal,
+    };
+    return verifyNetworkPolicies({ api, session }, "one-twin-1", release, 0);
   }
 
   it("returns true if the policy blocks the probe, and throws if it doesn't", async () => {

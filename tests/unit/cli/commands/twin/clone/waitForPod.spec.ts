@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Patience } from "../../../../../../cli/commands/twin/clone/waitForPod";
+import { BlockedPodTimer } from "../../../../../../cli/commands/twin/clone/waitForPod";
 import { expectError } from "../../../../../support/errors";
 
 const unschedulable = "unschedulable: insufficient memory";
@@ -7,9 +7,9 @@ const unschedulable = "unschedulable: insufficient memory";
 describe("BlockedPodTimer", () => {
   it("stays silent at first, logs each blocker once, and times out", () => {
     const logged: string[] = [];
-    const timer = new Patience((text) => void logged.push(text));
+    const timer = new BlockedPodTimer((text) => void logged.push(text));
     const updateAt = (seconds: number, blocker: string | undefined = unschedulable): void => {
-      timer.bear(blocker, seconds * 1000);
+      timer.update(blocker, seconds * 1000);
     };
     updateAt(0);
     updateAt(4);
@@ -23,10 +23,10 @@ describe("BlockedPodTimer", () => {
   });
 
   it("resets when the blocker disappears", () => {
-    const timer = new Patience(() => undefined);
-    timer.bear(unschedulable, 0);
-    timer.bear(undefined, 200_000);
-    timer.bear(unschedulable, 400_000);
-    timer.bear(unschedulable, 690_000);
+    const timer = new BlockedPodTimer(() => undefined);
+    timer.update(unschedulable, 0);
+    timer.update(undefined, 200_000);
+    timer.update(unschedulable, 400_000);
+    timer.update(unschedulable, 690_000);
   });
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  databaseUpgrade,
-  failedMigrator,
-  migratorSentences,
+  parseDatabaseUpgrade,
+  findMigratorFailure,
+  describeMigratorFailure,
 } from "../../../../../../cli/commands/twin/report/databaseLog";
 
 const buildLogLine = (second: number, text: string): string =>
@@ -28,7 +28,7 @@ const end = buildLogLine(
 describe("database upgrade log", () => {
   it("yields the duration of the upgrade", () => {
     const log = [...upgraded, buildLogLine(9, "Total errors found: 0"), end].join("\n");
-    expect(databaseUpgrade(log)).to.deep.equal({ seconds: 41, repaired: [], left: [] });
+    expect(parseDatabaseUpgrade(log)).to.deep.equal({ seconds: 41, repaired: [], left: [] });
   });
 
   it("yields the repaired and the unrepaired fsck errors", () => {
@@ -38,15 +38,15 @@ describe("database upgrade log", () => {
       ...errors.map((text) => buildLogLine(8, text)),
       buildLogLine(9, "Total errors found: 2"),
     ];
-    expect(databaseUpgrade([...log, end].join("\n"))).to.deep.include({
+    expect(parseDatabaseUpgrade([...log, end].join("\n"))).to.deep.include({
       repaired: ["Image 5 has RUNNING_VMS 2, is 1"],
       left: ["VM 7 has no host"],
     });
   });
 
   it("yields nothing if the upgrade wasn't needed or didn't finish", () => {
-    expect(databaseUpgrade(buildLogLine(1, "oned starts"))).to.equal(undefined);
-    expect(databaseUpgrade(upgraded.join("\n"))).to.equal(undefined);
+    expect(parseDatabaseUpgrade(buildLogLine(1, "oned starts"))).to.equal(undefined);
+    expect(parseDatabaseUpgrade(upgraded.join("\n"))).to.equal(undefined);
   });
 
   for (const [issue, step, line] of [
@@ -62,9 +62,9 @@ describe("database upgrade log", () => {
         `${file}:85:in \`up'`,
         "/usr/lib/one/ruby/onedb/onedb.rb:413:in `apply_migrators'",
       ];
-      const failure = failedMigrator(log.map((text) => buildLogLine(3, text)).join("\n"));
+      const failure = findMigratorFailure(log.map((text) => buildLogLine(3, text)).join("\n"));
       expect(failure).to.deep.equal({ file: "6.10.0_to_7.0.0.rb", line, step });
-      expect(failure && migratorSentences(failure).join(" ")).to.contain(`issues/${issue}`);
+      expect(failure && describeMigratorFailure(failure).join(" ")).to.contain(`issues/${issue}`);
     });
   }
 });

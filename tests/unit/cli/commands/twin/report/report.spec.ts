@@ -1,10 +1,13 @@
 import { expect } from "chai";
-import { forecastText, type Success } from "../../../../../../cli/commands/twin/report/report";
+import {
+  formatUpgradeTest,
+  type UpgradeSuccess,
+} from "../../../../../../cli/commands/twin/report/report";
 
 const now = new Date("2026-12-22T12:00:00Z");
 const backup = { time: "2026-12-22T03:12:09Z", version: "7.2.0", seconds: 3 };
 const unchanged = (count: number) => ({ same: count, others: [] });
-const success: Success = {
+const success: UpgradeSuccess = {
   version: "7.2.0",
   next: "7.4.0",
   backup,
@@ -18,7 +21,7 @@ const success: Success = {
 
 describe("upgrade test report", () => {
   it("summarizes a successful upgrade in one paragraph", () => {
-    expect(forecastText(success, now)).to.equal(
+    expect(formatUpgradeTest(success, now)).to.equal(
       "7.2.0 → 7.4.0, tested on the backup from 03:12 UTC: database 41 s, nothing repaired. " +
         "212 VMs, 37 networks and 1 user are unchanged. " +
         "Your `vmm/kvm/migrate` differs from the packaged file. " +
@@ -27,7 +30,7 @@ describe("upgrade test report", () => {
   });
 
   it("lists repairs, changed objects, a failed rollback and weaker isolation", () => {
-    const text = forecastText(
+    const text = formatUpgradeTest(
       {
         ...success,
         backup: { ...backup, time: "2026-12-20T03:12:09Z" },
@@ -46,18 +49,20 @@ describe("upgrade test report", () => {
     expect(text).to.contain("Rollback failed: oned: exited.");
     expect(text).to.match(/NetworkPolicy isolated it, provided that the cluster enforces/);
     const closed = { ...success, isCutOff: false, isClosed: true };
-    expect(forecastText(closed, now)).to.match(/NetworkPolicy isolated it\. The clone had no keys/);
+    expect(formatUpgradeTest(closed, now)).to.match(
+      /NetworkPolicy isolated it\. The clone had no keys/,
+    );
   });
 
   it("predicts a longer downtime for several replicas", () => {
-    expect(forecastText({ ...success, replicas: 3 }, now)).to.contain(
+    expect(formatUpgradeTest({ ...success, replicas: 3 }, now)).to.contain(
       "about 55 s, or up to a minute longer with 3 replicas.",
     );
   });
 
   it("reports why an upgrade failed, and that the front-end is unaffected", () => {
     const failure = ["The database can't be upgraded: it is damaged."];
-    const text = forecastText({ version: "7.2.0", backup, isCutOff: true, failure }, now);
+    const text = formatUpgradeTest({ version: "7.2.0", backup, isCutOff: true, failure }, now);
     expect(text).to.equal(
       "The upgrade from 7.2.0 failed on the backup from 03:12 UTC. The database can't be upgraded: it is damaged. " +
         "Your front-end is still running and wasn't modified.",

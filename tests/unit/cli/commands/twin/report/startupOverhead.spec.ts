@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ownSeconds } from "../../../../../../cli/commands/twin/report/startupOverhead";
+import { getStartupOverhead } from "../../../../../../cli/commands/twin/report/startupOverhead";
 
 const buildStatus = (name: string, second: number) => {
   const startedAt = `2026-12-22T03:00:0${second}Z`;
@@ -19,8 +19,8 @@ const log = `2026-12-22T03:00:05.1Z prepare: simulating the drivers
 
 describe("getStartupOverhead", () => {
   it("sums the clone-only init containers and the setup of simulated drivers", () => {
-    expect(ownSeconds(pod, "after", log)).to.equal(4.5);
-    expect(ownSeconds(pod, "back", log)).to.equal(3.5);
-    expect(ownSeconds(pod, "after", "")).to.equal(3);
+    expect(getStartupOverhead(pod, "after", log)).to.equal(4.5);
+    expect(getStartupOverhead(pod, "back", log)).to.equal(3.5);
+    expect(getStartupOverhead(pod, "after", "")).to.equal(3);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { unwantedLoss } from "../../../../../../cli/commands/up/destroy/retentionGuard";
+import { findUnintendedLoss } from "../../../../../../cli/commands/up/destroy/retentionGuard";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 import { objectOf } from "../../../../../support/declaredStack";
@@ -29,16 +29,10 @@ describe("findUnintendedLoss", () => {
     );
     const api = { list: () => Promise.resolve(pods) };
     const getDesiredState = () => Promise.resolve(undefined);
-    const rejection = await unwantedLoss(
-      api,
-      { recorded: stateResources, declared: getDesiredState },
-      deleted,
-    );
+    const rejection = await findUnintendedLoss(api, { stateResources, getDesiredState }, deleted);
     expect(rejection ?? "")
       .to.contain("Pod two-0")
       .and.not.to.contain("one-0");
-    expect(
-      await unwantedLoss(api, { recorded: stateResources, declared: getDesiredState }),
-    ).to.equal(undefined);
+    expect(await findUnintendedLoss(api, { stateResources, getDesiredState })).to.equal(undefined);
   });
 });

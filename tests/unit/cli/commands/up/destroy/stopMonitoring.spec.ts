@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import {
-  leaveHypervisors,
-  stayOnHypervisors,
+  scheduleMonitoringStop,
+  cancelMonitoringStop,
 } from "../../../../../../cli/commands/up/destroy/stopMonitoring";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
@@ -18,7 +18,7 @@ const state: readonly JsonObject[] = [
 async function scheduleStop(response: string | undefined, stateResources = state): Promise<string> {
   const exec = (): Promise<string> =>
     response === undefined ? Promise.reject(new Error("gone")) : Promise.resolve(response);
-  return leaveHypervisors({ exec, list: () => Promise.resolve([]) }, stateResources);
+  return scheduleMonitoringStop({ exec, list: () => Promise.resolve([]) }, stateResources);
 }
 
 describe("stopping hypervisor monitoring on destroy", () => {
@@ -43,8 +43,8 @@ describe("stopping hypervisor monitoring on destroy", () => {
       return Promise.resolve("");
     };
     const api = { exec, list: () => Promise.resolve([]) };
-    await stayOnHypervisors(api, state);
-    await stayOnHypervisors(api, []);
+    await cancelMonitoringStop(api, state);
+    await cancelMonitoringStop(api, []);
     expect(calls).to.deep.equal(["sshd rm -f /run/one/leaving"]);
   });
 });

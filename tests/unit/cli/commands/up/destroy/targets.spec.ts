@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { affectedBy } from "../../../../../../cli/commands/up/destroy/targets";
-import { type JsonObject, textAt } from "../../../../../../cli/lib/util/json";
+import { listDestroyTargets } from "../../../../../../cli/commands/up/destroy/targets";
+import { type JsonObject, getString } from "../../../../../../cli/lib/util/json";
 
 const stack = "urn:pulumi:dev::sample::";
 const buildResource = (name: string, extra: JsonObject = {}): JsonObject => ({
@@ -34,7 +34,9 @@ describe("listDestroyTargets", () => {
     [["--target", "urn:none"], []],
   ] as const) {
     it(`returns ${names.join(", ") || "nothing"} for "${options.join(" ")}"`, () => {
-      const found = affectedBy({ options }, resources).map((resource) => textAt(resource, "urn"));
+      const found = listDestroyTargets({ options }, resources).map((resource) =>
+        getString(resource, "urn"),
+      );
       expect(found.map((urn) => urn?.split("::").at(-1))).to.deep.equal(names);
     });
   }

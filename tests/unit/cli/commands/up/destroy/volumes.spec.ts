@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { fateOf } from "../../../../../../cli/commands/up/destroy/volumes";
+import { getVolumeOutcome } from "../../../../../../cli/commands/up/destroy/volumes";
 
 describe("getVolumeOutcome", () => {
   const type = "kubernetes:core/v1:Namespace";
@@ -7,6 +7,6 @@ describe("getVolumeOutcome", () => {
 
   it("omits a namespace that the program only reads", () => {
     const external = { type, external: true, inputs: {}, outputs: { metadata: { name: "shop" } } };
-    expect(fateOf([managed, external]).namespaces).to.deep.equal(["one"]);
+    expect(getVolumeOutcome([managed, external]).namespaces).to.deep.equal(["one"]);
   });
 });

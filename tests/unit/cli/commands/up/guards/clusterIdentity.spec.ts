@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { kindOf } from "../../../../../../cli/lib/kubernetes/objectMeta";
+import { getKind } from "../../../../../../cli/lib/kubernetes/objectMeta";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { componentType } from "../../../../../../components/util";
 import { operationOnCluster } from "../../../../../support/apiStub";
@@ -11,7 +11,7 @@ const service = objectOf("Service", "one");
 const resources: JsonObject[] = [
   { type: componentType, urn: urnOf({ type: componentType, name: "one" }) },
   ...[frontEndOf(), service, objectOf("Namespace", "one")].map((inputs, uid) => ({
-    ...{ type: `kubernetes:core/v1:${kindOf(inputs)}`, inputs },
+    ...{ type: `kubernetes:core/v1:${getKind(inputs)}`, inputs },
     outputs: { metadata: { uid: String(uid) } },
   })),
 ];
@@ -46,9 +46,9 @@ describe("cluster identity guard", () => {
   it("selects the stack after a rejection, so that the suggested commands apply to it", async () => {
     pulumi.tags[tag] = "there https://there:6443";
     pulumi.selected = "live";
-    const ask = pulumi.ask.bind(pulumi);
+    const ask = pulumi.query.bind(pulumi);
     const queries: string[] = [];
-    pulumi.ask = (args, ...rest) => {
+    pulumi.query = (args, ...rest) => {
       queries.push(args.join(" "));
       return ask(args, ...rest);
     };

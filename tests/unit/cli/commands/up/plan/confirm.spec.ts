@@ -1,24 +1,28 @@
 import { Readable } from "node:stream";
 import { expect } from "chai";
-import { questionOf, typed, valuesIn } from "../../../../../../cli/commands/up/plan/confirm";
+import {
+  buildConfirmation,
+  readRawInput,
+  readValues,
+} from "../../../../../../cli/commands/up/plan/confirm";
 
 describe("buildConfirmation", () => {
   const plain = "Proceed? (Y/n, f shows the fields) ";
   for (const [title, plan, text] of [
-    ["defaults to yes if nothing is deleted", { isGrave: false, deleted: [] }, plain],
+    ["defaults to yes if nothing is deleted", { isDestructive: false, deleted: [] }, plain],
     [
       "lists deletions and defaults to no",
-      { isGrave: false, deleted: ["Service one", "ConfigMap two"] },
+      { isDestructive: false, deleted: ["Service one", "ConfigMap two"] },
       "This deletes Service one and ConfigMap two.\nProceed? (y/N, f shows the fields) ",
     ],
     [
       "points to destructive items and defaults to no",
-      { isGrave: true, deleted: [] },
+      { isDestructive: true, deleted: [] },
       'Review the lines marked "!" first. Proceed? (y/N, f shows the fields) ',
     ],
   ] as const) {
     it(title, () => {
-      const question = questionOf(plan);
+      const question = buildConfirmation(plan);
       expect(question.deletion + question.text).to.equal(text);
       expect(question.isYes).to.equal(text === plain);
     });
@@ -32,16 +36,18 @@ describe("secret input", () => {
 
   it("reads multi-line keys and kubeconfigs from a pipe as one value each", async () => {
     const input = Readable.from([`word\n${key}\n${kubeconfig}\nlast\nmore\n`]);
-    expect(await valuesIn(input, 4)).to.deep.equal(["word", key, kubeconfig, "last"]);
-    expect(await valuesIn(Readable.from(["a\napiVersion: v1"]), 2)).to.have.length(2);
+    expect(await readValues(input, 4)).to.deep.equal(["word", key, kubeconfig, "last"]);
+    expect(await readValues(Readable.from(["a\napiVersion: v1"]), 2)).to.have.length(2);
   });
 
   it("reads a pasted multi-line value from a terminal completely, so that none of it reaches the shell", async () => {
     for (const text of ["word", key, kubeconfig]) {
       const pasted = `${text}\n`.replaceAll("\n", "\r");
-      expect(await typed(Readable.from([pasted.slice(0, 9), pasted.slice(9)]))).to.equal(text);
+      expect(await readRawInput(Readable.from([pasted.slice(0, 9), pasted.slice(9)]))).to.equal(
+        text,
+      );
     }
-    expect(await typed(Readable.from(["pasx\u007Fs\r"]))).to.equal("pass");
-    expect(await typed(Readable.from(["pass\u0003"]))).to.equal(undefined);
+    expect(await readRawInput(Readable.from(["pasx\u007Fs\r"]))).to.equal("pass");
+    expect(await readRawInput(Readable.from(["pass\u0003"]))).to.equal(undefined);
   });
 });

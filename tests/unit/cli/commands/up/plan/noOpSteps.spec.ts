@@ -1,6 +1,6 @@
 import type { StepEventMetadata } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { isThereAlready } from "../../../../../../cli/commands/up/plan/noOpSteps";
+import { areStepsNoOps } from "../../../../../../cli/commands/up/plan/noOpSteps";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf } from "../../../../../support/declaredStack";
@@ -25,7 +25,7 @@ describe("areStepsNoOps", () => {
 
   const isNoOp = async (live: JsonObject, ...steps: StepEventMetadata[]): Promise<boolean> => {
     cluster.objects.splice(0, cluster.objects.length, live);
-    return isThereAlready(await cluster.api(), steps);
+    return areStepsNoOps(await cluster.api(), steps);
   };
 
   it("returns true only if the live object has all desired fields", async () => {

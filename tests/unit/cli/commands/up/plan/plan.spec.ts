@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { planOf, planText } from "../../../../../../cli/commands/up/plan/plan";
-import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { buildUpdatePlan, formatUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
 import { componentType } from "../../../../../../components/util";
 import { begins } from "../../../../../support/engineEvents";
 
 describe("buildUpdatePlan", () => {
   it("reports a password change when the update generates the new password", () => {
-    const events = new Told();
+    const events = new EngineEventCollector();
     const planning = true;
     const frontEnd = "one";
     const args = { version: "7.4.0", credentials: { oneadminPassword: "[secret]" } };
@@ -19,9 +19,9 @@ describe("buildUpdatePlan", () => {
       }),
       begins({ ...secret, op: "replace", planning, inputs: [object, object] }),
     ]) {
-      events.hear(event);
+      events.onEvent(event);
     }
-    const text = planText(planOf("sample", "dev", events));
+    const text = formatUpdatePlan(buildUpdatePlan("sample", "dev", events));
     expect(text).to.match(/! .*oneadmin.*password/);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { standstills } from "../../../../../../cli/commands/up/plan/unreadyFrontEnds";
+import { describeUnreadyFrontEnds } from "../../../../../../cli/commands/up/plan/unreadyFrontEnds";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
 
@@ -11,7 +11,7 @@ describe("describeUnreadyFrontEnds", () => {
       status,
     });
   const getMessages = (pods: ReturnType<typeof buildPod>[], statefulSet?: JsonObject) =>
-    standstills(
+    describeUnreadyFrontEnds(
       { list: () => Promise.resolve(pods), find: () => Promise.resolve(statefulSet) },
       stateResources,
     );

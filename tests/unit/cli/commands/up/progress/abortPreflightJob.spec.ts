@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { endIfStuck } from "../../../../../../cli/commands/up/progress/abortPreflightJob";
+import { abortIfStuck } from "../../../../../../cli/commands/up/progress/abortPreflightJob";
 import { clusterForEach } from "../../../../../support/apiStub";
 
 describe("abortIfStuck", () => {
@@ -10,7 +10,7 @@ describe("abortIfStuck", () => {
     const labels = { "app.kubernetes.io/component": component };
     const status = { containerStatuses: [{ state: { waiting: { message } } }] };
     cluster.makesApplied = true;
-    await endIfStuck(await cluster.api(), job, { metadata: { labels }, status });
+    await abortIfStuck(await cluster.api(), job, { metadata: { labels }, status });
     return cluster.bodies.some((body) => body.includes('"activeDeadlineSeconds":1'));
   };
 

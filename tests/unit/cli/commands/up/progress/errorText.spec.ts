@@ -1,5 +1,8 @@
 import { expect } from "chai";
-import { readableNote, readableReason } from "../../../../../../cli/commands/up/progress/errorText";
+import {
+  simplifyStatus,
+  simplifyError,
+} from "../../../../../../cli/commands/up/progress/errorText";
 
 const urn =
   "urn:pulumi:dev::sample::opennebula-kubernetes:index:OpenNebula$kubernetes:batch/v1:Job::one-start";
@@ -17,7 +20,7 @@ describe("simplifyStatus", () => {
     ],
   ] as const) {
     it(`returns "${expected}" for ${message.trim()}`, () => {
-      expect(readableNote(severity, message)).to.equal(expected);
+      expect(simplifyStatus(severity, message)).to.equal(expected);
     });
   }
 });
@@ -52,7 +55,7 @@ describe("simplifyError", () => {
     ["an error of the program", "hostname is wrong:\n  * one\n", "hostname is wrong:\n  * one"],
   ] as const) {
     it(`extracts the reason from ${title}`, () => {
-      expect(readableReason(text)).to.equal(reason);
+      expect(simplifyError(text)).to.equal(reason);
     });
   }
 
@@ -60,7 +63,7 @@ describe("simplifyError", () => {
     const output =
       "failed to read resource state due to unreachable cluster. If the cluster was deleted, you can remove this resource " +
       'from Pulumi state by rerunning the operation with the PULUMI_K8S_DELETE_UNREACHABLE environment variable set to "true"';
-    expect(readableReason(output)).to.match(
+    expect(simplifyError(output)).to.match(
       /^the cluster is unreachable\. .* The state is unchanged\.$/,
     );
   });

@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
 import { AwaitedJobs } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { Progress } from "../../../../../../cli/commands/up/progress/jobLogs";
+import { JobLogPoller } from "../../../../../../cli/commands/up/progress/jobLogs";
 import { progressVariable } from "../../../../../../components/progress";
 import { operationOnCluster } from "../../../../../support/apiStub";
 import { begins, ends, fails, type Told } from "../../../../../support/engineEvents";
@@ -20,7 +20,7 @@ const enrollment = buildJobStep("one-hypervisors");
 describe("AwaitedJobs", () => {
   const names = (...events: EngineEvent[]): string[] => {
     const jobs = new AwaitedJobs();
-    events.forEach(jobs.hear);
+    events.forEach(jobs.onEvent);
     return jobs.all.map(({ name }) => name);
   };
 
@@ -43,7 +43,7 @@ describe("AwaitedJobs", () => {
 describe("JobLogPoller", () => {
   const { operation, cluster } = operationOnCluster();
   let time = 0;
-  let poller: Progress;
+  let poller: JobLogPoller;
   let reported: string[];
 
   beforeEach(async () => {
@@ -62,19 +62,19 @@ describe("JobLogPoller", () => {
     }
     cluster.logs.set("old", "hypervisors: of a node that was drained\n");
     reported = [];
-    poller = new Progress(
+    poller = new JobLogPoller(
       await cluster.api(),
       ({ name }, text) => void reported.push(`${name}: ${text}`),
       () => time,
     );
-    poller.hear(begins(enrollment));
+    poller.onEvent(begins(enrollment));
   });
 
   /** Sets the log of the newest pod, and returns the lines that the next poll reports. */
   async function poll(log: string): Promise<string[]> {
     cluster.logs.set("new", log);
     reported.length = 0;
-    await poller.look();
+    await poller.poll();
     return reported.map((text) => text.replace(/^one-hypervisors-1a2b3c4d: /, ""));
   }
 
@@ -101,7 +101,7 @@ describe("JobLogPoller", () => {
   });
 
   it("reports nothing after the Job has finished", async () => {
-    poller.hear(ends(enrollment));
+    poller.onEvent(ends(enrollment));
     expect(await poll("hypervisors: done\n")).to.deep.equal([]);
   });
 

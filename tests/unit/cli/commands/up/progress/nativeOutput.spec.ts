@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import {
-  readableRow,
-  Rows,
-  rowsFor,
+  simplifyRow,
+  NativeProgress,
+  getRowFormatter,
 } from "../../../../../../cli/commands/up/progress/nativeOutput";
 import { waitForOutcome } from "../../../../../../components/preflight/podResult";
 
@@ -16,35 +16,38 @@ describe("simplifyRow", () => {
     ["an already short", "Found {.metadata.uid}", "Found {.metadata.uid}"],
   ] as const) {
     it(`keeps the line short for ${title} wait condition`, () => {
-      expect(readableRow(`${pod} ${row}`)).to.equal(`${pod} ${expected}`);
+      expect(simplifyRow(`${pod} ${row}`)).to.equal(`${pod} ${expected}`);
     });
   }
 
   it("is disabled by --debug and --verbose", () => {
     for (const option of ["--debug", "-d", "-v=3", "-v3", "--verbose=9"]) {
-      expect(rowsFor(["up", option]), option).to.equal(undefined);
+      expect(getRowFormatter(["up", option]), option).to.equal(undefined);
     }
-    expect(rowsFor(["up", "--diff", "--stack", "dev"])).to.equal(readableRow);
+    expect(getRowFormatter(["up", "--diff", "--stack", "dev"])).to.equal(simplifyRow);
   });
 });
 
 describe("NativeProgress", () => {
   it("shows Job logs in the window title, and restores the title afterwards", () => {
     let written = "";
-    const progress = new Rows({ isTTY: true, write: (text) => Boolean((written += String(text))) });
+    const progress = new NativeProgress({
+      isTTY: true,
+      write: (text) => Boolean((written += String(text))),
+    });
     const job = {
       urn: "urn::dev::Job::one-hypervisors",
       parent: "urn:one",
       name: "a",
       namespace: "b",
     };
-    progress.tell(job, "preparing kvm1");
-    progress.tell(job, "preparing kvm2");
+    progress.onJobLog(job, "preparing kvm1");
+    progress.onJobLog(job, "preparing kvm2");
     const [first = "", second = ""] = ["kvm1", "kvm2"].map(
       (host) => `\u001B]2;one-hypervisors: preparing ${host}\u0007`,
     );
     expect(written).to.equal(`\u001B[22;2t${first}${second}`);
-    progress.end();
+    progress.close();
     expect(written.endsWith("\u001B[23;2t")).to.equal(true);
   });
 });

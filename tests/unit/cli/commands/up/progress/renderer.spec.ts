@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { View } from "../../../../../../cli/commands/up/progress/renderer";
+import { ProgressRenderer } from "../../../../../../cli/commands/up/progress/renderer";
 import type { Terminal } from "../../../../../../cli/lib/terminal/interactive";
 import { begins, ends, fails, says, type Told, urnOf } from "../../../../../support/engineEvents";
 
@@ -20,12 +20,12 @@ describe("ProgressRenderer", () => {
   let written: string;
   let window: Terminal & { columns: number };
 
-  function createRenderer(isTTY: boolean, columns = 80): View {
+  function createRenderer(isTTY: boolean, columns = 80): ProgressRenderer {
     [time, output, written] = [0, [], ""];
     const write = (text: string | Uint8Array): boolean => Boolean((written += String(text)));
     const log = (text: string): void => void output.push(text);
     window = { isTTY, write, columns };
-    return new View(log, "Updating", new Set(), window, () => time);
+    return new ProgressRenderer(log, "Updating", new Set(), window, () => time);
   }
 
   /** Replays the escape sequences, and returns the lines that remain visible. */
@@ -42,17 +42,18 @@ describe("ProgressRenderer", () => {
   it("logs each slow step on its own line, and batches fast steps", () => {
     const renderer = createRenderer(false);
     for (const step of [secret("a"), secret("b"), secret("c", "same"), job, pods]) {
-      renderer.hear(begins(step));
+      renderer.onEvent(begins(step));
     }
     time = 2000;
-    for (const step of [secret("a"), secret("b"), secret("c", "same")]) renderer.hear(ends(step));
-    renderer.look();
-    for (const step of [secret("d"), role]) [begins(step), ends(step)].forEach(renderer.hear);
-    renderer.look();
+    for (const step of [secret("a"), secret("b"), secret("c", "same")])
+      renderer.onEvent(ends(step));
+    renderer.render();
+    for (const step of [secret("d"), role]) [begins(step), ends(step)].forEach(renderer.onEvent);
+    renderer.render();
     time = 18_000;
-    renderer.hear(ends(pods));
-    renderer.look();
-    renderer.hear(fails(job));
+    renderer.onEvent(ends(pods));
+    renderer.render();
+    renderer.onEvent(fails(job));
     renderer.close();
     expect(output).to.deep.equal([
       "  created Secret a, b and d; Role r",
@@ -67,19 +68,19 @@ describe("ProgressRenderer", () => {
     const patch = { op: "create", type: "kubernetes:core/v1:NamespacePatch" } as const;
     const own = { ...patch, name: "one-namespace-exists", frontEnd: "one" };
     const other = { ...patch, name: "team" };
-    [begins(own), begins(other), ends(own), ends(other)].forEach(renderer.hear);
+    [begins(own), begins(other), ends(own), ends(other)].forEach(renderer.onEvent);
     renderer.close();
     expect(output).to.deep.equal(["  created Namespace team"]);
   });
 
   it("logs a heartbeat with the latest status every minute", () => {
     const renderer = createRenderer(false);
-    renderer.hear(begins(job));
+    renderer.onEvent(begins(job));
     for (time = 0; time <= 150_000; time += 1000) {
       if (time === 90_000) {
-        renderer.hear(says("info", "preparing kvm1", { urn: urnOf(job), ephemeral: true }));
+        renderer.onEvent(says("info", "preparing kvm1", { urn: urnOf(job), ephemeral: true }));
       }
-      renderer.look();
+      renderer.render();
     }
     expect(output).to.deep.equal([
       "  waiting for Job one-start, 1 min",
@@ -89,18 +90,20 @@ describe("ProgressRenderer", () => {
 
   it("redraws a live display on a terminal, and erases it at the end", () => {
     const renderer = createRenderer(true, 34);
-    renderer.hear(begins(job));
-    renderer.hear(begins(pods));
+    renderer.onEvent(begins(job));
+    renderer.onEvent(begins(pods));
     time = 61_000;
-    renderer.look();
+    renderer.render();
     expect(getScreen()).to.deep.equal([
       "Updating: 1 min 1 s",
       "  Job one-start, 1 min 1 s",
       "  StatefulSet one, 1 min 1 s",
     ]);
-    renderer.hear(ends(pods));
-    renderer.hear(says("info", "waiting for\nkvm1 and kvm2", { urn: urnOf(job), ephemeral: true }));
-    renderer.look();
+    renderer.onEvent(ends(pods));
+    renderer.onEvent(
+      says("info", "waiting for\nkvm1 and kvm2", { urn: urnOf(job), ephemeral: true }),
+    );
+    renderer.render();
     expect(getScreen()).to.deep.equal([
       "Updating: 1 min 1 s, 1 done",
       "  Job one-start, 1 min 1 s: wait…",
@@ -111,8 +114,8 @@ describe("ProgressRenderer", () => {
 
   it("erases wrapped lines after the window has become narrower", () => {
     const renderer = createRenderer(true, 30);
-    renderer.hear(begins({ ...pods, name: "a-long-name" }));
-    renderer.look();
+    renderer.onEvent(begins({ ...pods, name: "a-long-name" }));
+    renderer.render();
     window.columns = 20;
     renderer.close();
     // "  StatefulSet a-long-name, 0…" now takes two rows.
@@ -121,8 +124,8 @@ describe("ProgressRenderer", () => {
 
   it("erases the live display on a terminal that reports no width", () => {
     const renderer = createRenderer(true, 0);
-    renderer.hear(begins(pods));
-    renderer.look();
+    renderer.onEvent(begins(pods));
+    renderer.render();
     renderer.close();
     expect(written)
       .to.contain("StatefulSet one")
@@ -132,21 +135,21 @@ describe("ProgressRenderer", () => {
   it("shows the deletion of a replaced resource while it runs, but doesn't log it as a change", () => {
     const renderer = createRenderer(false);
     const old: Told = { ...pods, op: "delete-replaced" };
-    renderer.hear(begins(old));
+    renderer.onEvent(begins(old));
     time = 60_000;
-    renderer.look();
-    renderer.hear(ends(old));
+    renderer.render();
+    renderer.onEvent(ends(old));
     renderer.close();
     expect(output).to.deep.equal(["  waiting for old StatefulSet one, 1 min"]);
   });
 
   it("restarts the heartbeat interval for the last step of a replacement", () => {
     const renderer = createRenderer(false);
-    renderer.hear(begins(job));
-    for (time = 0; time <= 70_000; time += 1000) renderer.look();
-    renderer.hear(ends(job));
-    renderer.hear(begins({ ...job, op: "delete-replaced" }));
-    renderer.look();
+    renderer.onEvent(begins(job));
+    for (time = 0; time <= 70_000; time += 1000) renderer.render();
+    renderer.onEvent(ends(job));
+    renderer.onEvent(begins({ ...job, op: "delete-replaced" }));
+    renderer.render();
     renderer.close();
     expect(output).to.deep.equal([
       "  waiting for Job one-start, 1 min",
@@ -156,11 +159,16 @@ describe("ProgressRenderer", () => {
 });
 
 describe("DiagnosticPrinter", () => {
-  const getDiagnostics = (...events: Parameters<View["hear"]>[0][]): string[] => {
+  const getDiagnostics = (...events: Parameters<ProgressRenderer["onEvent"]>[0][]): string[] => {
     const output: string[] = [];
     const terminal = { isTTY: false, write: () => true };
-    const renderer = new View((text) => void output.push(text), "Updating", new Set(), terminal);
-    events.forEach(renderer.hear);
+    const renderer = new ProgressRenderer(
+      (text) => void output.push(text),
+      "Updating",
+      new Set(),
+      terminal,
+    );
+    events.forEach(renderer.onEvent);
     return output;
   };
 

@@ -1,30 +1,34 @@
 import { expect } from "chai";
-import { planOf } from "../../../../../../cli/commands/up/plan/plan";
-import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { openText } from "../../../../../../cli/commands/up/report/remainingWork";
+import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { describeRemainingWork } from "../../../../../../cli/commands/up/report/remainingWork";
 import { begins, ends, fails } from "../../../../../support/engineEvents";
 
 describe("describeRemainingWork", () => {
   const config = { op: "create", type: "kubernetes:core/v1:ConfigMap", name: "a" } as const;
   const job = { op: "create", type: "kubernetes:batch/v1:Job", name: "one-start" } as const;
 
-  function collectEvents(...events: Parameters<Told["hear"]>[0][]): Told {
-    const collector = new Told();
-    events.forEach(collector.hear);
+  function collectEvents(
+    ...events: Parameters<EngineEventCollector["onEvent"]>[0][]
+  ): EngineEventCollector {
+    const collector = new EngineEventCollector();
+    events.forEach(collector.onEvent);
     return collector;
   }
 
-  const plan = planOf("sample", "dev", collectEvents(begins(config), begins(job)));
+  const plan = buildUpdatePlan("sample", "dev", collectEvents(begins(config), begins(job)));
 
   it("lists the steps that didn't complete", () => {
     const collector = collectEvents(begins(config), ends(config), begins(job), fails(job));
-    expect(openText(plan, collector, 61_000)).to.equal(
+    expect(describeRemainingWork(plan, collector, 61_000)).to.equal(
       "Stopped after 1 min 1 s. Remaining: Job one-start. Run `up` again to resume.",
     );
   });
 
   it("reports that nothing was changed if no step started", () => {
     const collector = collectEvents(begins({ ...config, op: "same" }));
-    expect(openText(plan, collector, 1000)).to.equal("Stopped after 1 s. Nothing was changed.");
+    expect(describeRemainingWork(plan, collector, 1000)).to.equal(
+      "Stopped after 1 s. Nothing was changed.",
+    );
   });
 });

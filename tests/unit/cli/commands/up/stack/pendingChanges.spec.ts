@@ -1,39 +1,47 @@
 import { setImmediate } from "node:timers/promises";
 import { expect } from "chai";
-import { planOf } from "../../../../../../cli/commands/up/plan/plan";
-import { Told } from "../../../../../../cli/commands/up/progress/engineEvents";
-import { remembered } from "../../../../../../cli/commands/up/stack/pendingChanges";
-import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { buildUpdatePlan } from "../../../../../../cli/commands/up/plan/plan";
+import { EngineEventCollector } from "../../../../../../cli/commands/up/progress/engineEvents";
+import { trackPendingChanges } from "../../../../../../cli/commands/up/stack/pendingChanges";
+import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
 import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
-import { readOpen } from "../../../../../../cli/lib/pulumi/state/stackTags";
+import { readUnfinished } from "../../../../../../cli/lib/pulumi/state/stackTags";
 import { PulumiStub } from "../../../../../support/pulumiStub";
 
 class SlowPulumi extends PulumiStub {
-  override async ask(args: readonly string[], execOptions: Place, input?: string) {
+  override async query(args: readonly string[], execOptions: ExecOptions, input?: string) {
     await setImmediate();
-    return super.ask(args, execOptions, input);
+    return super.query(args, execOptions, input);
   }
 }
 
 describe("trackPendingChanges", () => {
-  const plan = { ...planOf("sample", "dev", new Told()), changed: { one: ["timeZone"] } };
+  const plan = {
+    ...buildUpdatePlan("sample", "dev", new EngineEventCollector()),
+    changed: { one: ["timeZone"] },
+  };
 
   function createBackend(pulumi: PulumiStub): Backend {
     pulumi.backends["https://cloud"] = { dev: {} };
-    return new Backend(pulumi, "dev", { folder: ".", env: {} });
+    return new Backend(pulumi, "dev", { cwd: ".", env: {} });
   }
 
   it("keeps its tag on Pulumi Cloud, which writes back the tags that the update read at its start", async () => {
     const pulumi = new SlowPulumi();
     const backend = createBackend(pulumi);
-    await remembered({ backend, cluster: undefined }, plan, new Told(), async () => {
-      const read = { ...pulumi.tags };
-      await backend.ask(["stack", "export"]);
-      for (const name of Object.keys(pulumi.tags)) Reflect.deleteProperty(pulumi.tags, name);
-      Object.assign(pulumi.tags, read);
-      return { code: 1 };
-    });
-    expect(await readOpen(backend)).to.deep.equal(plan.changed);
+    await trackPendingChanges(
+      { backend, cluster: undefined },
+      plan,
+      new EngineEventCollector(),
+      async () => {
+        const read = { ...pulumi.tags };
+        await backend.query(["stack", "export"]);
+        for (const name of Object.keys(pulumi.tags)) Reflect.deleteProperty(pulumi.tags, name);
+        Object.assign(pulumi.tags, read);
+        return { code: 1 };
+      },
+    );
+    expect(await readUnfinished(backend)).to.deep.equal(plan.changed);
   });
 
   it("warns and continues the update if the tags can't be written", async () => {
@@ -44,7 +52,7 @@ describe("trackPendingChanges", () => {
     let warning = "";
     Object.assign(process.stderr, { write: (text: string) => (warning += text) !== "" });
     try {
-      const result = await remembered(upContext, plan, new Told(), () =>
+      const result = await trackPendingChanges(upContext, plan, new EngineEventCollector(), () =>
         Promise.resolve({ code: 0 }),
       );
       expect(result).to.deep.equal({ code: 0 });

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Request } from "../../../../../../cli/commands/up/options";
+import type { UpOptions } from "../../../../../../cli/commands/up/options";
 import {
-  encryptedPaths,
-  renewPassphrase,
+  listEncryptedPaths,
+  resetPassphrase,
 } from "../../../../../../cli/commands/up/stack/resetPassphrase";
-import type { Place } from "../../../../../../cli/lib/pulumi/cli/runner";
-import { formerName, isFormer } from "../../../../../../cli/lib/pulumi/state/archivedStack";
+import type { ExecOptions } from "../../../../../../cli/lib/pulumi/cli/runner";
+import { getArchiveName, isArchiveOf } from "../../../../../../cli/lib/pulumi/state/archivedStack";
 import { expectRejection } from "../../../../../support/errors";
 import { Operation } from "../../../../../support/operation";
 
@@ -31,10 +31,12 @@ const getRejection = (rejection: Promise<unknown>): Promise<string> =>
   rejection.then(() => "", String);
 
 it("getArchiveName distinguishes two archives that are created in the same minute", () => {
-  const [first, second] = [10, 11].map((seconds) => formerName("dev", new Date(seconds * 1000)));
+  const [first, second] = [10, 11].map((seconds) =>
+    getArchiveName("dev", new Date(seconds * 1000)),
+  );
   expect(first).not.to.equal(second);
   for (const name of [first ?? "", "org/project/dev-before-202612241309"]) {
-    expect(isFormer(name, "dev"), name).to.equal(true);
+    expect(isArchiveOf(name, "dev"), name).to.equal(true);
   }
 });
 
@@ -48,17 +50,17 @@ describe("up --new-passphrase", () => {
   /** Resets the passphrase of the stack "dev". */
   function reset(
     env: NodeJS.ProcessEnv = {},
-    overrides: Partial<Request> = {},
+    overrides: Partial<UpOptions> = {},
     prompt = () => Promise.resolve(values),
-  ): Promise<Place> {
-    const base = { folder: operation.folder, env: { ...operation.env, ...env } };
-    const upOptions = { isAgreed: true, localState: false, ...overrides };
+  ): Promise<ExecOptions> {
+    const base = { cwd: operation.folder, env: { ...operation.env, ...env } };
+    const upOptions = { isApproved: true, localState: false, ...overrides };
     const { pulumi } = operation;
     const evaluate = (): Promise<never> => Promise.reject(new Error("unexpected evaluation"));
     const log = (text: string): void => void output.push(text);
-    return renewPassphrase(
-      { stack: "dev", own: base, request: upOptions },
-      { pulumi, place: base, rehearse: evaluate, say: log },
+    return resetPassphrase(
+      { stack: "dev", base, upOptions },
+      { pulumi, execOptions: base, evaluate, log },
       prompt,
     );
   }
@@ -95,7 +97,9 @@ describe("up --new-passphrase", () => {
     expectSettings();
     expect(existsSync(passphrase())).to.equal(false);
     const [archive = "", ...others] = stacks();
-    expect([archive, others]).to.satisfy(() => isFormer(archive, "dev") && others.join() === "dev");
+    expect([archive, others]).to.satisfy(
+      () => isArchiveOf(archive, "dev") && others.join() === "dev",
+    );
     expect(output.join("\n")).to.contain(
       `npx opennebula-kubernetes pulumi stack select ${archive}`,
     );
@@ -109,7 +113,7 @@ describe("up --new-passphrase", () => {
 
   it("changes nothing until the user has confirmed and entered every secret", async () => {
     const cancelPrompt = (): Promise<string[]> => Promise.reject(new Error("nothing was typed"));
-    const error = await expectRejection(reset({}, { isAgreed: false }), "ConfirmationRequired");
+    const error = await expectRejection(reset({}, { isApproved: false }), "ConfirmationRequired");
     expect(error.message).to.contain("add --yes");
     expect(await getRejection(reset({}, {}, cancelPrompt))).to.contain("nothing was typed");
     expect(stacks()).to.deep.equal(["dev"]);
@@ -154,5 +158,6 @@ describe("up --new-passphrase", () => {
 });
 
 it("listEncryptedPaths returns nothing for a configuration without secrets", () => {
-  expect(encryptedPaths({ "sample:a": { secure: "v1:a", other: 1 }, "sample:b": [1] })).to.be.empty;
+  expect(listEncryptedPaths({ "sample:a": { secure: "v1:a", other: 1 }, "sample:b": [1] })).to.be
+    .empty;
 });

@@ -1,9 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { generatedState, importResources } from "../../../../../../cli/lib/adopt/providerState";
+import {
+  buildGeneratedState,
+  importResources,
+} from "../../../../../../cli/lib/adopt/providerState";
 import { supportedProviderMajors } from "../../../../../../cli/lib/adopt/providerState/importState";
-import { type JsonObject, textAt } from "../../../../../../cli/lib/util/json";
+import { type JsonObject, getString } from "../../../../../../cli/lib/util/json";
 import { readYaml } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectRejection } from "../../../../../support/errors";
 import { projectFolder } from "../../../../../support/projectFiles";
@@ -14,7 +17,7 @@ describe("the provider state adapter's contract with the providers", () => {
   it("supports the provider versions that the package depends on", () => {
     const manifest = readYaml(join(projectFolder, "package.json"));
     for (const [name, major] of Object.entries(supportedProviderMajors)) {
-      expect(textAt(manifest, "dependencies", `@pulumi/${name}`)).to.match(
+      expect(getString(manifest, "dependencies", `@pulumi/${name}`)).to.match(
         new RegExp(`^\\^${major}\\.`),
       );
     }
@@ -47,7 +50,7 @@ describe("the provider state adapter's contract with the providers", () => {
         ([, name]) => name,
       );
       const values = new Map([[`placeholder-for-a-${output}`, value]]);
-      const state = await generatedState({ type, name: "a", inputs }, values);
+      const state = await buildGeneratedState({ type, name: "a", inputs }, values);
       expect([...Object.keys(state?.outputs ?? {}), ...omitted]).to.have.members([
         ...declared,
         "id",

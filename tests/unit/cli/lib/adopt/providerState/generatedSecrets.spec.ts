@@ -1,10 +1,10 @@
 import { createPrivateKey } from "node:crypto";
 import { expect } from "chai";
 import {
-  generatedState,
-  generatedValues,
+  buildGeneratedState,
+  recoverGeneratedValues,
 } from "../../../../../../cli/lib/adopt/providerState/generatedSecrets";
-import { textAt } from "../../../../../../cli/lib/util/json";
+import { getString } from "../../../../../../cli/lib/util/json";
 import { sampleKeys } from "../../../../../support/sampleKeys";
 
 describe("recovery of generated secrets from the cluster", () => {
@@ -17,9 +17,9 @@ describe("recovery of generated secrets from the cluster", () => {
       const { privateKey, publicKey } = sampleKeys[kind];
       const key = { type: "tls:index/privateKey:PrivateKey", name: "one-key", inputs: {} };
       const values = new Map([[`placeholder-for-one-key-${output}`, privateKey]]);
-      const outputs = (await generatedState(key, values))?.outputs ?? {};
+      const outputs = (await buildGeneratedState(key, values))?.outputs ?? {};
       const readSecret = (name: string): string =>
-        JSON.parse(textAt(outputs, name, "plaintext") ?? '""') as string;
+        JSON.parse(getString(outputs, name, "plaintext") ?? '""') as string;
       expect(readSecret(output)).to.equal(privateKey);
       expect(outputs["publicKeyOpenssh"]).to.equal(`${publicKey}\n`);
       const forms = [readSecret("privateKeyPem"), readSecret("privateKeyPemPkcs8")].map((pem) =>
@@ -32,7 +32,7 @@ describe("recovery of generated secrets from the cluster", () => {
   it("returns no state for a password that no Secret contains", async () => {
     const type = "random:index/randomPassword:RandomPassword";
     const lost = { type, name: "one-password", inputs: { length: 32 } };
-    expect(await generatedState(lost, new Map())).to.equal(undefined);
+    expect(await buildGeneratedState(lost, new Map())).to.equal(undefined);
   });
 
   it("recovers a value only where a placeholder is the entire Secret value", () => {
@@ -42,7 +42,7 @@ describe("recovery of generated secrets from the cluster", () => {
       stringData: { whole: "placeholder-for-a-result", part: "key = placeholder-for-b-result" },
     };
     const live = { kind: "Secret", data: { whole: toBase64("12:34"), part: toBase64("key = 5") } };
-    expect([...generatedValues([{ inputs, live }])]).to.deep.equal([
+    expect([...recoverGeneratedValues([{ inputs, live }])]).to.deep.equal([
       ["placeholder-for-a-result", "12:34"],
     ]);
   });

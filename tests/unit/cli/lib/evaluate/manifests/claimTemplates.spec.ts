@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { withFormerClaims } from "../../../../../../cli/lib/evaluate/manifests/claimTemplates";
+import { preserveClaimTemplates } from "../../../../../../cli/lib/evaluate/manifests/claimTemplates";
 import { toYaml } from "../../../../../../cli/lib/yaml/dump";
 import { load } from "../../../../../../cli/lib/yaml/jsYaml";
 import { scratchForEach } from "../../../../../support/scratch";
@@ -23,10 +23,10 @@ describe("preserveClaimTemplates", () => {
       buildFile("data", "30Gi"),
       buildFile("disks", "30Gi"),
     ];
-    expect(withFormerClaims(folder.path, [after])).to.deep.equal([after]);
+    expect(preserveClaimTemplates(folder.path, [after])).to.deep.equal([after]);
     folder.write(before.file, before.text);
-    const [kept] = withFormerClaims(folder.path, [after]);
+    const [kept] = preserveClaimTemplates(folder.path, [after]);
     expect(load(kept?.text ?? "")).to.deep.equal(before.manifest.content);
-    expect(withFormerClaims(folder.path, [other])).to.deep.equal([other]);
+    expect(preserveClaimTemplates(folder.path, [other])).to.deep.equal([other]);
   });
 });

@@ -3,17 +3,17 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
 import { expect } from "chai";
-import { Plugin } from "../../../../../../cli/lib/evaluate/monitor/componentPlugin";
-import { answersOf } from "../../../../../../cli/lib/evaluate/monitor/handlers";
-import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { ComponentPlugin } from "../../../../../../cli/lib/evaluate/monitor/componentPlugin";
+import { createMonitorHandlers } from "../../../../../../cli/lib/evaluate/monitor/handlers";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
 import {
   checkMockApi,
   checkSdkVersion,
   findSdkRunner,
   oldestSdkVersion,
 } from "../../../../../../cli/lib/evaluate/monitor/sdk";
-import { Transforms } from "../../../../../../cli/lib/evaluate/monitor/transforms";
-import { textAt } from "../../../../../../cli/lib/util/json";
+import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/transforms";
+import { getString } from "../../../../../../cli/lib/util/json";
 import { readYaml } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectError } from "../../../../../support/errors";
 import { projectFolder } from "../../../../../support/projectFiles";
@@ -24,9 +24,9 @@ describe("the mock monitor's contract with the Pulumi SDK", () => {
   const scratch = scratchForEach();
 
   it("handles every RPC of the installed SDK's ResourceMonitor service", () => {
-    const monitor = new Monitor(siteOf());
-    const plugin = new Plugin(monitor.site, () => Promise.resolve(""));
-    const handlers = answersOf(monitor, plugin, new Transforms(monitor));
+    const monitor = new MockMonitor(siteOf());
+    const plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(""));
+    const handlers = createMonitorHandlers(monitor, plugin, new TransformRunner(monitor));
     // The component never calls existsResource, and offline evaluation has no answer for it.
     expect([...Object.keys(handlers), "existsResource"]).to.have.members(
       Object.keys(ResourceMonitorService),
@@ -47,7 +47,9 @@ describe("the mock monitor's contract with the Pulumi SDK", () => {
 
   it("supports the same SDK versions as the package's peer dependency", () => {
     const manifest = readYaml(join(projectFolder, "package.json"));
-    expect(textAt(manifest, "peerDependencies", "@pulumi/pulumi")).to.equal(`^${oldestSdkVersion}`);
+    expect(getString(manifest, "peerDependencies", "@pulumi/pulumi")).to.equal(
+      `^${oldestSdkVersion}`,
+    );
   });
 
   for (const [version, warnings] of [

@@ -1,30 +1,30 @@
 import { expect } from "chai";
-import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import type { Request } from "../../../../../../cli/lib/evaluate/resources/resource";
-import { marked } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import type { ResourceRequest } from "../../../../../../cli/lib/evaluate/resources/resource";
+import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { requestOf, siteOf } from "../../../../../support/resources";
 
 const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m" } };
-const configMap = (more: Partial<Request> = {}): Request =>
+const configMap = (more: Partial<ResourceRequest> = {}): ResourceRequest =>
   requestOf("kubernetes:core/v1:ConfigMap", "m", { inputs: object, ...more });
 
 describe("MockMonitor", () => {
-  let monitor: Monitor;
+  let monitor: MockMonitor;
 
   beforeEach(() => {
-    monitor = new Monitor(siteOf());
+    monitor = new MockMonitor(siteOf());
   });
 
   it("warns about a remote component of another package", () => {
-    monitor.registerAlone(requestOf("a:index:Front", "one", { custom: false }));
+    monitor.registerRemoteComponent(requestOf("a:index:Front", "one", { custom: false }));
     expect(monitor.warnings).to.deep.equal([
       "Front one is constructed by another plugin, so its child resources aren't shown.",
     ]);
   });
 
   it("records the cause of a failure, which the program doesn't see", async () => {
-    const rejected = monitor.blamed(Promise.reject(new Error("bad port")));
+    const rejected = monitor.recordFailure(Promise.reject(new Error("bad port")));
     expect(await rejected.catch(String)).to.equal("Error: bad port");
     expect(monitor.errors).to.deep.equal(["bad port"]);
   });
@@ -42,7 +42,7 @@ describe("MockMonitor", () => {
   });
 
   it("records the secrets in inputs", () => {
-    monitor.register(configMap({ inputs: { ...object, data: { a: marked("hunter22") } } }));
+    monitor.register(configMap({ inputs: { ...object, data: { a: markSecret("hunter22") } } }));
     expect([...monitor.secrets]).to.deep.equal(["hunter22"]);
   });
 
@@ -64,7 +64,7 @@ describe("MockMonitor", () => {
     ["that is a Secret", { ...object, kind: "Secret" }, true, {}, false],
   ] as const) {
     it(`reports that a ConfigMap ${title} ${expected ? "changes" : "doesn't change"} in place`, () => {
-      monitor = new Monitor(siteOf({ config }));
+      monitor = new MockMonitor(siteOf({ config }));
       const given = { inputs: { enableConfigMapMutable: "true" } };
       const { urn } = monitor.register(requestOf("pulumi:providers:kubernetes", "p", given));
       const provider = hasProvider ? `${urn}::id` : "";

@@ -9,11 +9,11 @@ import {
   TransformResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { expect } from "chai";
-import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import { requestOf } from "../../../../../../cli/lib/evaluate/monitor/registration";
-import { Transforms } from "../../../../../../cli/lib/evaluate/monitor/transforms";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { toResourceRequest } from "../../../../../../cli/lib/evaluate/monitor/registration";
+import { TransformRunner } from "../../../../../../cli/lib/evaluate/monitor/transforms";
 import {
-  formerUrns,
+  resolveAliasUrns,
   type Registration,
 } from "../../../../../../cli/lib/evaluate/resources/resource";
 import { registrationOf, siteOf } from "../../../../../support/resources";
@@ -37,20 +37,20 @@ describe("resource aliases", () => {
     it(`resolve to ${urn}`, () => {
       const message = registration("new", parent);
       message.setAliasesList([alias instanceof Alias ? alias : new Alias().setSpec(alias)]);
-      const resource: Registration = { ...registrationOf("", ""), ...requestOf(message) };
-      expect(formerUrns(resource, "dev", "cloud")).to.deep.equal([`${stack}::${urn}`]);
+      const resource: Registration = { ...registrationOf("", ""), ...toResourceRequest(message) };
+      expect(resolveAliasUrns(resource, "dev", "cloud")).to.deep.equal([`${stack}::${urn}`]);
     });
   }
 });
 
 describe("a child resource of a component", () => {
   it("inherits protect, retainOnDelete and deletedWith unless it overrides them", async () => {
-    const monitor = new Monitor(siteOf());
-    const transforms = new Transforms(monitor);
+    const monitor = new MockMonitor(siteOf());
+    const transforms = new TransformRunner(monitor);
     const lifecycle = { isProtected: true, isRetained: true, deletedWith: "urn:other" };
     const { urn } = monitor.register({ ...registrationOf("a:b:C", "one"), lifecycle });
     const message = registration("child", urn).setRetainondelete(false);
-    const found = requestOf(message, await transforms.applied(message));
+    const found = toResourceRequest(message, await transforms.apply(message));
     expect(found.lifecycle).to.include({ ...lifecycle, isRetained: false });
   });
 
@@ -72,13 +72,13 @@ describe("a child resource of a component", () => {
         resolve(bound);
       });
     });
-    const monitor = new Monitor(siteOf());
-    const transforms = new Transforms(monitor);
+    const monitor = new MockMonitor(siteOf());
+    const transforms = new TransformRunner(monitor);
     const register = async (message: RegisterResourceRequest): Promise<string> =>
-      monitor.register(requestOf(message, await transforms.applied(message))).urn;
+      monitor.register(toResourceRequest(message, await transforms.apply(message))).urn;
     try {
       const callback = new Callback().setTarget(`127.0.0.1:${port}`).setToken("a");
-      await transforms.applied(registration("front").setTransformsList([callback]));
+      await transforms.apply(registration("front").setTransformsList([callback]));
       // The plugin registers the component itself, and then its children.
       await register(registration("child", await register(registration("front"))));
       expect(seen).to.deep.equal(["front", "front", "child"]);

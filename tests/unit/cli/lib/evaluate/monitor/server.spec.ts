@@ -13,22 +13,22 @@ import {
   SetRootResourceRequest,
 } from "@pulumi/pulumi/proto/engine_pb";
 import { expect } from "chai";
-import { listen } from "../../../../../../cli/lib/evaluate/monitor/listener";
-import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import { answerTo as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
-import { serve } from "../../../../../../cli/lib/evaluate/monitor/server";
+import { openEndpoint } from "../../../../../../cli/lib/evaluate/monitor/listener";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { promisifyRpc as answer } from "../../../../../../cli/lib/evaluate/monitor/promisify";
+import { serveMonitor } from "../../../../../../cli/lib/evaluate/monitor/server";
 import { packageName } from "../../../../../../components/util";
 import { projectFolder } from "../../../../../support/projectFiles";
 import { siteOf } from "../../../../../support/resources";
 
 describe("the mock monitor's gRPC server", () => {
-  let monitor: Monitor;
-  let service: Awaited<ReturnType<typeof serve>>;
+  let monitor: MockMonitor;
+  let service: Awaited<ReturnType<typeof serveMonitor>>;
   let engine: EngineClient;
 
   beforeEach(async () => {
-    monitor = new Monitor(siteOf());
-    service = await serve(monitor);
+    monitor = new MockMonitor(siteOf());
+    service = await serveMonitor(monitor);
     engine = new EngineClient(service.address, credentials.createInsecure());
   });
   afterEach(() => {
@@ -36,7 +36,7 @@ describe("the mock monitor's gRPC server", () => {
   });
 
   it("queues connections until a server is attached", async () => {
-    const endpoint = await listen();
+    const endpoint = await openEndpoint();
     const client = connect(Number(endpoint.address.split(":")[1]), "127.0.0.1");
     await once(client, "connect");
     endpoint.connect((socket) => socket.end("hello"));

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { publicKeyAnswer } from "../../../../../../cli/lib/evaluate/monitor/tlsInvoke";
-import { settingPlaceholder } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { invokeGetPublicKey } from "../../../../../../cli/lib/evaluate/monitor/tlsInvoke";
+import { createSettingPlaceholder } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import { sampleKeys } from "../../../../../support/sampleKeys";
 
 describe("invokeGetPublicKey", () => {
@@ -8,13 +8,15 @@ describe("invokeGetPublicKey", () => {
     it(`returns the real public key of a ${form} private key`, async () => {
       const { privateKey, publicKey } = sampleKeys[form];
       const input = privateKey.includes("BEGIN OPENSSH") ? "privateKeyOpenssh" : "privateKeyPem";
-      const result = await publicKeyAnswer({ [input]: privateKey });
+      const result = await invokeGetPublicKey({ [input]: privateKey });
       expect(result).to.deep.equal({ publicKeyOpenssh: `${publicKey}\n` });
     });
   }
 
   it("returns a placeholder for the placeholder of an encrypted setting", async () => {
-    const result = await publicKeyAnswer({ privateKeyPem: settingPlaceholder("sshPrivateKey") });
+    const result = await invokeGetPublicKey({
+      privateKeyPem: createSettingPlaceholder("sshPrivateKey"),
+    });
     expect(result).to.deep.equal({
       publicKeyOpenssh: "placeholder-for-public-key-of-sshPrivateKey",
     });
@@ -22,7 +24,7 @@ describe("invokeGetPublicKey", () => {
 
   it("rejects input that isn't an unencrypted private key", async () => {
     for (const privateKeyPem of ["", "text", sampleKeys.encrypted]) {
-      const result: unknown = await publicKeyAnswer({ privateKeyPem }).catch(() => "refused");
+      const result: unknown = await invokeGetPublicKey({ privateKeyPem }).catch(() => "refused");
       expect(result, privateKeyPem).to.equal("refused");
     }
   });

@@ -2,12 +2,15 @@ import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import {
   type ImageBuild,
-  imageBuilds,
+  listImageBuilds,
 } from "../../../../../../cli/lib/evaluate/resources/imageBuilds";
 import type { Registration } from "../../../../../../cli/lib/evaluate/resources/resource";
-import { marked, placeholder } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import {
+  markSecret,
+  createPlaceholder,
+} from "../../../../../../cli/lib/evaluate/resources/secrets";
 import { buildImage } from "../../../../../../cli/lib/images/build";
-import { Shell } from "../../../../../../cli/lib/pulumi/cli/subprocess";
+import { ProcessRunner } from "../../../../../../cli/lib/pulumi/cli/subprocess";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { registrationOf } from "../../../../../support/resources";
 import { scratchForEach } from "../../../../../support/scratch";
@@ -21,7 +24,7 @@ describe("listImageBuilds", () => {
 
   function builds(...resources: Registration[]): ImageBuild[] {
     for (const name of ["docker", "stack"]) folder.write(`${name}/file`);
-    return imageBuilds(resources, folder.at("stack"), folder.path);
+    return listImageBuilds(resources, folder.at("stack"), folder.path);
   }
 
   it("lists the builds of both Docker providers by name, and no other resources", () => {
@@ -74,16 +77,22 @@ describe("listImageBuilds", () => {
   });
 
   it("masks secret build arguments", () => {
-    const args = { TOKEN: marked("canary"), ARCH: "amd64" };
+    const args = { TOKEN: markSecret("canary"), ARCH: "amd64" };
     const [found] = builds(classic({ imageName: "a", build: { args } }));
     expect(found?.args).to.deep.equal({ ARCH: "amd64", TOKEN: "[secret]" });
     expect(JSON.stringify(found)).not.to.contain("canary");
   });
 
   it("passes secret build arguments to Docker through the environment", async () => {
-    const args = { https_proxy: marked("canary"), TOKEN: marked(placeholder("token")) };
+    const args = {
+      https_proxy: markSecret("canary"),
+      TOKEN: markSecret(createPlaceholder("token")),
+    };
     folder.write("bin/docker", '#!/bin/sh\necho "$* $https_proxy $TOKEN" >called\n', 0o755);
-    const shell = new Shell({ folder: folder.path, env: { PATH: folder.at("bin"), TOKEN: "own" } });
+    const shell = new ProcessRunner({
+      cwd: folder.path,
+      env: { PATH: folder.at("bin"), TOKEN: "own" },
+    });
     for (const build of builds(classic({ imageName: "a", build: { args } }))) {
       await buildImage(build, shell, () => undefined);
     }

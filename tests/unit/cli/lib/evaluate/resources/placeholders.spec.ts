@@ -1,16 +1,16 @@
 import { expect } from "chai";
 import {
-  answerFor,
-  isAnswered,
-  isMade,
-  placeholdersIn,
+  buildMockResponse,
+  hasMockOutputs,
+  hasPlaceholder,
+  findPlaceholders,
 } from "../../../../../../cli/lib/evaluate/resources/placeholders";
 import { isSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { requestOf } from "../../../../../support/resources";
 
 const respondTo = (type: string, inputs: JsonObject, secretOutputs: string[] = []) =>
-  answerFor(requestOf(type, "one", { inputs, secretOutputs }), undefined);
+  buildMockResponse(requestOf(type, "one", { inputs, secretOutputs }), undefined);
 
 describe("buildMockResponse", () => {
   it("uses placeholders for provider-computed outputs, and honors additionalSecretOutputs", () => {
@@ -33,7 +33,7 @@ describe("buildMockResponse", () => {
       metadata: { name: "one-udp", labels },
     };
     const manifest = { content, shown: content, confidential: false };
-    const { id, state } = answerFor(
+    const { id, state } = buildMockResponse(
       requestOf("kubernetes:core/v1:Service", "one", { inputs: content }),
       manifest,
     );
@@ -43,22 +43,22 @@ describe("buildMockResponse", () => {
 
   it("leaves the outputs of other resource types unknown", () => {
     expect(respondTo("cloud:index:Bucket", { a: 1 }).state).to.deep.equal({ a: 1 });
-    expect(isAnswered({ type: "cloud:index:Bucket" })).to.equal(false);
-    expect(isAnswered({ type: "docker:index/image:Image" })).to.equal(true);
+    expect(hasMockOutputs({ type: "cloud:index:Bucket" })).to.equal(false);
+    expect(hasMockOutputs({ type: "docker:index/image:Image" })).to.equal(true);
   });
 });
 
 describe("placeholder detection", () => {
   it("finds value and address placeholders in a string", () => {
     const text = "a placeholder-for-one-key, http://one.load-balancer.invalid:80/ and no more";
-    expect(placeholdersIn(text)).to.deep.equal([
+    expect(findPlaceholders(text)).to.deep.equal([
       "placeholder-for-one-key",
       "one.load-balancer.invalid",
     ]);
   });
 
   it("detects a placeholder nested in a value", () => {
-    expect(isMade({ a: ["one.load-balancer.invalid"] })).to.equal(true);
-    expect(isMade({ a: "one.example.net" })).to.equal(false);
+    expect(hasPlaceholder({ a: ["one.load-balancer.invalid"] })).to.equal(true);
+    expect(hasPlaceholder({ a: "one.example.net" })).to.equal(false);
   });
 });

@@ -1,33 +1,33 @@
 import * as rpc from "@pulumi/pulumi/runtime/rpc";
 import { expect } from "chai";
 import {
-  concealed,
-  covered,
-  marked,
-  placeholder,
-  redacted,
-  revealed,
-  secretSettings,
-  secretTexts,
-  settingPlaceholder,
+  concealSecrets,
+  maskSecrets,
+  markSecret,
+  createPlaceholder,
+  redactSecrets,
+  revealSecrets,
+  collectConfigSecrets,
+  collectSecretStrings,
+  createSettingPlaceholder,
 } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import {
   signatureKey,
   signatures,
   unknownValue,
-  withoutOutputValues,
+  unwrapOutputValues,
 } from "../../../../../../cli/lib/evaluate/resources/signatures";
 import type { Json } from "../../../../../../cli/lib/util/json";
 
 describe("secrets in Pulumi's wire format", () => {
   const value = {
     open: 1,
-    list: ["a", marked("b")],
-    deep: marked({ key: "c", more: ["d", 5, null] }),
+    list: ["a", markSecret("b")],
+    deep: markSecret({ key: "c", more: ["d", 5, null] }),
   };
 
   it("are concealed scalar by scalar, preserving the structure", () => {
-    expect(concealed(value, "thing")).to.deep.equal({
+    expect(concealSecrets(value, "thing")).to.deep.equal({
       open: 1,
       list: ["a", "placeholder-for-thing-1"],
       deep: {
@@ -38,7 +38,7 @@ describe("secrets in Pulumi's wire format", () => {
   });
 
   it("are masked as a whole", () => {
-    expect(covered(value, "[secret]")).to.deep.equal({
+    expect(maskSecrets(value, "[secret]")).to.deep.equal({
       open: 1,
       list: ["a", "[secret]"],
       deep: "[secret]",
@@ -46,61 +46,61 @@ describe("secrets in Pulumi's wire format", () => {
   });
 
   it("are revealed, including nested secrets", () => {
-    expect(revealed(marked({ a: marked("b") }))).to.deep.equal({ a: "b" });
+    expect(revealSecrets(markSecret({ a: markSecret("b") }))).to.deep.equal({ a: "b" });
   });
 
   it("are collected at any depth", () => {
-    expect(secretTexts(value)).to.deep.equal(["b", "c", "d", "5"]);
+    expect(collectSecretStrings(value)).to.deep.equal(["b", "c", "d", "5"]);
   });
 
   it("include settings that are encrypted, declared secret or named like a secret", () => {
     const values = { open: "a", sealed: '{"inner":"canary"}', dbPassword: "[hunter22" };
-    expect(secretSettings(values, ["sealed"])).to.have.members([
+    expect(collectConfigSecrets(values, ["sealed"])).to.have.members([
       values.sealed,
       "canary",
       values.dbPassword,
     ]);
-    expect(secretSettings({ token: placeholder("token") }, [])).to.deep.equal([]);
+    expect(collectConfigSecrets({ token: createPlaceholder("token") }, [])).to.deep.equal([]);
   });
 
   it("get placeholders without special characters", () => {
-    expect(placeholder("my thing", "a/b:c")).to.equal("placeholder-for-my-thing-a-b-c");
+    expect(createPlaceholder("my thing", "a/b:c")).to.equal("placeholder-for-my-thing-a-b-c");
   });
 
   it("get PEM-armored placeholders if the setting is named like a private key", () => {
     for (const name of ["sshPrivateKey", "cloud:sshHostKey", "host-key"]) {
-      expect(settingPlaceholder(name), name).to.match(
+      expect(createSettingPlaceholder(name), name).to.match(
         /^-----BEGIN PRIVATE KEY-----\nplaceholder-for-\S+\n-----END PRIVATE KEY-----$/,
       );
     }
     for (const name of ["password", "keyRotation", "sshPublicKey"]) {
-      expect(settingPlaceholder(name), name).to.equal(`placeholder-for-${name}`);
+      expect(createSettingPlaceholder(name), name).to.equal(`placeholder-for-${name}`);
     }
   });
 
   it("don't include user names and booleans of a map that is secret as a whole", () => {
-    const login = marked({ username: "oneadmin", password: "hunter22", insecure: true });
-    expect(secretTexts({ login, username: marked("hidden") })).to.deep.equal([
+    const login = markSecret({ username: "oneadmin", password: "hunter22", insecure: true });
+    expect(collectSecretStrings({ login, username: markSecret("hidden") })).to.deep.equal([
       "hunter22",
       "hidden",
     ]);
   });
 
   it("are masked without garbling setting names, or leaving the end of a longer secret", () => {
-    expect(redacted("--path credentials.oneadminPassword is oneadmin", ["oneadmin"])).to.equal(
+    expect(redactSecrets("--path credentials.oneadminPassword is oneadmin", ["oneadmin"])).to.equal(
       "--path credentials.oneadminPassword is [secret]",
     );
-    expect(redacted("hunter+22 (a.b) a-b)", ["hunter", "hunter+22", "secret", "a.b)"])).to.equal(
-      "[secret] ([secret] a-b)",
-    );
+    expect(
+      redactSecrets("hunter+22 (a.b) a-b)", ["hunter", "hunter+22", "secret", "a.b)"]),
+    ).to.equal("[secret] ([secret] a-b)");
   });
 
   it("are redacted from messages, including single lines of multi-line secrets", () => {
-    const twice = redacted("it was hunter22, twice: hunter22", ["hunter22"]);
+    const twice = redactSecrets("it was hunter22, twice: hunter22", ["hunter22"]);
     expect(twice).to.equal("it was [secret], twice: [secret]");
-    const line = redacted("bad line: MIIEvQIB", ["-----BEGIN-----\nMIIEvQIB\n"]);
+    const line = redactSecrets("bad line: MIIEvQIB", ["-----BEGIN-----\nMIIEvQIB\n"]);
     expect(line).to.equal("bad line: [secret]");
-    expect(redacted("a b", ["a", "", " "])).to.equal("a b");
+    expect(redactSecrets("a b", ["a", "", " "])).to.equal("a b");
   });
 });
 
@@ -126,21 +126,21 @@ describe("Pulumi's wire signatures", () => {
       unknown: output({}),
       secret: output({ value: "a", secret: true }),
       secretUnknown: output({ secret: true }),
-      open: output({ value: [output({ value: marked("b") })], secret: false }),
+      open: output({ value: [output({ value: markSecret("b") })], secret: false }),
       list: [{ deep: output({ value: { a: 1 }, secret: true }) }],
       asset,
     };
-    expect(withoutOutputValues(given)).to.deep.equal({
+    expect(unwrapOutputValues(given)).to.deep.equal({
       known: 1,
       nothing: null,
       unknown: unknownValue,
-      secret: marked("a"),
-      secretUnknown: marked(unknownValue),
-      open: [marked("b")],
-      list: [{ deep: marked({ a: 1 }) }],
+      secret: markSecret("a"),
+      secretUnknown: markSecret(unknownValue),
+      open: [markSecret("b")],
+      list: [{ deep: markSecret({ a: 1 }) }],
       asset,
     });
-    const { asset: same } = withoutOutputValues(given);
+    const { asset: same } = unwrapOutputValues(given);
     expect(same).to.equal(asset);
   });
 });

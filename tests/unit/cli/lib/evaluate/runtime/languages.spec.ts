@@ -1,15 +1,15 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { runByHost } from "../../../../../../cli/lib/evaluate/monitor/languageHost";
+import { runWithLanguageHost } from "../../../../../../cli/lib/evaluate/monitor/languageHost";
 import {
-  type Command,
-  commandFor,
-  type Launch,
-  placeOf,
+  type ProgramCommand,
+  buildProgramCommand,
+  type ProgramLaunch,
+  resolveEntryPoint,
 } from "../../../../../../cli/lib/evaluate/runtime/languages";
-import { startService } from "../../../../../../cli/lib/evaluate/runtime/pluginProcess";
-import type { Ending } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
+import { startPluginProcess } from "../../../../../../cli/lib/evaluate/runtime/pluginProcess";
+import type { ProgramResult } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
 import { readProject } from "../../../../../../cli/lib/yaml/projectFile";
 import { expectError, expectRejection } from "../../../../../support/errors";
 import { projectFolder } from "../../../../../support/projectFiles";
@@ -19,19 +19,24 @@ import { type Scratch, scratchForEach } from "../../../../../support/scratch";
 const address = "127.0.0.1:1";
 
 /** Writes a project and returns its launch settings. `program` defaults to the project's entry point. */
-function createLaunch(folder: Scratch, runtime: string, more = "", program?: string): Launch {
+function createLaunch(
+  folder: Scratch,
+  runtime: string,
+  more = "",
+  program?: string,
+): ProgramLaunch {
   folder.write("Pulumi.yaml", `name: cloud\nruntime: ${runtime}\n${more}`);
   const project = readProject(folder.path);
-  const { folder: directory, entry } = placeOf(project);
-  const site = siteOf({ folder: directory, config: { "cloud:a": "b" }, secretKeys: ["cloud:a"] });
+  const { folder: directory, entry } = resolveEntryPoint(project);
+  const site = siteOf({ cwd: directory, config: { "cloud:a": "b" }, secretKeys: ["cloud:a"] });
   return { ...site, project, program: program ?? entry, traces: false };
 }
 
 describe("buildProgramCommand", () => {
   const folder = scratchForEach();
 
-  function command(runtime: string, more = "", program?: string): Command {
-    const found = commandFor(createLaunch(folder, runtime, more, program), address);
+  function command(runtime: string, more = "", program?: string): ProgramCommand {
+    const found = buildProgramCommand(createLaunch(folder, runtime, more, program), address);
     if ("host" in found) throw new Error(`${runtime} is run by ${found.host}.`);
     return found;
   }
@@ -131,12 +136,12 @@ describe("buildProgramCommand", () => {
   it("uses the same working directory as `pulumi up`", () => {
     folder.write("deep/main.js");
     command("python", "main: deep");
-    expect(placeOf(readProject(folder.path))).to.deep.equal({
+    expect(resolveEntryPoint(readProject(folder.path))).to.deep.equal({
       folder: folder.at("deep"),
       entry: ".",
     });
     command("python", "main: deep/main.js");
-    expect(placeOf(readProject(folder.path)).entry).to.equal("main.js");
+    expect(resolveEntryPoint(readProject(folder.path)).entry).to.equal("main.js");
   });
 });
 
@@ -162,9 +167,9 @@ server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, port) =>
 
 describe("runWithLanguageHost", () => {
   const folder = scratchForEach();
-  const run = (program: string): Promise<Ending> => {
+  const run = (program: string): Promise<ProgramResult> => {
     const file = folder.write("host", host, 0o755);
-    return runByHost(file, createLaunch(folder, "cobol", "", program), address);
+    return runWithLanguageHost(file, createLaunch(folder, "cobol", "", program), address);
   };
 
   it("sends the same request as the engine, and returns the host's error", async () => {
@@ -182,7 +187,11 @@ describe("runWithLanguageHost", () => {
   });
 
   it("reports the stderr of a host that fails to start", async () => {
-    const service = startService(process.execPath, ["-e", 'console.error("no such luck")'], ".");
+    const service = startPluginProcess(
+      process.execPath,
+      ["-e", 'console.error("no such luck")'],
+      ".",
+    );
     const { message } = await expectRejection(service, "PluginExited");
     expect(message).to.match(/^node .* no such luck$/);
   });

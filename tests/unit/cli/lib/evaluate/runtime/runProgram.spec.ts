@@ -1,6 +1,9 @@
 import { expect } from "chai";
-import { programEnvironment } from "../../../../../../cli/lib/evaluate/runtime/environment";
-import { reasonIn, run } from "../../../../../../cli/lib/evaluate/runtime/runProgram";
+import { buildProgramEnvironment } from "../../../../../../cli/lib/evaluate/runtime/environment";
+import {
+  extractErrorMessage,
+  runProgram,
+} from "../../../../../../cli/lib/evaluate/runtime/runProgram";
 import { expectRejection } from "../../../../../support/errors";
 import { siteOf } from "../../../../../support/resources";
 
@@ -35,17 +38,19 @@ describe("extractErrorMessage", () => {
 
   for (const [title, [text, reason]] of Object.entries(cases)) {
     it(`returns the message ${title}`, () => {
-      expect(reasonIn(text, false)).to.equal(reason);
+      expect(extractErrorMessage(text, false)).to.equal(reason);
     });
   }
 
   it("keeps the stack trace on request", () => {
-    expect(reasonIn("Error: a\n    at main (/a/index.js:1:1)", true)).to.contain("at main (/a/");
+    expect(extractErrorMessage("Error: a\n    at main (/a/index.js:1:1)", true)).to.contain(
+      "at main (/a/",
+    );
   });
 
   it("suggests a loader if Node.js can't load TypeScript", () => {
     const text = 'TypeError: Unknown file extension ".ts" for /a/index.ts\n    at b (/c:1:1)';
-    expect(reasonIn(text, false)).to.contain("nodeargs: --import=tsx");
+    expect(extractErrorMessage(text, false)).to.contain("nodeargs: --import=tsx");
   });
 });
 
@@ -56,7 +61,11 @@ describe("runProgram", () => {
   });
 
   it("passes the environment, and returns the exit code and stderr", async () => {
-    const result = await run(node("console.error(process.env.TOLD); process.exit(3)"), siteOf(), 2);
+    const result = await runProgram(
+      node("console.error(process.env.TOLD); process.exit(3)"),
+      siteOf(),
+      2,
+    );
     expect(result).to.deep.equal({ code: 3, errorOutput: "this\n", findings: undefined });
   });
 
@@ -66,12 +75,12 @@ describe("runProgram", () => {
       process.exit();
     });`;
     const site = siteOf({ key: "k" });
-    expect((await run(node(script, true), site, 2)).findings).to.deep.equal(site);
-    expect((await run(node("process.exit(3)", true), site, 2)).findings).to.equal(undefined);
+    expect((await runProgram(node(script, true), site, 2)).findings).to.deep.equal(site);
+    expect((await runProgram(node("process.exit(3)", true), site, 2)).findings).to.equal(undefined);
   });
 
   it("reports a runtime that isn't installed", async () => {
-    const result = run({ ...node(""), file: "no-such-tool" }, siteOf(), 2);
+    const result = runProgram({ ...node(""), file: "no-such-tool" }, siteOf(), 2);
     expect((await expectRejection(result, "RuntimeNotFound")).message).to.contain("no-such-tool");
   });
 });
@@ -97,12 +106,12 @@ describe("buildProgramEnvironment", () => {
   );
 
   it("removes only the CI job's credentials for a trusted program", () => {
-    const remaining = Object.entries(programEnvironment(given));
+    const remaining = Object.entries(buildProgramEnvironment(given));
     expect(remaining).to.deep.equal([...credentials, ...harmless].map((name) => [name, "x"]));
   });
 
   it("masks all other credentials for a program under comparison", () => {
-    const remaining = programEnvironment(given, true);
+    const remaining = buildProgramEnvironment(given, true);
     expect(Object.keys(remaining)).to.deep.equal([...credentials, ...harmless]);
     expect(Object.keys(remaining).filter((name) => remaining[name] === "x")).to.deep.equal(
       harmless,

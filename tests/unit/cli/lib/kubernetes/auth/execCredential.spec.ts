@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { findLogin } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
-import { Api } from "../../../../../../cli/lib/kubernetes/client";
-import { type JsonObject, objectAt, valueAt } from "../../../../../../cli/lib/util/json";
+import { resolveKubeContext } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
+import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
+import { type JsonObject, getObject, getValue } from "../../../../../../cli/lib/util/json";
 import { ApiStub } from "../../../../../support/apiStub";
 import { expectRejection } from "../../../../../support/errors";
 import { scratchForEach } from "../../../../../support/scratch";
@@ -40,13 +40,13 @@ describe("kubeconfig user authentication", () => {
   });
 
   /** Opens a client from an untidy kubeconfig: UTF-16, with duplicate keys and a relative plugin path. */
-  function open(user: string, more = ""): Promise<Api> {
+  function open(user: string, more = ""): Promise<KubeApi> {
     const text =
       `apiVersion: v1\nkind: Config\nkind: Config\ncurrent-context: work\n` +
       `clusters:\n- name: work\n  cluster: { server: "${cluster.address}"${more} }\n- name: broken\n` +
       `contexts:\n- name: work\n  context: { cluster: work, user: me }\nusers:\n- name: me\n  user:\n${user}`;
     const KUBECONFIG = scratch.write("logins/config", Buffer.from(`\uFEFF${text}`, "utf16le"));
-    return Api.open(findLogin({}, { folder: scratch.path, env: { KUBECONFIG } }));
+    return KubeApi.open(resolveKubeContext({}, { cwd: scratch.path, env: { KUBECONFIG } }));
   }
 
   /** Writes an exec plugin whose token is the number of times it has run, and returns its kubeconfig entry. */
@@ -59,7 +59,7 @@ describe("kubeconfig user authentication", () => {
   }
 
   const countRuns = (): number => readFileSync(scratch.at("logins/bin/starts"), "utf8").length;
-  const sendManyRequests = (api: Api) =>
+  const sendManyRequests = (api: KubeApi) =>
     Promise.all(Array.from({ length: 15 }, () => api.list("v1", "Pod", "one")));
 
   it("runs an exec plugin once for all clients and requests", async () => {
@@ -108,12 +108,12 @@ describe("kubeconfig user authentication", () => {
     );
     await open(user, more);
     const info = JSON.parse(readFileSync(scratch.at("logins/bin/info"), "utf8")) as JsonObject;
-    const clusterInfo = objectAt(info, "spec", "cluster");
+    const clusterInfo = getObject(info, "spec", "cluster");
     expect(clusterInfo["config"]).to.deep.equal({ audience: "one" });
     expect(clusterInfo["certificate-authority-data"]).to.equal(
       Buffer.from("text").toString("base64"),
     );
-    expect(valueAt(info, "spec", "interactive")).to.be.a("boolean");
+    expect(getValue(info, "spec", "interactive")).to.be.a("boolean");
   });
 
   it("reports a plugin that is missing or fails", async () => {

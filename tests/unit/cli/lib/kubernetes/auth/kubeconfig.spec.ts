@@ -2,8 +2,8 @@ import { userInfo } from "node:os";
 import { delimiter, join, relative } from "node:path";
 import { expect } from "chai";
 import {
-  findLogin,
-  loginName,
+  resolveKubeContext,
+  formatKubeContext,
   type ProviderSettings,
 } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
 import { expectError } from "../../../../../support/errors";
@@ -28,7 +28,9 @@ describe("kubeconfig context resolution", () => {
   ): string {
     const KUBECONFIG = files.map((file) => join(operation.folder, file)).join(delimiter);
     const env = { HOME: operation.home, KUBECONFIG };
-    return loginName(findLogin(settings, { folder: join(operation.folder, "program"), env }));
+    return formatKubeContext(
+      resolveKubeContext(settings, { cwd: join(operation.folder, "program"), env }),
+    );
   }
 
   it("uses the current context unless the settings select another", () => {

@@ -1,8 +1,8 @@
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect } from "chai";
-import { proxyFor } from "../../../../../../cli/lib/kubernetes/auth/proxy";
-import { Api } from "../../../../../../cli/lib/kubernetes/client";
+import { getProxyUrl } from "../../../../../../cli/lib/kubernetes/auth/proxy";
+import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { listen, shut } from "../../../../../support/listen";
@@ -26,7 +26,7 @@ describe("API server proxy", () => {
     ["", "http://api.cloud.example"],
   ]) {
     it(`isn't used for ${url} with NO_PROXY=${NO_PROXY}`, () => {
-      expect(proxyFor(url, { HTTPS_PROXY: proxyAddress, NO_PROXY })).to.equal(undefined);
+      expect(getProxyUrl(url, { HTTPS_PROXY: proxyAddress, NO_PROXY })).to.equal(undefined);
     });
   }
 
@@ -38,8 +38,8 @@ describe("API server proxy", () => {
     "10.0.0.0/8",
   ]) {
     it(`is used with NO_PROXY=${NO_PROXY}`, () => {
-      expect(proxyFor(server, { HTTPS_PROXY: proxyAddress, NO_PROXY })).to.equal(proxyAddress);
-      expect(proxyFor(server, { https_proxy: "proxy.example:3128", NO_PROXY })).to.equal(
+      expect(getProxyUrl(server, { HTTPS_PROXY: proxyAddress, NO_PROXY })).to.equal(proxyAddress);
+      expect(getProxyUrl(server, { https_proxy: "proxy.example:3128", NO_PROXY })).to.equal(
         proxyAddress,
       );
     });
@@ -50,7 +50,7 @@ describe("API server proxy", () => {
   it("connects directly to a server URL in uppercase or without a scheme", async () => {
     for (const address of [cluster.address.toUpperCase(), cluster.address.slice(7)]) {
       const kubeconfig = JSON.parse(kubeconfigOf(address)) as JsonObject;
-      const api = await Api.open({ kubeconfig, context: "sample", server: address });
+      const api = await KubeApi.open({ kubeconfig, context: "sample", server: address });
       expect(await api.version(), address).to.equal("v1.34.1");
     }
   });
@@ -70,7 +70,7 @@ describe("API server proxy", () => {
       `"proxy-url":"http://${address}","server"`,
     );
     const kubeconfig = JSON.parse(text) as JsonObject;
-    const api = await Api.open({ kubeconfig, context: "sample", server });
+    const api = await KubeApi.open({ kubeconfig, context: "sample", server });
     expect(await api.version()).to.equal("v1.34.1");
     expect(targets).to.deep.equal(["api.cloud.example:6443"]);
     shut(proxy);

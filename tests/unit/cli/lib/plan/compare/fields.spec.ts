@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { fieldChanges } from "../../../../../../cli/lib/plan/compare/fields";
-import { withIgnored } from "../../../../../../cli/lib/plan/compare/ignoreChanges";
+import { diffFields } from "../../../../../../cli/lib/plan/compare/fields";
+import { applyIgnoreChanges } from "../../../../../../cli/lib/plan/compare/ignoreChanges";
 import type { Json } from "../../../../../../cli/lib/util/json";
 
 const [a, b] = [{ name: "a" }, { name: "b" }];
@@ -35,7 +35,7 @@ const cases: readonly [title: string, before: Json, after: Json, changes: readon
 describe("diffFields", () => {
   for (const [title, before, after, expected] of cases) {
     it(`handles ${title}`, () => {
-      const lines = fieldChanges(before, after).map(
+      const lines = diffFields(before, after).map(
         (change) =>
           `${change.path}: ${JSON.stringify(change.before)} ${JSON.stringify(change.after)}`,
       );
@@ -72,13 +72,13 @@ describe("applyIgnoreChanges", () => {
     ["status.phase", desired],
   ] as const) {
     it(`keeps the previous value at ${path}`, () => {
-      expect(withIgnored(desired, live, [path])).to.deep.equal(expected);
+      expect(applyIgnoreChanges(desired, live, [path])).to.deep.equal(expected);
     });
   }
 
   it("doesn't ignore an item that was added to an array", () => {
     const longer = { spec: { ports: [port(1, 11), port(2, 12), port(5, 15)] } };
-    expect(withIgnored(longer, live, ["spec.ports[*].port"])).to.deep.equal(longer);
-    expect(withIgnored(longer, live, ["spec.ports[2].port"])).to.deep.equal(longer);
+    expect(applyIgnoreChanges(longer, live, ["spec.ports[*].port"])).to.deep.equal(longer);
+    expect(applyIgnoreChanges(longer, live, ["spec.ports[2].port"])).to.deep.equal(longer);
   });
 });

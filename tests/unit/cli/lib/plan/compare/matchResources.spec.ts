@@ -1,13 +1,17 @@
 import { expect } from "chai";
-import { Pairing } from "../../../../../../cli/lib/plan/compare/matchResources";
-import { keyOf } from "../../../../../../cli/lib/plan/compare/resourceKey";
-import { type Declared, secretMark } from "../../../../../../cli/lib/plan/compare/snapshot";
-import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import { ResourceMatcher } from "../../../../../../cli/lib/plan/compare/matchResources";
+import { getResourceKey } from "../../../../../../cli/lib/plan/compare/resourceKey";
+import {
+  type SnapshotResource,
+  createSecretMark,
+} from "../../../../../../cli/lib/plan/compare/snapshot";
+import { computePlan } from "../../../../../../cli/lib/plan/plan";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { declared, sideOf } from "../../../../../support/sides";
 
-const resourceAt = (key: string, ...aliases: string[]): Declared => declared(key, {}, { aliases });
-const childOf = (parent: string, key: string, ...aliases: string[]): Declared =>
+const resourceAt = (key: string, ...aliases: string[]): SnapshotResource =>
+  declared(key, {}, { aliases });
+const childOf = (parent: string, key: string, ...aliases: string[]): SnapshotResource =>
   declared(key, {}, { aliases, parent });
 
 describe("ResourceMatcher", () => {
@@ -48,7 +52,7 @@ describe("ResourceMatcher", () => {
     ],
   ] as const) {
     it(title, () => {
-      const matcher = new Pairing(sideOf(...before.map((key) => declared(key))));
+      const matcher = new ResourceMatcher(sideOf(...before.map((key) => declared(key))));
       const found = [
         ...after.map((resource) => matcher.match(resource)),
         ...matcher.listUnmatched(),
@@ -63,26 +67,31 @@ describe("ResourceMatcher", () => {
       ["urn:pulumi:dev::cloud::a:b:C$d:e:F::one", "a:b:C$d:e:F::one"],
       ["urn:pulumi:dev::cloud::pulumi:pulumi:Stack$a:b:C::a::b", "a:b:C::a::b"],
     ] as const) {
-      expect(keyOf(urn)).to.equal(text);
+      expect(getResourceKey(urn)).to.equal(text);
     }
   });
 });
 
 const aliased = (type: string, name: string, oldName: string, inputs: JsonObject, more = {}) =>
   declared(`${type}::${name}`, inputs, { aliases: [`${type}::${oldName}`], ...more });
-const key = (rsaBits: number, name = "one-key", oldName = name): Declared =>
+const key = (rsaBits: number, name = "one-key", oldName = name): SnapshotResource =>
   aliased("tls:index/privateKey:PrivateKey", name, oldName, { rsaBits });
-const map = (generatedName: string, text = "a", name = "settings", oldName = name): Declared => {
+const map = (
+  generatedName: string,
+  text = "a",
+  name = "settings",
+  oldName = name,
+): SnapshotResource => {
   const inputs = { kind: "ConfigMap", data: { text } };
   return aliased("kubernetes:core/v1:ConfigMap", name, oldName, inputs, { generatedName });
 };
-const pod = (value: Json): Declared => declared("a:b:Pod::pod", { value });
+const pod = (value: Json): SnapshotResource => declared("a:b:Pod::pod", { value });
 const placeholder = "placeholder-for-one-key-pem";
-const secret = (text: string): Json => secretMark("a mark", [text]);
+const secret = (text: string): Json => createSecretMark("a mark", [text]);
 
 /** Returns the Pod's changed values. */
-function listPodChanges(before: Declared[], after: Declared[]): string[] {
-  const { steps } = planBetween(sideOf(...before), sideOf(...after));
+function listPodChanges(before: SnapshotResource[], after: SnapshotResource[]): string[] {
+  const { steps } = computePlan(sideOf(...before), sideOf(...after));
   const { changes = [] } = steps.find(({ kind }) => kind === "Pod") ?? {};
   return changes.map(({ before: from, after: to }) => JSON.stringify([from, to]));
 }

@@ -1,15 +1,15 @@
 import { expect } from "chai";
-import { terminalText } from "../../../../../../cli/commands/diff/renderText";
-import { Monitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
-import { marked } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { renderPlanText } from "../../../../../../cli/commands/diff/renderText";
+import { MockMonitor } from "../../../../../../cli/lib/evaluate/monitor/mockMonitor";
+import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
 import {
   signatureKey,
   signatures,
   unknownValue,
 } from "../../../../../../cli/lib/evaluate/resources/signatures";
-import { readable } from "../../../../../../cli/lib/plan/compare/readableValues";
-import { sideOf } from "../../../../../../cli/lib/plan/compare/snapshot";
-import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import { toReadableValue } from "../../../../../../cli/lib/plan/compare/readableValues";
+import { createSnapshot } from "../../../../../../cli/lib/plan/compare/snapshot";
+import { computePlan } from "../../../../../../cli/lib/plan/plan";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { rehearsalOf, requestOf, siteOf } from "../../../../../support/resources";
 
@@ -21,7 +21,7 @@ const urn = "urn:pulumi:dev::cloud::aws:ec2:Vpc::net";
 
 it("createSnapshot distinguishes ciphertexts at any path, including in arrays", () => {
   const encrypted = (secure: string) =>
-    sideOf(rehearsalOf(), { a: { b: { secure } }, list: ["x", { secure }], c: "d" }, "key")
+    createSnapshot(rehearsalOf(), { a: { b: { secure } }, list: ["x", { secure }], c: "d" }, "key")
       .encrypted;
   expect(encrypted("v1")).to.have.all.keys("a.b", "list.1");
   expect(encrypted("v1")).to.deep.equal(encrypted("v1"));
@@ -34,8 +34,8 @@ describe("toReadableValue", () => {
     ["a list", [1, null, true], [1, null, true]],
     [
       "a secret and keeps its signature",
-      marked(signed("asset", { text: "a" })),
-      marked({ text: "a" }),
+      markSecret(signed("asset", { text: "a" })),
+      markSecret({ text: "a" }),
     ],
     ["a resource reference", signed("resource", { urn, id: "vpc-1" }), urn],
     ["an asset", signed("asset", { path: "./a" }), { path: "./a" }],
@@ -48,23 +48,29 @@ describe("toReadableValue", () => {
   ];
   for (const [title, input, expected] of cases) {
     it(`converts ${title}`, () => {
-      expect(readable(input)).to.deep.equal(expected);
+      expect(toReadableValue(input)).to.deep.equal(expected);
     });
   }
 
   it("hides secrets and SDK signatures in the inputs of a remote component", () => {
-    const snapshotWith = (word: string): ReturnType<typeof sideOf> => {
-      const monitor = new Monitor(siteOf());
+    const snapshotWith = (word: string): ReturnType<typeof createSnapshot> => {
+      const monitor = new MockMonitor(siteOf());
       const inputs = {
         password: signed("outputValue", { value: `canary-${word}`, secret: true }),
-        users: [signed("outputValue", { value: { name: word, key: marked(`canary-${word}`) } })],
+        users: [
+          signed("outputValue", { value: { name: word, key: markSecret(`canary-${word}`) } }),
+        ],
         vpc: signed("outputValue", { value: signed("resource", { urn: urn + word, id: word }) }),
         later: word === "a" ? "now" : signed("outputValue", {}),
       };
       monitor.register(requestOf("eks:index:Cluster", "eks", { custom: false, inputs }));
-      return sideOf(rehearsalOf({ resources: [...monitor.registrations.values()] }), {}, "key");
+      return createSnapshot(
+        rehearsalOf({ resources: [...monitor.registrations.values()] }),
+        {},
+        "key",
+      );
     };
-    const text = terminalText([planBetween(snapshotWith("a"), snapshotWith("b"))]);
+    const text = renderPlanText([computePlan(snapshotWith("a"), snapshotWith("b"))]);
     expect(text).to.contain("password: secret, changed").and.contain("vpc: Vpc neta → Vpc netb");
     expect(text).to.contain("later: now → placeholder-for-the-update");
     expect(text).not.to.match(/canary|4dabf18|04da6b54/);

@@ -1,8 +1,14 @@
 import { expect } from "chai";
 import type { FieldChange } from "../../../../../../cli/lib/plan/compare/fields";
-import { chosenPaths, replacingPaths } from "../../../../../../cli/lib/plan/compare/replacement";
-import { type Declared, secretMark } from "../../../../../../cli/lib/plan/compare/snapshot";
-import { planBetween } from "../../../../../../cli/lib/plan/plan";
+import {
+  findReplaceOnChanges,
+  findReplacingPaths,
+} from "../../../../../../cli/lib/plan/compare/replacement";
+import {
+  type SnapshotResource,
+  createSecretMark,
+} from "../../../../../../cli/lib/plan/compare/snapshot";
+import { computePlan } from "../../../../../../cli/lib/plan/plan";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { stepNames } from "../../../../../support/plans";
 import { declared, sideOf } from "../../../../../support/sides";
@@ -28,7 +34,7 @@ describe("findReplacingPaths", () => {
     it(`replaces a ${kind} if ${path} changes`, () => {
       const others = ["metadata.labels.a", "spec.replicas", "spec.clusterIPs"];
       const changes = [path, ...others].map((field) => changed(field));
-      const found = replacingPaths({ type: "kubernetes:x/v1:Y", inputs: { kind } }, changes);
+      const found = findReplacingPaths({ type: "kubernetes:x/v1:Y", inputs: { kind } }, changes);
       expect(found).to.deep.equal([path]);
     });
   }
@@ -36,7 +42,9 @@ describe("findReplacingPaths", () => {
   it("replaces a mutable Secret only if its type changes", () => {
     const secret = { type: "kubernetes:core/v1:Secret", inputs: { kind: "Secret" } };
     const changes = ["type", "data.a", "stringData.a"].map((path) => changed(path));
-    expect(replacingPaths({ ...secret, changesInPlace: true }, changes)).to.deep.equal(["type"]);
+    expect(findReplacingPaths({ ...secret, changesInPlace: true }, changes)).to.deep.equal([
+      "type",
+    ]);
   });
 
   const cluster = changed("activeCluster");
@@ -78,7 +86,7 @@ describe("findReplacingPaths", () => {
   for (const [title, changes, paths, inputs = {}] of providers) {
     it(title, () => {
       const type = "pulumi:providers:kubernetes";
-      expect(replacingPaths({ type, inputs }, changes)).to.deep.equal(paths);
+      expect(findReplacingPaths({ type, inputs }, changes)).to.deep.equal(paths);
     });
   }
 });
@@ -94,14 +102,16 @@ describe("replaceOnChanges", () => {
     ["a.list[1].c", { a: { ...a, list: [{ c: 1 }, { c: 2 }] } }, false],
     ['["a"].b', { a: { ...a, b: "y" } }, true],
     ["a.bb", { a: { ...a, b: "y" } }, false],
-    ["a.b.c", { a: { ...a, b: secretMark("y") } }, true],
+    ["a.b.c", { a: { ...a, b: createSecretMark("y") } }, true],
   ] as const) {
     it(`${path} ${isReplaced ? "matches" : "doesn't match"} a change to ${JSON.stringify(after)}`, () => {
-      const before: JsonObject = { a: path === "a.b.c" && isReplaced ? { b: secretMark("x") } : a };
-      const resource = declared("a:b:C::c", {}, { lifecycle: { replacing: [path] } });
+      const before: JsonObject = {
+        a: path === "a.b.c" && isReplaced ? { b: createSecretMark("x") } : a,
+      };
+      const resource = declared("a:b:C::c", {}, { lifecycle: { replaceOnChanges: [path] } });
       const found = isReplaced ? [`replaceOnChanges ${path}`] : [];
       const newInputs = JSON.parse(JSON.stringify(after)) as JsonObject;
-      expect(chosenPaths(resource, before, newInputs)).to.deep.equal(found);
+      expect(findReplaceOnChanges(resource, before, newInputs)).to.deep.equal(found);
     });
   }
 });
@@ -112,9 +122,9 @@ const deletedWith = `urn:pulumi:dev::cloud::${secretKey}`;
 
 function buildSecret(
   text: string,
-  lifecycle: Declared["lifecycle"] = {},
+  lifecycle: SnapshotResource["lifecycle"] = {},
   metadata: JsonObject = named,
-): Declared {
+): SnapshotResource {
   return declared(secretKey, { kind: "Secret", metadata, stringData: { text } }, { lifecycle });
 }
 
@@ -122,9 +132,9 @@ function buildSecret(
 function dependent(
   kind: string,
   inputs: JsonObject,
-  lifecycle: Declared["lifecycle"] = {},
+  lifecycle: SnapshotResource["lifecycle"] = {},
   type = kind,
-): Declared {
+): SnapshotResource {
   const sources = { [Object.keys(inputs)[0] ?? ""]: [secretKey] };
   return declared(`kubernetes:x/v1:${type}::it`, { kind, ...inputs }, { sources, lifecycle });
 }
@@ -140,12 +150,12 @@ describe("a cascading replacement from a Secret", () => {
     ["a patch", dependent("Job", { spec: { template: {} } }, {}, "JobPatch"), false],
     [
       "a Role with replaceOnChanges on the dependent input",
-      dependent("Role", rules, { replacing: ["rules"] }),
+      dependent("Role", rules, { replaceOnChanges: ["rules"] }),
       true,
     ],
     [
       "a Role with replaceOnChanges on a nested path",
-      dependent("Role", rules, { replacing: ["rules[*].verbs"] }),
+      dependent("Role", rules, { replaceOnChanges: ["rules[*].verbs"] }),
       false,
     ],
     ["a Role with deletedWith", dependent("Role", {}, { deletedWith }), true],
@@ -154,19 +164,19 @@ describe("a cascading replacement from a Secret", () => {
       "a Job if the Secret has deleteBeforeReplace: false",
       job,
       false,
-      buildSecret("b", { deletedFirst: false }),
+      buildSecret("b", { deleteBeforeReplace: false }),
     ],
     ["a Job if the Secret is auto-named", job, false, buildSecret("b", {}, {})],
     [
       "a Job if an auto-named Secret has deleteBeforeReplace: true",
       job,
       true,
-      buildSecret("b", { deletedFirst: true }, {}),
+      buildSecret("b", { deleteBeforeReplace: true }, {}),
     ],
   ] as const) {
     it(`${isReplaced ? "replaces" : "doesn't replace"} ${title}`, () => {
       const before = sideOf(buildSecret("a"), resource);
-      const steps = stepNames(planBetween(before, sideOf(secret, resource)));
+      const steps = stepNames(computePlan(before, sideOf(secret, resource)));
       expect(steps.some((step) => / it$/.test(step))).to.equal(isReplaced, steps.join());
     });
   }

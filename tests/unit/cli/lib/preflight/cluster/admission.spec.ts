@@ -1,7 +1,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { bareFindings, podFinding } from "../../../../../../cli/lib/preflight/cluster/admission";
-import { type JsonObject, objectAt } from "../../../../../../cli/lib/util/json";
+import {
+  checkBarePods,
+  checkPodAdmission,
+} from "../../../../../../cli/lib/preflight/cluster/admission";
+import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
 import { ApiStub } from "../../../../../support/apiStub";
 import { frontEndOf } from "../../../../../support/declaredStack";
 
@@ -46,7 +49,7 @@ describe("the pod admission check", () => {
   });
 
   it("impersonates the StatefulSet controller and sets an owner reference", async () => {
-    const { verdict } = await podFinding(await cluster.api(), "one", frontEndOf());
+    const { verdict } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
     expect(verdict).to.equal("ok");
     expect(new Set(cluster.users)).to.deep.equal(new Set(["statefulset-controller"]));
     expect(cluster.bodies.join("")).to.match(/"ownerReferences":\[\{[^}]*"kind":"StatefulSet"/);
@@ -54,7 +57,7 @@ describe("the pod admission check", () => {
 
   it("falls back to the current user without permission to impersonate", async () => {
     cluster.allowsImpersonation = false;
-    const { verdict } = await podFinding(await cluster.api(), "one", frontEndOf());
+    const { verdict } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
     expect([verdict, cluster.users.at(-1)]).to.deep.equal(["ok", "me"]);
   });
 
@@ -62,7 +65,7 @@ describe("the pod admission check", () => {
     const api = await cluster.api();
     cluster.rejectsBarePods = true;
     expect(
-      await bareFindings(api, "one", [{ metadata: { name: "one-trial" }, spec: {} }]),
+      await checkBarePods(api, "one", [{ metadata: { name: "one-trial" }, spec: {} }]),
     ).to.deep.equal([]);
     expect(cluster.users.at(-1)).to.equal("job-controller");
     cluster.rejectsBarePods = false;
@@ -71,16 +74,16 @@ describe("the pod admission check", () => {
   it("reports an injected mesh sidecar, and how to opt out", async () => {
     cluster.grows = (pod: JsonObject) => ({
       ...pod,
-      spec: { ...objectAt(pod, "spec"), initContainers: [{ name: "istio-proxy" }] },
+      spec: { ...getObject(pod, "spec"), initContainers: [{ name: "istio-proxy" }] },
     });
-    const { text } = await podFinding(await cluster.api(), "one", frontEndOf());
+    const { text } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
     expect(text).to.contain('Set `labels: { sidecar.istio.io/inject: "false" }`');
   });
 
   it("suggests containerLimits if a LimitRange's default is below the requests", async () => {
     cluster.rejection =
       'Invalid value: "512Mi": must be less than or equal to memory limit of 256Mi';
-    const { code, text } = await podFinding(await cluster.api(), "one", frontEndOf());
+    const { code, text } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
     cluster.rejection = undefined;
     expect(code).to.equal("PolicyRejection");
     expect(text).to.contain('such as `containerLimits: { cpu: "2", memory: 2Gi }`');
@@ -88,7 +91,7 @@ describe("the pod admission check", () => {
 
   it("suggests the opt-out if Pod Security rejects a mesh's init container", async () => {
     cluster.rejection = 'violates PodSecurity "restricted": capabilities (container "istio-init")';
-    const { verdict, text } = await podFinding(await cluster.api(), "one", frontEndOf());
+    const { verdict, text } = await checkPodAdmission(await cluster.api(), "one", frontEndOf());
     cluster.rejection = undefined;
     expect(verdict).to.equal("fails");
     expect(text).to.match(/Pod Security forbids\. Set `labels: .*istio.io.inject: "false" }`\.$/);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { missingRoom } from "../../../../../../cli/lib/preflight/cluster/capacity";
+import { findUnschedulablePod } from "../../../../../../cli/lib/preflight/cluster/capacity";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../../support/declaredStack";
@@ -42,7 +42,7 @@ describe("the node capacity check", () => {
     ...live: JsonObject[]
   ): Promise<string | undefined> {
     cluster.objects.splice(0, cluster.objects.length, ...live);
-    return missingRoom(await cluster.api(), stackOf(desired));
+    return findUnschedulablePod(await cluster.api(), stackOf(desired));
   }
 
   it("reports the pod that fits on no node, with the reason", async () => {

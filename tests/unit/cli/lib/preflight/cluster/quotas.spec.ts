@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { beyondLimits } from "../../../../../../cli/lib/preflight/cluster/quotas";
+import { findQuotaViolations } from "../../../../../../cli/lib/preflight/cluster/quotas";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../../support/declaredStack";
 
@@ -16,7 +16,10 @@ describe("the quota check", () => {
     it(`${expected.length === 0 ? "ignores" : "reports"} the rejection: ${message}`, async () => {
       cluster.refuses = (request) =>
         request.startsWith("PATCH") ? { code: 403, message } : undefined;
-      const texts = await beyondLimits(await cluster.api(), stackOf(objectOf("Service", "one")));
+      const texts = await findQuotaViolations(
+        await cluster.api(),
+        stackOf(objectOf("Service", "one")),
+      );
       expect(texts).to.have.length(expected.length);
       for (const [index, fragment] of expected.entries()) expect(texts[index]).to.contain(fragment);
     });

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import {
-  givenRights,
-  neededRights,
+  listGrantedPermissions,
+  listRequiredPermissions,
 } from "../../../../../../cli/lib/preflight/cluster/requiredPermissions";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { objectOf, resourceOf, stackOf } from "../../../../../support/declaredStack";
@@ -37,7 +37,11 @@ describe("listRequiredPermissions", () => {
     ["only get for a resource that is read", resourceOf({}, read), "ConfigMap", "get"],
   ] as const) {
     it(`requires ${title}`, () => {
-      const permissions = neededRights({ resources: [resource], images: [], provider: {} });
+      const permissions = listRequiredPermissions({
+        resources: [resource],
+        images: [],
+        provider: {},
+      });
       const matching = permissions.filter((permission) => permission.kind === kind);
       const actual = matching.map(({ verb, name }) =>
         name === undefined ? verb : `${verb} ${name}`,
@@ -53,7 +57,7 @@ describe("listGrantedPermissions", () => {
       { apiGroups: [""], resources: ["configmaps"], resourceNames: ["r"], verbs: ["get", "patch"] },
       { apiGroups: [""], resources: ["events"], verbs: ["create"] },
     ];
-    const granted = givenRights(stackOf(objectOf("Role", "one-hypervisors", { rules })));
+    const granted = listGrantedPermissions(stackOf(objectOf("Role", "one-hypervisors", { rules })));
     expect(granted.map(({ verb, resource, name }) => [verb, resource, name])).to.deep.equal([
       ["get", "configmaps", "r"],
       ["patch", "configmaps", "r"],

@@ -1,6 +1,6 @@
-import { certificateFindings } from "../../../../../../cli/lib/preflight/network/certificates";
-import { edgeFindings } from "../../../../../../cli/lib/preflight/network/ingress";
-import { issuerFindings } from "../../../../../../cli/lib/preflight/network/issuers";
+import { checkCertificates } from "../../../../../../cli/lib/preflight/network/certificates";
+import { checkIngress } from "../../../../../../cli/lib/preflight/network/ingress";
+import { checkIssuers } from "../../../../../../cli/lib/preflight/network/issuers";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { Authority, type CertificateFiles } from "../../../../../support/authority";
 import { frontEndOf, objectOf } from "../../../../../support/declaredStack";
@@ -23,7 +23,7 @@ const defaultClass = ingressClass("nginx", {
   "ingressclass.kubernetes.io/is-default-class": "true",
 });
 
-doctorSays("Ingress and Gateway", edgeFindings, [
+doctorSays("Ingress and Gateway", checkIngress, [
   [objectOf("Service", "one"), [], ""],
   [
     ingress({ ingressClassName: "haproxy" }),
@@ -57,7 +57,7 @@ const issuer = (kind: string, status = "True", spec: JsonObject = {}): JsonObjec
 const acme = issuer("Issuer", "True", { acme: { server: "https://acme.example.net" } });
 const signedBy = (annotation: string): JsonObject => ingress({}, { [annotation]: "web" });
 
-doctorSays("cert-manager issuers", issuerFindings, [
+doctorSays("cert-manager issuers", checkIssuers, [
   [ingress({}), [], ""],
   [certificate("ClusterIssuer"), issuer("ClusterIssuer"), /^ok .*: ClusterIssuer letsencrypt is/],
   [certificate("Issuer"), issuer("Issuer"), /^ok .*: Issuer letsencrypt in namespace one is ready/],
@@ -115,7 +115,7 @@ const withoutUserSecret: readonly (JsonObject | JsonObject[])[] = [
   ingress(tlsSpec, { "cert-manager.io/cluster-issuer": "letsencrypt" }),
 ];
 
-doctorSays("user-supplied certificates", certificateFindings, [
+doctorSays("user-supplied certificates", checkCertificates, [
   ...withoutUserSecret.map((desired): Look => [desired, [], ""]),
   [frontEnd, valid, /^ok .*Secret web in namespace one is valid until \d{4}-\d\d-\d\d\.\n$/],
   [ingress(tlsSpec), valid, /^ok /],

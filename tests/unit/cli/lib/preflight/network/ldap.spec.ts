@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { attemptFindings } from "../../../../../../cli/lib/preflight/network/ldap";
+import { parseLdapResults } from "../../../../../../cli/lib/preflight/network/ldap";
 
 describe("parseLdapResults", () => {
   const server = { name: "server 1", host: "ldap.example.net", port: 636, base: "dc=a" };
@@ -17,13 +17,13 @@ describe("parseLdapResults", () => {
     [{ failed: "base", reason: "No Such Object" }, /^fails Searching dc=a .*Correct base/],
   ] as const) {
     it(`reports ${"failed" in result ? "a failure at the step " + result.failed : "a successful search"}`, () => {
-      const [finding] = attemptFindings("one-0", `${JSON.stringify({ ...server, ...result })}\n`);
+      const [finding] = parseLdapResults("one-0", `${JSON.stringify({ ...server, ...result })}\n`);
       expect(`${finding?.verdict ?? ""} ${finding?.text ?? ""}`).to.match(pattern);
     });
   }
 
   it("warns if the pod has no LDAP server", () => {
-    expect(attemptFindings("one-0", "")[0]?.text).to.match(
+    expect(parseLdapResults("one-0", "")[0]?.text).to.match(
       /^Pod one-0 has no LDAP server\. Set login/,
     );
   });

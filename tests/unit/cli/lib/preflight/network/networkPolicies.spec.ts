@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { closedConnections } from "../../../../../../cli/lib/preflight/network/networkPolicies";
+import { findBlockedTraffic } from "../../../../../../cli/lib/preflight/network/networkPolicies";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../../support/apiStub";
 import { objectOf, stackOf } from "../../../../../support/declaredStack";
@@ -60,7 +60,7 @@ describe("findBlockedTraffic", () => {
         objectOf("Job", "one-start", { spec: workloadSpec("start") }),
         ...desired,
       );
-      const found = await closedConnections(await cluster.api(), stack);
+      const found = await findBlockedTraffic(await cluster.api(), stack);
       expect(found).to.have.length(expected.length);
       for (const [index, fragment] of expected.entries()) expect(found[index]).to.contain(fragment);
     });

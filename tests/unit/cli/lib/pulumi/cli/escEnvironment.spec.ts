@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { variablesIn } from "../../../../../../cli/lib/pulumi/cli/escEnvironment";
+import { parseEscVariables } from "../../../../../../cli/lib/pulumi/cli/escEnvironment";
 
 describe("parseEscVariables", () => {
   it("parses the second table of pulumi config, including multi-line values", () => {
@@ -17,7 +17,7 @@ KUBECONFIG                 /tmp/esc-1
 Environment diagnostics:
 KUBECONFIG                 /tmp/other
 `;
-    expect(variablesIn(output)).to.deep.equal({
+    expect(parseEscVariables(output)).to.deep.equal({
       AWS_REGION: "eu-central-1",
       A_LONG_NAME_OF_A_VARIABLE: "",
       TEXT: "one\n\n  two  words",
@@ -26,6 +26,6 @@ KUBECONFIG                 /tmp/other
   });
 
   it("returns nothing for a stack without an ESC environment", () => {
-    expect(variablesIn("KEY  VALUE\nname  one\n")).to.deep.equal({});
+    expect(parseEscVariables("KEY  VALUE\nname  one\n")).to.deep.equal({});
   });
 });

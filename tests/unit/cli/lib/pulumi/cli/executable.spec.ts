@@ -67,16 +67,16 @@ describe("Pulumi from the npm package", () => {
 
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     it(`cancels an update on ${signal}, and waits for it to exit`, async () => {
-      const execOptions = { folder: scratch.path, env: install().env };
+      const execOptions = { cwd: scratch.path, env: install().env };
       const { code } = await interrupt(signal, () =>
-        pulumi.observe(["up"], execOptions, { isHidden: true }),
+        pulumi.observe(["up"], execOptions, { captureOutput: true }),
       );
       expect([code, readFileSync(scratch.at("ended"), "utf8")]).to.deep.equal([8, "cancelled\n"]);
     });
   }
 
   it("cancels a command in the foreground on SIGTERM", async () => {
-    const execOptions = { folder: scratch.path, env: install().env };
+    const execOptions = { cwd: scratch.path, env: install().env };
     expect(await interrupt("SIGTERM", () => pulumi.run(["destroy"], execOptions))).to.equal(8);
   });
 
@@ -84,9 +84,9 @@ describe("Pulumi from the npm package", () => {
     const { file, env } = install("unused");
     const wrapper = scratch.write("bin/pulumi", `#!/bin/sh\ntrap : INT\n'${file}'\nexit`, 0o755);
     const PATH = `${dirname(wrapper)}:${scratch.at("tools")}`;
-    const execOptions = { folder: scratch.path, env: { ...env, PATH } };
+    const execOptions = { cwd: scratch.path, env: { ...env, PATH } };
     const { code } = await interrupt("SIGINT", () =>
-      pulumi.observe(["up"], execOptions, { isHidden: true }),
+      pulumi.observe(["up"], execOptions, { captureOutput: true }),
     );
     expect(code).to.equal(8);
   });

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect } from "chai";
-import { passSignals } from "../../../../../../cli/lib/pulumi/cli/forwardSignals";
+import { forwardSignals } from "../../../../../../cli/lib/pulumi/cli/forwardSignals";
 
 describe("forwardSignals", () => {
   /** Starts a command that logs and survives SIGINT. `interrupt` calls the signal handler that was installed for it. */
@@ -12,7 +12,7 @@ describe("forwardSignals", () => {
     child.stdout.setEncoding("utf8").on("data", (text: string) => lines.push(text.trim()));
     await once(child.stdout, "data");
     const before = process.listeners("SIGINT");
-    const release = passSignals(child, isDetached);
+    const release = forwardSignals(child, isDetached);
     const [interrupt] = process
       .listeners("SIGINT")
       .filter((listener) => !before.includes(listener));

@@ -2,12 +2,16 @@ import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
 import { expect } from "chai";
-import { failureOf, jsonOf, pulumi } from "../../../../../../cli/lib/pulumi/cli/runner";
+import {
+  toPulumiError,
+  parseJsonOutput,
+  pulumi,
+} from "../../../../../../cli/lib/pulumi/cli/runner";
 import { scratchForEach } from "../../../../../support/scratch";
 
 describe("Pulumi CLI runner", () => {
   const scratch = scratchForEach();
-  const withPath = (PATH: string) => ({ folder: scratch.path, env: { PATH } });
+  const withPath = (PATH: string) => ({ cwd: scratch.path, env: { PATH } });
 
   /** Writes a fake `pulumi` script, and returns its directory. */
   function install(name: string, script: string): string {
@@ -17,7 +21,7 @@ describe("Pulumi CLI runner", () => {
   it("prefers an installed CLI even if npm's comes first on PATH", async () => {
     const npmBin = install("node_modules/.bin", "echo npm");
     const installed = install("bin", 'echo "$@"; echo said >&2; exit 6');
-    const ask = (PATH: string) => pulumi.ask(["config", "--json"], withPath(PATH));
+    const ask = (PATH: string) => pulumi.query(["config", "--json"], withPath(PATH));
     expect(await ask(`${npmBin}:${installed}`)).to.deep.equal({
       code: 6,
       stdout: "config --json --non-interactive\n",
@@ -30,7 +34,7 @@ describe("Pulumi CLI runner", () => {
     const script = `echo "$1" >>${scratch.at("calls")}; [ "$1" != version ] || sleep 0.2`;
     const execOptions = withPath(`${install("node_modules/own", script)}:/usr/bin:/bin`);
     scratch.write("node_modules/own/package.json", '{ "name": "pulumi", "version": "0.0.1" }');
-    await Promise.all(["config", "stack"].map((command) => pulumi.ask([command], execOptions)));
+    await Promise.all(["config", "stack"].map((command) => pulumi.query([command], execOptions)));
     const [first, ...others] = readFileSync(scratch.at("calls"), "utf8").trim().split("\n");
     expect([first, others.sort()]).to.deep.equal(["version", ["config", "stack"]]);
   });
@@ -50,7 +54,7 @@ describe("Pulumi CLI runner", () => {
     Object.assign(process.stdout, { write: keep, isTTY: false });
     try {
       const shout = (row: string): string => row.toUpperCase();
-      expect((await pulumi.observe(["up"], execOptions, { shown: shout })).code).to.equal(3);
+      expect((await pulumi.observe(["up"], execOptions, { formatLine: shout })).code).to.equal(3);
     } finally {
       Object.assign(process.stdout, { write, isTTY });
     }
@@ -68,8 +72,8 @@ describe("Pulumi CLI runner", () => {
       scratch.write("log", '{"sequence":9}\n');
       const onEvent = ({ sequence }: EngineEvent): void => void sequences.push(sequence);
       const { code, output } = await pulumi.observe(["up", ...logFlags], execOptions, {
-        hear: onEvent,
-        isHidden: true,
+        onEvent,
+        captureOutput: true,
       });
       expect([code, output.split("\n").sort()]).to.deep.equal([4, ["", "err", "out"]]);
       expect(sequences).to.deep.equal([1, 2, 3]);
@@ -79,7 +83,10 @@ describe("Pulumi CLI runner", () => {
 
   it("explains how to install a missing CLI", async () => {
     const execOptions = withPath("/nowhere");
-    for (const missing of [pulumi.ask(["version"], execOptions), pulumi.run(["up"], execOptions)]) {
+    for (const missing of [
+      pulumi.query(["version"], execOptions),
+      pulumi.run(["up"], execOptions),
+    ]) {
       const reason = String(await missing.catch((error: unknown) => error));
       expect(reason).to.match(
         /no pulumi command on PATH; install Pulumi \(https:.*run npm install pulumi here/,
@@ -89,7 +96,7 @@ describe("Pulumi CLI runner", () => {
 
   it("parses JSON that follows the output of the download", () => {
     const stdout = '=== Installing Pulumi ===\n+ done\n{\n  "a": 1\n}\n';
-    expect(jsonOf({ code: 0, stdout, stderr: "" })).to.deep.equal({ a: 1 });
+    expect(parseJsonOutput({ code: 0, stdout, stderr: "" })).to.deep.equal({ a: 1 });
   });
 
   for (const [title, stderr, expected] of [
@@ -102,7 +109,7 @@ describe("Pulumi CLI runner", () => {
     ],
   ] as const) {
     it(`reports a failure with ${title}`, () => {
-      expect(failureOf({ code: 1, stdout: "", stderr }).message).to.contain(expected);
+      expect(toPulumiError({ code: 1, stdout: "", stderr }).message).to.contain(expected);
     });
   }
 });

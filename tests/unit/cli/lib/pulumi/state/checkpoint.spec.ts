@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
-import { forgetInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/checkpoint";
+import { clearInterruptedJobs } from "../../../../../../cli/lib/pulumi/state/checkpoint";
 import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
 import { PulumiStub } from "../../../../../support/pulumiStub";
 
@@ -26,7 +26,7 @@ async function clearJobs(pending: Json, code = 0) {
     return Promise.resolve({ code, stdout: "", stderr: "error: locked" });
   };
   const pulumi = Object.assign(new PulumiStub(), { ask });
-  const count = await forgetInterruptedJobs(new Backend(pulumi, "dev", { folder: ".", env: {} }));
+  const count = await clearInterruptedJobs(new Backend(pulumi, "dev", { cwd: ".", env: {} }));
   return { count, written, state };
 }
 

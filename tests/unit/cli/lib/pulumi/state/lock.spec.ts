@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { locksIn, lockText } from "../../../../../../cli/lib/pulumi/state/lock";
+import { parseLocks, describeLocks } from "../../../../../../cli/lib/pulumi/state/lock";
 import { Operation } from "../../../../../support/operation";
 
 const { pid: exitedPid } = spawnSync("true");
@@ -20,7 +20,7 @@ describe("stack locks", () => {
     ["whose PID another program has reused", hostname(), process.pid, /stale lock/],
   ] as const) {
     it(`describes a lock ${title}`, () => {
-      expect(lockText(locksIn(formatLockError(host, pid))))
+      expect(describeLocks(parseLocks(formatLockError(host, pid))))
         .to.match(expected)
         .and.contain("ann");
     });
