@@ -3,7 +3,7 @@ import { type Image, findPublishedImage } from "../components/image";
 import { findUnknownConfigKeys } from "../components/util";
 import { getArgsSpec, resolveTypeRef, getInputType, type TypeSpec } from "../components/validation";
 import type { OpenNebulaArgs } from "../index";
-import { warnAboutPlaintextSecrets } from "./readable";
+import { warnAboutPlaintextSecrets } from "./plaintextSecrets";
 
 /** The component's name and arguments, read from the stack configuration. */
 export interface ComponentConfig {

@@ -20,10 +20,10 @@ import {
 } from "../kubernetes";
 import type { Network } from "../network";
 import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
-import { createRepositoryAccess, type RepositoryAccess, getSnapshotHost } from "./access";
 import { type LastBackup, parseLastBackup } from "./lastBackup";
 import { retainedPasswordsMount, buildRetainedPasswordsVolume } from "./passwords";
 import { createRepositoryClaim, repositoryMountPath } from "./repository";
+import { createRepositoryAccess, type RepositoryAccess, getSnapshotHost } from "./repositoryAccess";
 import { formatRetentionFlags } from "./retention";
 import { type BackupSettings, datastores } from "./settings";
 import { createBackupWatchdog } from "./watchdog";

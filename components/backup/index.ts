@@ -16,5 +16,5 @@ export {
   getRetainedPasswordsName,
 } from "./passwords";
 export { type Repository, listRepositoryServers, type RepositoryVolume } from "./repository";
-export { checkPodServiceAccount, withPodServiceAccount } from "./podAccount";
+export { checkPodServiceAccount, withPodServiceAccount } from "./podServiceAccount";
 export type { Retention } from "./retention";

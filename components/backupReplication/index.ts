@@ -1,12 +1,12 @@
 // Replication of backups to a secondary repository, where copies are immutable for a retention period.
-export { getExposedBackupsWarning } from "./buckets";
+export { getExposedBackupsWarning } from "./bucketIsolation";
 export {
   type BackupCopy,
   checkReplicationIsolation,
   type ReplicationSettings,
   resolveReplication,
 } from "./settings";
-export { resolveBackupTarget, getTargetStore } from "./target";
+export { resolveBackupTarget, getTargetStore } from "./remoteTarget";
 export {
   type ReplicationDependencies,
   type ReplicationSource,

@@ -1,6 +1,6 @@
 // Changes to OpenNebula's configuration files, and the Secrets and ConfigMap that deliver them.
-export * from "./configuration";
-export { isKeyWithin } from "./key";
+export * from "./secretsAndConfigMap";
+export { isKeyWithin } from "./onecfgKey";
 export { checkLogLevels } from "./logLevels";
 export {
   findDeclaredDrivers,

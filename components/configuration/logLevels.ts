@@ -1,6 +1,6 @@
 import { type DaemonSettings, listEnabledDaemons, getDaemonSettings } from "../daemons";
 import type { Problems } from "../validation";
-import { isKeyWithin } from "./key";
+import { isKeyWithin } from "./onecfgKey";
 import { type ResolvedSetting, SettingAction } from "./settings";
 
 /** Settings that may set the daemons' log levels. */

@@ -9,9 +9,9 @@ import {
   type Rule,
   formatViolation,
 } from "../validation";
-import { isKeyWithin, parseOnecfgKey, onecfgKeyRule } from "./key";
+import { isKeyWithin, parseOnecfgKey, onecfgKeyRule } from "./onecfgKey";
 import { checkPackagedFile, checkPackagedKey, suggestFullPath } from "./packagedFiles";
-import { checkReservedKey } from "./packageKeys";
+import { checkReservedKey } from "./reservedKeys";
 
 /** Actions of `onecfg patch` on a key. */
 export const SettingAction = {

@@ -1,6 +1,6 @@
 // The front-end's passwords and SSH keys, and their rotation.
-export { type Credentials, resolveCredentials } from "./credentials";
-export { privateKeyInput, publicKeyRule } from "./sshKeys";
+export { type Credentials, resolveCredentials } from "./settings";
+export { privateKeyInput, publicKeyRule } from "./sshKeyValidation";
 export * from "./keyRotation";
 export { derivePublicKey } from "./publicKey";
 export {
@@ -9,4 +9,4 @@ export {
   createRandomPasswords,
   type FrontEndSecrets,
 } from "./secrets";
-export { type RestoredCredentials, readRestoredCredentials } from "./restored";
+export { type RestoredCredentials, readRestoredCredentials } from "./restoredCredentials";

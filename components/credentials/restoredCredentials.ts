@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CodedError, GuardError } from "../util";
 import { formatSecretViolation } from "../validation";
-import type { Credentials } from "./credentials";
+import type { Credentials } from "./settings";
 
 /** Credentials read from a backup. */
 export interface RestoredCredentials {

@@ -3,9 +3,9 @@ import * as random from "@pulumi/random";
 import * as tls from "@pulumi/tls";
 import type { Scope } from "../kubernetes";
 import { CodedError } from "../util";
-import type { Credentials } from "./credentials";
 import { getCurrentGeneration, getGenerationName, type KeyRotationSettings } from "./keyRotation";
-import type { RestoredCredentials } from "./restored";
+import type { RestoredCredentials } from "./restoredCredentials";
+import type { Credentials } from "./settings";
 
 /** A key pair in OpenSSH format. */
 export interface KeyPair {

@@ -1,5 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { Endpoints, Services } from "./interfaces";
+import type { Endpoints, Services } from "./args";
 
 type Probe = k8s.types.input.core.v1.Probe;
 

@@ -1,8 +1,8 @@
 // Definitions of the daemons in the front-end pod and of their ports.
 export * from "./settings";
-export { defaultMonitorPort } from "./core";
-export type * from "./daemon";
-export * from "./interfaces";
+export { defaultMonitorPort } from "./coreDaemons";
+export type * from "./definition";
+export * from "./args";
 export * from "./ports";
 export { buildHealthProbe, getDaemonProbes } from "./probes";
 export * from "./resources";

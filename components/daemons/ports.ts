@@ -1,5 +1,5 @@
 import { isAtLeast } from "../validation";
-import type { Audience, DaemonPort, Protocol } from "./daemon";
+import type { Audience, DaemonPort, Protocol } from "./definition";
 import { type DaemonName, daemons } from "./registry";
 import { type DaemonSettings, listEnabledDaemons } from "./settings";
 

@@ -1,5 +1,5 @@
-import { oned, sshAgent, sshd, tls, getTlsPorts } from "./core";
-import type { Daemon, DaemonConfiguration, DaemonPort } from "./daemon";
+import { oned, sshAgent, sshd, tls, getTlsPorts } from "./coreDaemons";
+import type { Daemon, DaemonConfiguration, DaemonPort } from "./definition";
 import { buildPortProbes } from "./probes";
 
 /** Path of Sunstone in FireEdge. */

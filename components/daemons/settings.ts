@@ -1,6 +1,6 @@
 import { isAtLeast, type Problems, wholeNumberRule, type WithDefaults } from "../validation";
-import type { Daemon } from "./daemon";
-import { FailurePolicy, type OptionalLoggingRole, type Services } from "./interfaces";
+import { FailurePolicy, type OptionalLoggingRole, type Services } from "./args";
+import type { Daemon } from "./definition";
 import { type DaemonName, daemons } from "./registry";
 import { checkResources } from "./resources";
 

@@ -10,9 +10,9 @@ import {
   getSelectorLabels,
 } from "../kubernetes";
 import { createClaim } from "../storage";
+import { createDatabaseCredentials } from "./bundledCredentials";
+import { buildDatabasePodSpec, type DatabasePodVolumes } from "./bundledServerPod";
 import { buildDatabaseAccess, type DeployedDatabase } from "./connection";
-import { createDatabaseCredentials } from "./login";
-import { buildDatabasePodSpec, type DatabasePodVolumes } from "./serverPod";
 import {
   type BundledServer,
   type BundledDatabaseSettings,

@@ -7,7 +7,7 @@ export {
   getExternalDatabase,
   resolveDatabase,
 } from "./settings";
-export { buildDatabaseInitSql } from "./login";
+export { buildDatabaseInitSql } from "./bundledCredentials";
 export { createDatabaseCheck, type DatabaseAccess } from "./connection";
-export { reportMigration } from "./migration";
-export { createDatabase } from "./server";
+export { reportMigration } from "./sqliteMigration";
+export { createDatabase } from "./bundledServer";

@@ -11,11 +11,10 @@ import {
   type EnrollmentJobSettings,
   enrollmentComponent,
   buildEnrollmentPlan,
-} from "./enrolmentJob";
+} from "./enrollmentJob";
 import { type RecoverySettings, getRecoveryWarnings } from "./fencing/settings";
-import { createPreviousKeysVolume, createLoginVolume, createPatchCronJob } from "./hostLogin";
-import { buildEnrollCommand } from "./hostScript";
-import type { HypervisorSettings } from "./hypervisors";
+import { createPreviousKeysVolume, createLoginVolume, createPatchCronJob } from "./hostAccess";
+import { buildEnrollCommand } from "./hostSetupScript";
 import {
   getEnrollmentAttempt,
   listHostsByStatus,
@@ -23,6 +22,7 @@ import {
   type EnrollmentResult,
   parseHypervisorStates,
 } from "./hypervisorStates";
+import type { HypervisorSettings } from "./settings";
 
 /** Settings that determine whether hypervisors need configuration from the front-end. */
 interface HostConfigSettings extends EnrollmentJobSettings {

@@ -14,11 +14,11 @@ import {
 } from "../network";
 import { type FrontEnd, buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../pod";
 import { getIfKnown, mapInput } from "../validation";
-import type { EnrollmentSettings } from "./enrolmentSettings";
+import type { EnrollmentSettings } from "./enrollmentSettings";
 import type { RecoverySettings } from "./fencing/settings";
-import { buildKeysMount } from "./hostLogin";
-import { buildHostSetupScript } from "./hostScript";
-import { type HypervisorSettings, defaultSshPort } from "./hypervisors";
+import { buildKeysMount } from "./hostAccess";
+import { buildHostSetupScript } from "./hostSetupScript";
+import { type HypervisorSettings, defaultSshPort } from "./settings";
 
 /** Component label of the enrollment resources. The label keeps the Job's pod out of the Services. */
 export const enrollmentComponent = "enrolment";

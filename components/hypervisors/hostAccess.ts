@@ -5,7 +5,7 @@ import { createCronJob, buildJobSpec, type Runtime } from "../image";
 import { createSecret, type Scope, buildSecretVolume } from "../kubernetes";
 import type { Network } from "../network";
 import { sshClientMounts, buildSshClientVolumes } from "../pod";
-import type { HostLogin } from "./enrolmentSettings";
+import type { HostLogin } from "./enrollmentSettings";
 
 type Volume = k8s.types.input.core.v1.Volume;
 

@@ -1,14 +1,14 @@
 // Hypervisors outside the Kubernetes cluster: their enrollment, patching and fencing.
-export { enrollHypervisors } from "./enrolment";
-export * from "./enrolmentSettings";
+export { enrollHypervisors } from "./enrollment";
+export * from "./enrollmentSettings";
 export {
   buildEnrollCommand,
   buildHostSetupScript,
   buildPackageInstallScript,
   buildPrepareCommand,
-} from "./hostScript";
+} from "./hostSetupScript";
 export { type HypervisorState, parseHypervisorStates } from "./hypervisorStates";
-export * from "./hypervisors";
+export * from "./settings";
 export type { PowerControl } from "./fencing/deviceSettings";
 export { listFencingServers } from "./fencing/deviceEndpoints";
 export {
@@ -17,4 +17,4 @@ export {
   getRecoveryWarnings,
   resolveRecovery,
 } from "./fencing/settings";
-export { createRecovery } from "./fencing/recoveryPod";
+export { createRecovery } from "./fencing/vmFailoverDeployment";

@@ -4,7 +4,7 @@ import { listOptInDaemons, checkLimits, type DaemonSettings } from "../daemons";
 import type { Scope } from "../kubernetes";
 import { parseQuantity, getIfKnown, mapInput, type Problems } from "../validation";
 import { createImage, type ImageSettings } from "./image";
-import type { ProxySettings } from "./proxy";
+import type { ProxySettings } from "./proxyEnvironment";
 import { architectureLabel, getImageArchitecture, type Scheduling } from "./scheduling";
 
 type Container = k8s.types.input.core.v1.Container;

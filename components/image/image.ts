@@ -12,9 +12,9 @@ import {
   type WithDefaults,
 } from "../validation";
 import { type BuildContext, getPackagedBuildContext, stageBuildContext } from "./buildContext";
-import { type ProxySettings, buildProxyVariables } from "./proxy";
-import { findPublishedImage } from "./published";
-import { imageReferenceRule, platformRule, registryRule } from "./references";
+import { type ProxySettings, buildProxyVariables } from "./proxyEnvironment";
+import { findPublishedImage } from "./publishedImages";
+import { imageReferenceRule, platformRule, registryRule } from "./referenceValidation";
 
 /** Kubernetes image pull policy. */
 export const PullPolicy = {

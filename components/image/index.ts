@@ -18,8 +18,8 @@ export {
   type JobArgs,
   buildJobSpec,
   noSidecarLabels,
-} from "./job";
-export { buildProxyVariables } from "./proxy";
-export { findPublishedImage } from "./published";
-export { imageReferenceRule, splitNameAndTag, versionRule } from "./references";
+} from "./jobSpecs";
+export { buildProxyVariables } from "./proxyEnvironment";
+export { findPublishedImage } from "./publishedImages";
+export { imageReferenceRule, splitNameAndTag, versionRule } from "./referenceValidation";
 export { warnAboutUntestedVersion } from "./testedVersions";

@@ -10,7 +10,7 @@ import {
   type Rule,
 } from "../validation";
 import type { ImageSettings } from "./image";
-import { findPublishedImage } from "./published";
+import { findPublishedImage } from "./publishedImages";
 
 type Toleration = k8s.types.input.core.v1.Toleration;
 type Affinity = k8s.types.input.core.v1.Affinity;

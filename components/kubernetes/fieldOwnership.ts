@@ -1,7 +1,7 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { arrayAt, isEngineAttached, unwrapProperties, stringAt, valueAt } from "../validation";
-import type { Cluster, ClusterAccess } from "./cluster";
+import type { Cluster, ClusterAccess } from "./liveState/clusterClient";
 
 /** Field manager of objects that the Kubernetes provider creates with POST, which it does since 4.29. */
 const creator = "pulumi-kubernetes";

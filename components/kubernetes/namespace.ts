@@ -10,8 +10,8 @@ import {
   valueAt,
 } from "../validation";
 import { explainExistingObject } from "./alreadyExistsHint";
-import { checkBarePods } from "./barePods";
 import { transferFieldsAfterCreate } from "./fieldOwnership";
+import { checkBarePods } from "./liveState/barePods";
 import {
   getPodSecurityLevel,
   hasOwnerLabels,
@@ -19,7 +19,7 @@ import {
   isManagedNamespace,
   namespaceNameLabel,
   getNamespaceLabels,
-} from "./foundNamespace";
+} from "./namespaceOwnership";
 import type { Scope, ScopeSettings } from "./scope";
 
 interface Volume {

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { mergeHooks } from "../validation";
-import type { ClusterAccess } from "./cluster";
+import type { ClusterAccess } from "./liveState/clusterClient";
 
 /** A resource to wait for, or resources that are only declared once the cluster has been read. */
 export type Step = pulumi.Resource | pulumi.Output<pulumi.Resource[]>;

@@ -2,10 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { type ResolvedSetting, SettingAction } from "../configuration";
 import { createSecret, type Scope, buildSecretVolume } from "../kubernetes";
 import type { PodPart } from "../pod";
-import { authConfigFiles } from "./files";
+import { authConfigFiles } from "./configFiles";
 import { type LdapSettings, buildLdapServerEntry, getLdapServerNames } from "./ldap";
-import type { LoginSettings } from "./login";
 import { buildSamlProviderEntries, type SamlSettings } from "./saml";
+import type { LoginSettings } from "./settings";
 
 /** The pod's volumes and configuration for authentication. */
 export interface LoginPart extends PodPart {

@@ -10,7 +10,7 @@ import {
   wholeNumberRule,
   type WithDefaults,
 } from "../validation";
-import { groupIdRule, yamlStringRule } from "./files";
+import { groupIdRule, yamlStringRule } from "./configFiles";
 
 /** Encryption method for LDAP connections. */
 export const LdapEncryption = {

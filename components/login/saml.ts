@@ -11,7 +11,7 @@ import {
   urlRule,
   type WithDefaults,
 } from "../validation";
-import { groupIdRule, yamlStringRule } from "./files";
+import { groupIdRule, yamlStringRule } from "./configFiles";
 
 /** How an identity provider's group names are matched against OpenNebula's groups. */
 export const SamlMappingMode = {

@@ -6,8 +6,8 @@ import {
   type BackupSchedules,
   buildVmBackupAlerts,
 } from "./backupAlerts";
-import type { AlertSettings } from "./metrics";
 import { quorumAlerts } from "./quorumAlerts";
+import type { AlertSettings } from "./settings";
 
 /** Settings that determine which alerts exist. */
 export interface AlertRuleSettings {

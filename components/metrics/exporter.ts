@@ -4,7 +4,7 @@ import { buildContainerSpec, type Runtime } from "../image";
 import { type Scope, buildSecretVolume } from "../kubernetes";
 import type { PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
-import type { MetricsSettings } from "./metrics";
+import type { MetricsSettings } from "./settings";
 
 /** Port of the exporter. It matches the port of the upstream OpenNebula exporter. */
 export const metricsPort = { name: "metrics", number: 9925 } as const;

@@ -14,7 +14,7 @@ import type { PodPart } from "../pod";
 import { buildAlertRules, type AlertRuleSettings } from "./alertRules";
 import { buildDashboard } from "./dashboard";
 import { buildExporterPart, getFrontEndLabel, type ExporterSources, metricsPort } from "./exporter";
-import type { MetricsSettings } from "./metrics";
+import type { MetricsSettings } from "./settings";
 
 interface MonitoringSettings extends AlertRuleSettings {
   readonly metrics?: MetricsSettings;

@@ -5,7 +5,7 @@ import type { Runtime } from "../image";
 import type { Scope } from "../kubernetes";
 import { auto } from "../validation";
 import { type Addresses, resolveAddresses } from "./addresses";
-import { getClientHost } from "./clientName";
+import { getClientHost } from "./clientHost";
 import { buildEndpoints } from "./endpoints";
 import type { EgressServer } from "./policy/destinations";
 import { createNetworkPolicy, buildNetworkPolicySpec } from "./policy/networkPolicy";

@@ -13,8 +13,8 @@ import {
   getSelectorLabels,
 } from "../kubernetes";
 import { mergeHooks } from "../validation";
-import { mergeDisjoint, type PodPart, type RolloutGuard } from "./part";
-import { type PodCore, type PodSettings, buildFrontEndPodSpec } from "./pod";
+import { mergeDisjoint, type PodPart, type RolloutGuard } from "./podPart";
+import { type PodCore, type PodSettings, buildFrontEndPodSpec } from "./podSpec";
 
 /**
  * Makes Pulumi wait only until the StatefulSet exists. The start Job waits for the pods instead, because Pulumi would

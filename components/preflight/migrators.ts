@@ -1,6 +1,6 @@
 import { compareVersions, valueAt } from "../validation";
-import type { PreflightPodState } from "./containerState";
 import { noPodStopped } from "./podResult";
+import type { PreflightPodState } from "./podState";
 
 const versionLabel = "app.kubernetes.io/version";
 

@@ -1,6 +1,6 @@
 import { arrayAt, formatViolation, valueAt } from "../validation";
-import type { TerminatedState, PreflightPodState } from "./containerState";
 import { parseImageApiVersion, listUnsupportedInputs } from "./imageApiVersion";
+import type { TerminatedState, PreflightPodState } from "./podState";
 import { preflightExitCode } from "./requiredObjects";
 
 // Errors that may clear when the kubelet retries. Older kubelets omit the cause from the back-off message.

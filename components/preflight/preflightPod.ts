@@ -13,7 +13,6 @@ import {
 } from "../kubernetes";
 import { GuardError } from "../util";
 import { beforeChange, mergeHooks, onFailure } from "../validation";
-import type { PreflightPodState } from "./containerState";
 import { findMigratorsFailure } from "./migrators";
 import {
   findOutdatedImage,
@@ -22,6 +21,7 @@ import {
   waitForOutcome,
 } from "./podResult";
 import { type PreflightPodSettings, buildPreflightPodSpec } from "./podSpec";
+import type { PreflightPodState } from "./podState";
 import { createPreflightJob } from "./preflightJob";
 import { buildObjectCheck } from "./requiredObjects";
 

@@ -4,5 +4,5 @@ export {
   type RemotesFileSettings,
   resolveRemotes,
   getUnknownRemotesWarnings,
-} from "./files";
-export { createRemotes, type RemotesPart } from "./objects";
+} from "./settings";
+export { createRemotes, type RemotesPart } from "./projectedVolume";

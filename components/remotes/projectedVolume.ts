@@ -4,7 +4,7 @@ import { buildAutonamedMetadata, type Scope } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { CodedError } from "../util";
 import { checkDeferredInput, formatSecretViolation, isDeferred } from "../validation";
-import { remotesContentRule, type RemotesFileSettings, getSizeViolation } from "./files";
+import { remotesContentRule, type RemotesFileSettings, getSizeViolation } from "./settings";
 
 type KeyToPath = k8s.types.input.core.v1.KeyToPath;
 type Projection = k8s.types.input.core.v1.VolumeProjection;

@@ -8,7 +8,7 @@ import {
   type Node,
   type ObjectReader,
   type Pod,
-} from "./objects";
+} from "./liveObjects";
 import { exclusiveLabels, zoneLabel } from "./spread";
 import { findStrandedVolume } from "./volumeNodes";
 

@@ -2,7 +2,7 @@ import type { Cluster } from "../kubernetes";
 import { startComponent } from "../pod";
 import { valueAt } from "../validation";
 import { readReplicas, type Replica } from "./availability";
-import type { ObjectReader, ObjectReference, Pod, StatefulSet } from "./objects";
+import type { ObjectReader, ObjectReference, Pod, StatefulSet } from "./liveObjects";
 
 /** Marks a StatefulSet whose update strategy is OnDelete only while an unavailable replica is repaired. */
 export const pausedAnnotation = "opennebula-kubernetes/rollout-paused";

@@ -15,8 +15,8 @@ import {
 } from "../kubernetes";
 import { podNameVariable, type PodPart } from "../pod";
 import type { PodVolumes } from "../storage";
-import type { RaftSettings } from "./raft";
 import { createRolloutGuard, type RolloutSettings } from "./rolloutGuard";
+import type { RaftSettings } from "./settings";
 import { getSpreadRules } from "./spread";
 
 type EnvVar = k8s.types.input.core.v1.EnvVar;

@@ -8,7 +8,7 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-} from "./objects";
+} from "./liveObjects";
 
 /** A volume of a pod that no schedulable node can mount. */
 export interface StrandedVolume {

@@ -12,7 +12,7 @@ import {
   formatViolation,
 } from "../validation";
 import { checkExpansion, checkNewClaim, sizePath } from "./claimChecks";
-import type { VolumeSettings } from "./storage";
+import type { VolumeSettings } from "./settings";
 
 type ObjectMeta = k8s.types.input.meta.v1.ObjectMeta;
 type Options = pulumi.CustomResourceOptions;

@@ -2,5 +2,5 @@
 export { createClaim } from "./claim";
 export { describeReattachment, findReleasedVolume, retainVolumes } from "./retention";
 export * from "./startedMarker";
-export * from "./storage";
-export * from "./volumes";
+export * from "./settings";
+export * from "./podVolumes";

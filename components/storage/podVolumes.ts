@@ -11,7 +11,7 @@ import {
   tmpMount,
 } from "../kubernetes";
 import { buildClaimSpec, createClaim } from "./claim";
-import type { StorageSettings } from "./storage";
+import type { StorageSettings } from "./settings";
 
 type Claim = k8s.types.input.core.v1.PersistentVolumeClaim;
 type Volume = k8s.types.input.core.v1.Volume;

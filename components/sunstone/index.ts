@@ -5,4 +5,4 @@ export {
   type SunstoneIngress,
   type SunstoneIngressSettings,
 } from "./publicUrl";
-export { createSunstoneRouting } from "./sunstone";
+export { createSunstoneRouting } from "./routing";

@@ -10,7 +10,7 @@ import {
 } from "../kubernetes";
 import { shell } from "../util";
 import { mergeHooks, onFailure } from "../validation";
-import type { CertificateNames } from "./names";
+import type { CertificateNames } from "./certificateNames";
 
 /** A request for a certificate from a cert-manager issuer. */
 export interface CertificateRequest {

@@ -1,5 +1,5 @@
 // TLS for clients: the certificate, and the container that terminates TLS.
-export { checkPublicNames } from "./names";
+export { checkPublicNames } from "./certificateNames";
 export { resolveTls } from "./settings";
 export type { Certificate, SelfSigned, Tls, TlsSettings } from "./settings";
-export { createTls } from "./tls";
+export { createTls } from "./termination";

@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 import { buildObjectMetadata, type Scope } from "../kubernetes";
-import type { CertificateNames } from "./names";
+import type { CertificateNames } from "./certificateNames";
 import type { Certificate, SelfSignedSettings } from "./settings";
 
 // Clients have supported P-256 since 2014, and it costs the front-end a tenth of the CPU time of RSA.

@@ -5,8 +5,8 @@ import type { Runtime } from "../image";
 import { type Scope, buildSecretVolume, tmpMount } from "../kubernetes";
 import { type Addresses, listLoopbackDaemons } from "../network";
 import { buildDaemonContainer, type PodPart } from "../pod";
-import { createCertManagerCertificate } from "./issued";
-import { getCertificateNames, type TlsNetworkSettings } from "./names";
+import { getCertificateNames, type TlsNetworkSettings } from "./certificateNames";
+import { createCertManagerCertificate } from "./certManager";
 import { createSelfSigned } from "./selfSigned";
 import type { Certificate, TlsSettings } from "./settings";
 

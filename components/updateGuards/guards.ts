@@ -12,8 +12,8 @@ import { retainVolumes } from "../storage";
 import { packageName } from "../util";
 import { beforeCreate, beforeUpdate, isEngineAttached, mergeHooks } from "../validation";
 import { rejectRecreation, rejectSecondOwner } from "./existingFrontEnd";
+import { withRestoreGuards, type LastUpdate } from "./inputChanges/restoreChange";
 import { rejectUnmigratedDatabase, rejectOutdatedState } from "./liveStatefulSet";
-import { withRestoreGuards, type LastUpdate } from "./restoreChange";
 import { createUpdateHooks } from "./updateChecks";
 import { createVolumeRecord, type VolumeRecordSettings } from "./volumeRecord";
 

@@ -2,7 +2,7 @@ import { credentialsMount } from "../configuration";
 import { findLive, type LiveFrontEnd } from "../kubernetes";
 import { GuardError } from "../util";
 import { arrayAt, type HookInputs, stringAt, valueAt } from "../validation";
-import { getInitVariable } from "./restoreChange";
+import { getInitVariable } from "./inputChanges/restoreChange";
 
 /**
  * Rejects an update from a state that is older than the front-end, as after restoring the state from a backup. The pods

@@ -2,18 +2,22 @@ import * as pulumi from "@pulumi/pulumi";
 import { findUnboundClaims, type LiveFrontEnd } from "../kubernetes";
 import { GuardError } from "../util";
 import { beforeChange, beforeUpdate, type HookInputs, mergeHooks } from "../validation";
-import { checkBackupPassword } from "./backupPassword";
-import { checkImmutableClaimFields } from "./claimChange";
-import { checkDatabaseChange } from "./databaseChange";
-import { checkDataRemoval, listRemovableClaims, type RemovalInputs } from "./dataRemoval";
-import { checkBackupExposure } from "./exposure";
-import { checkKeyRotation, checkPasswordRotation } from "./keyRotation";
-import { hasLastUpdateFailed } from "./lastDeployment";
-import { checkDatastoresRemoval, checkFederationRemoval } from "./removals";
-import { checkRestoreRemoval, type LastUpdate } from "./restoreChange";
-import { checkDatabaseDowngrade } from "./serverVersion";
-import { checkSshKeyChange } from "./sshKeyChange";
-import { checkVersionChange } from "./versionChange";
+import { checkBackupExposure } from "./inputChanges/backupExposure";
+import { checkBackupPassword } from "./inputChanges/backupPassword";
+import { hasLastUpdateFailed } from "./inputChanges/compareInputs";
+import { checkDatabaseChange } from "./inputChanges/databaseChange";
+import { checkDatabaseDowngrade } from "./inputChanges/databaseDowngrade";
+import {
+  checkDataRemoval,
+  listRemovableClaims,
+  type RemovalInputs,
+} from "./inputChanges/dataRemoval";
+import { checkImmutableClaimFields } from "./inputChanges/immutableClaimFields";
+import { checkKeyRotation, checkPasswordRotation } from "./inputChanges/keyRotation";
+import { checkDatastoresRemoval, checkFederationRemoval } from "./inputChanges/removedInputs";
+import { checkRestoreRemoval, type LastUpdate } from "./inputChanges/restoreChange";
+import { checkSshKeyChange } from "./inputChanges/sshKeyChange";
+import { checkVersionChange } from "./inputChanges/versionChange";
 
 /** Each check throws to reject an update, or returns a warning. */
 const checks: readonly ((inputs: HookInputs) => unknown)[] = [

@@ -1,7 +1,7 @@
 // Input validation: schema checks, rules for single values, and problem reporting.
 export * from "./rules/addresses";
 export { certificateInput, certificateRule, normalizePem } from "./rules/certificates";
-export { isDefault, parseDefaultLiteral, splitDefault } from "./defaults";
+export { isDefault, parseDefaultLiteral, splitDefault } from "./documentedDefaults";
 export * from "./deferred";
 export * from "./resourceHooks";
 export * from "./inputs";

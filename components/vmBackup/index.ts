@@ -1,5 +1,5 @@
 // VM backups through OpenNebula's backup jobs: repository, schedule and restore tests.
-export { buildVmBackupCaFiles } from "./certificateFile";
+export { buildVmBackupCaFiles } from "./caCertificateFile";
 export { createVmBackup } from "./jobs";
 export {
   resolveVmBackup,
@@ -8,5 +8,5 @@ export {
   type VmBackupSettings,
   type VmBackupTrial,
   type VmBackupVolume,
-} from "./vmBackup";
+} from "./settings";
 export { createVmBackupVolume } from "./volume";

@@ -15,8 +15,8 @@ import {
 import { createSecret, type Scope, buildSecretVolume, spreadSchedule } from "../kubernetes";
 import { omitAutoAddress, type Network } from "../network";
 import { sshClientMounts, buildSshClientVolumes } from "../pod";
-import { type DriverLocation, getCertificatePath } from "./certificateFile";
-import type { VmBackupSettings } from "./vmBackup";
+import { type DriverLocation, getCertificatePath } from "./caCertificateFile";
+import type { VmBackupSettings } from "./settings";
 
 /** Front-end resources that the VM backup Jobs depend on. */
 interface VmBackupDependencies extends ReplicationDependencies {

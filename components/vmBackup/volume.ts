@@ -1,7 +1,7 @@
 import { buildClaimVolume, buildObjectMetadata, type Scope } from "../kubernetes";
 import type { PodPart } from "../pod";
 import { createClaim } from "../storage";
-import type { VmBackupSettings } from "./vmBackup";
+import type { VmBackupSettings } from "./settings";
 
 const name = "vm-backup";
 

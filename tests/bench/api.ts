@@ -2,8 +2,8 @@ import { quantile } from "simple-statistics";
 import { answerOf, type RpcValue } from "../image/xmlRpc";
 import type { FrontEnd } from "../support/frontEnd";
 import { formatFigure, repeat } from "./figure";
-import { measureSizes } from "./hypervisors";
 import type { Benchmark } from "./run";
+import { measureSizes } from "./simulatedHosts";
 
 /** API latency while hosts send monitoring data, compared with reading a single host. */
 export const part: Part = { runs: 1, measure };

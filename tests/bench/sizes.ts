@@ -1,7 +1,7 @@
 import { formatFigure, repeat } from "./figure";
-import { measureSizes } from "./hypervisors";
 import { type Load, measureLoad } from "./load";
 import type { Benchmark } from "./run";
+import { measureSizes } from "./simulatedHosts";
 
 /** CPU and memory usage of a front-end with reporting hosts, compared with an idle front-end. */
 export const part: Part = { runs: 1, measure };

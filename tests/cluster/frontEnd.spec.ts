@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { StackStatus } from "../../cli/commands/status/frontEnd";
+import type { StackStatus } from "../../cli/commands/status/stackStatus";
 import { parseLastBackup, type LastBackup } from "../../components/backup/lastBackup";
 import { getListeningPorts } from "../../components/daemons/ports";
 import { resolveSettings } from "../../components/resolve";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { runBackup } from "../../cli/commands/backup/command";
-import { isFrontEnd } from "../../cli/lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../cli/lib/kubernetes/frontEndObjects";
 import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { getObject } from "../../cli/lib/util/json";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { buildDatabaseInitSql } from "../../components/database/login";
+import { buildDatabaseInitSql } from "../../components/database/bundledCredentials";
 import { itDeploys } from "../support/deploys";
 import { made } from "../support/providerAnswers";
 

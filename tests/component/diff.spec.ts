@@ -6,7 +6,7 @@ import { diff } from "../../cli/commands/diff/command";
 import type { StackPlan } from "../../cli/lib/plan/plan";
 import { type CommandResult, toErrorResult } from "../../cli/lib/pulumi/commandContext";
 import { DiffProject } from "../support/diffProject";
-import { FakePullRequestApi } from "../support/forum";
+import { FakePullRequestApi } from "../support/fakePullRequestApi";
 import { planOf, quietPlan, roleStep } from "../support/plans";
 import { temporaryFolder } from "../support/scratch";
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { runStatus } from "../../cli/commands/status/command";
-import type { StackStatus } from "../../cli/commands/status/frontEnd";
+import type { StackStatus } from "../../cli/commands/status/stackStatus";
 import { getName } from "../../cli/lib/kubernetes/objectMeta";
 import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";

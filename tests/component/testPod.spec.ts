@@ -1,12 +1,12 @@
 import { expect } from "chai";
 import { isBarePodRejection } from "../../components/kubernetes";
-import type { TerminatedState } from "../../components/preflight/containerState";
 import { listUnsupportedInputs } from "../../components/preflight/imageApiVersion";
 import {
   findOutdatedImage,
   listWorkloadImages,
   findContainerFailure,
 } from "../../components/preflight/podResult";
+import type { TerminatedState } from "../../components/preflight/podState";
 import { itDeploys } from "../support/deploys";
 import { minimal } from "../support/scenarios";
 

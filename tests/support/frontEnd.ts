@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildDatabaseInitSql } from "../../components/database/login";
+import { buildDatabaseInitSql } from "../../components/database/bundledCredentials";
 import type { OpenNebulaArgs } from "../../index";
 import { Authority } from "./authority";
 import { addressAnnotation, freeAddress } from "./balancer";

@@ -9,8 +9,8 @@ import {
   type EvaluationOptions,
   evaluateProgram,
 } from "../../cli/lib/evaluate/evaluate";
+import { runInProcess } from "../../cli/lib/evaluate/monitor/inProcess";
 import { MockMonitor } from "../../cli/lib/evaluate/monitor/mockMonitor";
-import { runInProcess } from "../../cli/lib/evaluate/runtime/inProcess";
 import { type StackSnapshot, createSnapshot } from "../../cli/lib/plan/compare/snapshot";
 import * as ownPackage from "../../index";
 import { projectFolder } from "./projectFiles";

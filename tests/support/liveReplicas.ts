@@ -1,7 +1,7 @@
 import { getName } from "../../cli/lib/kubernetes/objectMeta";
 import { type JsonObject, getObject } from "../../cli/lib/util/json";
 import { readReplicas, type Replica } from "../../components/replicas";
-import type { ObjectReader } from "../../components/replicas/objects";
+import type { ObjectReader } from "../../components/replicas/liveObjects";
 import { objectOf } from "./declaredStack";
 
 const conditions = {

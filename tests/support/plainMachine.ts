@@ -4,7 +4,7 @@ import {
   type HostSetupOptions,
   buildHostSetupScript,
   buildPackageInstallScript,
-} from "../../components/hypervisors/hostScript";
+} from "../../components/hypervisors/hostSetupScript";
 import { type CommandResult, runCommand } from "./command";
 import { scratchForEach } from "./scratch";
 import { valueOf } from "./settle";

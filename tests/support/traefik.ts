@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
-import { buildIngressSpec } from "../../components/sunstone/sunstone";
+import { buildIngressSpec } from "../../components/sunstone/routing";
 import type { CertificateFiles } from "./authority";
 import { freeAddress } from "./listen";
 import { Programs } from "./programs";

@@ -1,4 +1,4 @@
-import type { ImageRelease, UpgradeTarget } from "../../cli/commands/twin/context";
+import type { ImageRelease, UpgradeTarget } from "../../cli/commands/twin/upgradeTargets";
 import { resolveKubeContext } from "../../cli/lib/kubernetes/auth/kubeconfig";
 import { KubeApi } from "../../cli/lib/kubernetes/client";
 import { type Json, type JsonObject, getObject } from "../../cli/lib/util/json";

@@ -7,7 +7,7 @@ import { SchedulingCheck } from "../../lib/frontend/jobScheduling";
 import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { getInstanceName, isFrontEnd } from "../../lib/kubernetes/frontEndObjects";
 import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMeta";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";

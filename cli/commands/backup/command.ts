@@ -7,7 +7,7 @@ import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
 import { toSingleLine } from "../../lib/terminal/output";
 import { formatMebibytes } from "../../lib/util/text";
-import { backUpFrontEnds, type BackupRun } from "./runBackup";
+import { backUpFrontEnds, type BackupRun } from "./backupJob";
 
 const declaration = {
   name: "backup",

@@ -22,8 +22,8 @@ import {
 } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/text";
-import type { BundleManifest } from "./contents";
-import { writeBundle } from "./write";
+import type { BundleManifest } from "./manifest";
+import { writeBundle } from "./writeBundle";
 
 const declaration = {
   name: "bundle",

@@ -9,6 +9,7 @@ import type { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { findExecutable } from "../../lib/util/pulumiBinaries";
+import { type UsedImage, listUsedImages } from "./images";
 import {
   type BundledImage,
   type BundleManifest,
@@ -16,8 +17,7 @@ import {
   getImageArchiveName,
   getPluginArchiveName,
   formatReadme,
-} from "./contents";
-import { type UsedImage, listUsedImages } from "./images";
+} from "./manifest";
 import { listRequiredPlugins, type Plugin, ensurePlugin } from "./plugins";
 
 /** The source and destination of a bundle. */

@@ -1,8 +1,8 @@
 import { flag, option } from "../../lib/args/commandSpec";
 import { formatHelp } from "../../lib/args/help";
 import { parseCheckResult } from "../../lib/frontend/checkFindings";
-import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/execRole";
-import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/pods";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
+import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/entrypoint";
 import { checkReplicas } from "../../lib/frontend/replicas";
 import type { Log } from "../../lib/kubernetes/execStreams";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";

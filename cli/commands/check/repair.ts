@@ -1,5 +1,5 @@
 import type { Finding, CheckResult } from "../../lib/frontend/checkFindings";
-import type { EntrypointRunner } from "../../lib/frontend/execRole";
+import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
 import { toSingleLine } from "../../lib/terminal/output";
 import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
 import { formatCheckFinding, formatRepairSteps } from "./report";

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CheckResult } from "../../lib/frontend/checkFindings";
-import type { EntrypointRunner } from "../../lib/frontend/execRole";
+import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
 import type { Log } from "../../lib/kubernetes/execStreams";
 import type { JsonObject } from "../../lib/util/json";
 import { renderSmokeTestReport, summarizeSmokeTest } from "./renderMarkdown";

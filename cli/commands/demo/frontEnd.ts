@@ -5,7 +5,7 @@ import { commandName } from "../../lib/args/parse";
 import { readAdminPassword } from "../../lib/frontend/adminPassword";
 import { listUnrelatedWorkloads } from "../../lib/frontend/foreignWorkloads";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { getDeployedRelease } from "../../lib/kubernetes/frontEndLabels";
+import { getDeployedRelease } from "../../lib/kubernetes/frontEndObjects";
 import { diagnosePod } from "../../lib/kubernetes/podStatus";
 import type { ImageArgs } from "../../lib/simulation/frontEndImage";
 import { generateSshKeys, renderEphemeralSimulation } from "../../lib/simulation/manifests";

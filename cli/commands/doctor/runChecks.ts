@@ -7,7 +7,7 @@ import { checkAvailability } from "../../lib/preflight/cluster/replicas";
 import { checkStorage } from "../../lib/preflight/cluster/storage";
 import type { PreflightContext } from "../../lib/preflight/context";
 import { checkDocker } from "../../lib/preflight/dockerEngine";
-import { checkImageDelivery } from "../../lib/preflight/images";
+import { checkImageDelivery } from "../../lib/preflight/imageDelivery";
 import { checkCertificates } from "../../lib/preflight/network/certificates";
 import { checkIngress } from "../../lib/preflight/network/ingress";
 import { checkIssuers } from "../../lib/preflight/network/issuers";

@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { formatGroupHelp } from "../../lib/args/subcommands";
-import { entrypoint } from "../../lib/frontend/execRole";
+import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
+import { entrypoint } from "../../lib/frontend/entrypoint";
 import { parseHosts, buildListHostsCommand } from "../../lib/frontend/hostStatus";
-import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/pods";
 import { checkReplicas } from "../../lib/frontend/replicas";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { type Log, TextSink } from "../../lib/kubernetes/execStreams";

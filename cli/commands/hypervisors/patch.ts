@@ -1,8 +1,8 @@
 import { CodedError, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
+import type { FrontEndPod } from "../../lib/frontend/commandPods";
 import { getJobStatus } from "../../lib/frontend/jobResults";
 import { pollJob, findJobPod, buildJobFromCronJob } from "../../lib/frontend/jobs";
-import type { FrontEndPod } from "../../lib/frontend/pods";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
 import type { Log } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";

@@ -3,7 +3,7 @@ import { commandName } from "../../lib/args/parse";
 import { resolveLoadBalancerAddress } from "../../lib/evaluate/resources/placeholders";
 import { readAdminPassword } from "../../lib/frontend/adminPassword";
 import { type ObjectRef, toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
-import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { getLoadBalancerAddresses, isFrontEnd } from "../../lib/kubernetes/frontEndObjects";
 import { getName } from "../../lib/kubernetes/objectMeta";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { listFrontEndStatefulSets } from "../../lib/pulumi/desiredState";

@@ -1,6 +1,6 @@
 import { describeNodeOutages, findReplicas } from "../../lib/frontend/replicas";
 import { type ObjectRef, ApiError } from "../../lib/kubernetes/client";
-import { findCommandPod } from "../../lib/kubernetes/frontEndLabels";
+import { findCommandPod } from "../../lib/kubernetes/frontEndObjects";
 import { isReady } from "../../lib/kubernetes/podStatus";
 import { withTimeoutFallback } from "../../lib/util/async";
 import type { LoginApi, StackLogins } from "./fromState";

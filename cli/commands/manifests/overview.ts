@@ -2,7 +2,7 @@ import { componentType, shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import type { Evaluation } from "../../lib/evaluate/evaluate";
 import type { Registration } from "../../lib/evaluate/resources/resource";
-import { isFrontEnd } from "../../lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../lib/kubernetes/frontEndObjects";
 import { getKind, getName, getNamespace } from "../../lib/kubernetes/objectMeta";
 import {
   isObject,

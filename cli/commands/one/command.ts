@@ -3,7 +3,7 @@ import { formatHelp } from "../../lib/args/help";
 import { checkReplicas } from "../../lib/frontend/replicas";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
 import { TextSink } from "../../lib/kubernetes/execStreams";
-import { findCommandPod } from "../../lib/kubernetes/frontEndLabels";
+import { findCommandPod } from "../../lib/kubernetes/frontEndObjects";
 import { getName } from "../../lib/kubernetes/objectMeta";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { listFrontEndStatefulSets, type DesiredState } from "../../lib/pulumi/desiredState";

@@ -9,7 +9,7 @@ import {
 } from "../../lib/kubernetes/auth/kubeconfig";
 import { KubeApi } from "../../lib/kubernetes/client";
 import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/hostIdentity";
-import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { findStatusCondition } from "../../lib/kubernetes/objectMeta";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";

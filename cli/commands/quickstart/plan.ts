@@ -4,7 +4,7 @@ import { readProxy } from "../../lib/images/buildProxy";
 import { findDockerProblem } from "../../lib/images/dockerAccess";
 import { formatKubeContext } from "../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
-import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { chooseDelivery } from "../../lib/simulation/frontEndImage";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";

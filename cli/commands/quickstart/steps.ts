@@ -6,7 +6,7 @@ import { readProxy } from "../../lib/images/buildProxy";
 import { getProxyUrl } from "../../lib/kubernetes/auth/proxy";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
-import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { readLocks } from "../../lib/pulumi/state/lock";
 import { getErrorMessage } from "../../lib/util/errors";
 import { withHeartbeat } from "../../lib/util/heartbeat";

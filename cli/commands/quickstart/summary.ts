@@ -3,7 +3,7 @@ import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import { readAdminPassword } from "../../lib/frontend/adminPassword";
 import { formatSunstoneLogin } from "../../lib/frontend/sunstonePortForward";
-import { getNodeAddress } from "../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { getString } from "../../lib/util/json";
 import type { QuickstartContext } from "./context";
 import { readUserKeys } from "./host/userKeys";

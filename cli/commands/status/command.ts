@@ -3,7 +3,7 @@ import type { CommandResult, CommandContext } from "../../lib/pulumi/commandCont
 import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
 import { readPlanTotals } from "../../lib/pulumi/state/stackTags";
-import { readStackStatus } from "./frontEnd";
+import { readStackStatus } from "./stackStatus";
 import { formatStatusTable } from "./table";
 
 const declaration = {

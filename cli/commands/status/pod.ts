@@ -1,6 +1,6 @@
 import type { Replica } from "../../../components/replicas";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { isLeaderPod } from "../../lib/kubernetes/frontEndLabels";
+import { isLeaderPod } from "../../lib/kubernetes/frontEndObjects";
 import { isTerminating, getName } from "../../lib/kubernetes/objectMeta";
 import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/podStatus";
 import { withTimeoutFallback } from "../../lib/util/async";

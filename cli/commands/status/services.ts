@@ -1,4 +1,4 @@
-import { getLoadBalancerAddresses } from "../../lib/kubernetes/frontEndLabels";
+import { getLoadBalancerAddresses } from "../../lib/kubernetes/frontEndObjects";
 import { getName } from "../../lib/kubernetes/objectMeta";
 import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../lib/util/json";
 

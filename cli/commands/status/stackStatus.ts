@@ -10,18 +10,18 @@ import {
   getInstanceName,
   isFrontEnd,
   getDeployedRelease,
-} from "../../lib/kubernetes/frontEndLabels";
+} from "../../lib/kubernetes/frontEndObjects";
 import { getObjectKey, getKind, getNamespace } from "../../lib/kubernetes/objectMeta";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { type LiveStack, readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";
 import { type JsonObject, getValue } from "../../lib/util/json";
-import { type ServiceStatus, getServiceStatus } from "./addresses";
 import { type Availability, readAvailability } from "./availability";
+import { type BackupCopyStatus, parseBackupCopyStatuses } from "./backupCopies";
 import { readCertificateExpiry } from "./certificate";
 import { type ConsistencyStatus, readConsistencyStatus } from "./consistency";
-import { type BackupCopyStatus, parseBackupCopyStatuses } from "./copies";
 import { type ObjectDrift, detectDrift } from "./drift";
 import { type PodStatus, readPodStatus } from "./pod";
+import { type ServiceStatus, getServiceStatus } from "./services";
 import { findTerminatingPvcs, type TerminatingPvcs } from "./terminatingPvcs";
 import { type VmBackupStatus, readVmBackupStatus } from "./vmBackups";
 

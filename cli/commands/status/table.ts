@@ -7,12 +7,12 @@ import { toSingleLine } from "../../lib/terminal/output";
 import { formatMebibytes } from "../../lib/util/text";
 import { formatTimeAgo } from "../../lib/util/time";
 import { formatAvailability } from "./availability";
+import { formatBackupCopyStatus } from "./backupCopies";
 import { formatCertificateExpiry } from "./certificate";
 import { formatConsistencyStatus } from "./consistency";
-import { formatBackupCopyStatus } from "./copies";
 import { missingObjectMessage } from "./drift";
-import type { FrontEndStatus, StackStatus } from "./frontEnd";
 import type { PodStatus } from "./pod";
+import type { FrontEndStatus, StackStatus } from "./stackStatus";
 import { formatTerminatingPvc } from "./terminatingPvcs";
 import { formatVmBackupStatus } from "./vmBackups";
 

@@ -1,4 +1,4 @@
-import { entrypoint } from "../../lib/frontend/execRole";
+import { entrypoint } from "../../lib/frontend/entrypoint";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
 import { truncateLines } from "../../lib/terminal/truncateLines";
 import { getErrorMessage } from "../../lib/util/errors";

@@ -15,12 +15,12 @@ import type { Backend } from "../../lib/pulumi/state/backend";
 import { writeForecasts } from "../../lib/pulumi/state/stackTags";
 import { buildBackupReader } from "./backup/readerPod";
 import type { FrontEndClone } from "./clone/clone";
-import { ensureCloneImages } from "./clone/images";
-import { listUpgradeTargets } from "./context";
+import { ensureCloneImages } from "./clone/ensureImages";
 import { findClones, deleteClones } from "./findClones";
 import { runInterruptible, waitForInterrupt, type InterruptibleSession } from "./interrupt";
 import { type UpgradeTestResult, formatUpgradeTest } from "./report/report";
-import { testUpgrade, type UpgradeTestOptions } from "./upgrade";
+import { listUpgradeTargets } from "./upgradeTargets";
+import { testUpgrade, type UpgradeTestOptions } from "./upgradeTest";
 
 const declaration = {
   name: "twin",

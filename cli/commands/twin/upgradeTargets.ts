@@ -4,7 +4,7 @@ import {
   getInstanceName,
   isFrontEnd,
   getDeployedRelease,
-} from "../../lib/kubernetes/frontEndLabels";
+} from "../../lib/kubernetes/frontEndObjects";
 import { getObjectKey } from "../../lib/kubernetes/objectMeta";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { readLiveStack, type ObjectPair } from "../../lib/pulumi/liveObjects";

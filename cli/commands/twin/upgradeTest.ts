@@ -4,18 +4,17 @@ import { parseStartFailure } from "../../lib/frontend/imageOutput";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { generateSshKeys, renderSimulation } from "../../lib/simulation/manifests";
 import { type Json, type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
+import { type CloneBackup, type BackupSource, openBackupSource } from "./backup/backupSource";
 import type { BackupReader } from "./backup/readerPod";
-import { type CloneBackup, type BackupSource, openBackupSource } from "./backup/source";
-import { buildCurrentArgs, type CloneIdentity, buildUpgradedArgs } from "./clone/args";
 import { CloneStartError, FrontEndClone } from "./clone/clone";
+import { buildCurrentArgs, type CloneIdentity, buildUpgradedArgs } from "./clone/componentArgs";
 import {
   buildDigestCommand,
   describeDriverChanges,
   readCustomDrivers,
   parseDriverDigests,
-} from "./clone/drivers";
+} from "./clone/customDrivers";
 import { type CloneStage, buildCloneManifests, withDatabasePassword } from "./clone/manifests";
-import type { UpgradeTarget } from "./context";
 import type { InterruptibleSession } from "./interrupt";
 import {
   parseDatabaseUpgrade,
@@ -28,6 +27,7 @@ import type {
   UpgradeBaseline,
   UpgradeSuccess,
 } from "./report/report";
+import type { UpgradeTarget } from "./upgradeTargets";
 
 const comparisonScript = "/usr/local/lib/opennebula-kubernetes/twin/comparison.rb";
 const rowsPath = "/var/lib/one/twin/rows";

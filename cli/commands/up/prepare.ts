@@ -1,9 +1,9 @@
 import { commandName } from "../../lib/args/parse";
 import { parseCheckResult } from "../../lib/frontend/checkFindings";
-import { createEntrypointRunner } from "../../lib/frontend/execRole";
+import { createEntrypointRunner } from "../../lib/frontend/entrypoint";
 import { deliverImages } from "../../lib/images/loadIntoCluster";
 import { toObjectRef, type KubeApi } from "../../lib/kubernetes/client";
-import { findCommandPod, getDeployedRelease } from "../../lib/kubernetes/frontEndLabels";
+import { findCommandPod, getDeployedRelease } from "../../lib/kubernetes/frontEndObjects";
 import { findRejectedPods } from "../../lib/preflight/cluster/admission";
 import { findUnschedulablePod } from "../../lib/preflight/cluster/capacity";
 import { findQuotaViolations } from "../../lib/preflight/cluster/quotas";

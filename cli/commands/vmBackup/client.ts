@@ -1,8 +1,8 @@
 import { PassThrough, type Writable } from "node:stream";
 import { getRetainedPasswordsName } from "../../../components/backup";
 import { CodedError } from "../../../components/util";
-import { entrypoint } from "../../lib/frontend/execRole";
-import type { FrontEndPod } from "../../lib/frontend/pods";
+import type { FrontEndPod } from "../../lib/frontend/commandPods";
+import { entrypoint } from "../../lib/frontend/entrypoint";
 import type { KubeApi } from "../../lib/kubernetes/client";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { hasLabels, sortNewestFirst } from "../../lib/kubernetes/objectMeta";

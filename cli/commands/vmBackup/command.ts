@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
 import { formatGroupHelp } from "../../lib/args/subcommands";
-import { listFrontEndPods } from "../../lib/frontend/pods";
+import { listFrontEndPods } from "../../lib/frontend/commandPods";
 import { checkReplicas } from "../../lib/frontend/replicas";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
@@ -9,10 +9,10 @@ import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/stack
 import { createSafeOutput, escapeControlCharacters } from "../../lib/terminal/output";
 import { UsageError } from "../../lib/util/errors";
 import { vmBackupSpec } from "./actions";
-import { type OutputStreams, VmBackupClient } from "./execRole";
+import { type OutputStreams, VmBackupClient } from "./client";
 import { exportVm } from "./export";
-import { restoreFile } from "./file";
 import { parseVmBackupRequest } from "./options";
+import { restoreFile } from "./restoreFile";
 
 /** Runs the `vm-backup` command. */
 export async function runVmBackup(

@@ -5,9 +5,9 @@ import { CodedError, hasErrorCode, shell } from "../../../components/util";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/text";
-import type { VmBackupClient } from "./execRole";
+import type { VmBackupClient } from "./client";
+import { writeDownload, verifyDownload } from "./downloadFile";
 import { DownloadProgress } from "./progress";
-import { writeDownload, verifyDownload } from "./verifyDownload";
 
 type ExportClient = Pick<VmBackupClient, "runOrThrow">;
 

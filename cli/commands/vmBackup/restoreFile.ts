@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { UsageError } from "../../lib/util/errors";
-import type { OutputStreams, VmBackupClient } from "./execRole";
-import { writeDownload, verifyDownload } from "./verifyDownload";
+import type { OutputStreams, VmBackupClient } from "./client";
+import { writeDownload, verifyDownload } from "./downloadFile";
 
 const maxAttempts = 5;
 

@@ -2,7 +2,7 @@ import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";
 import type { CommandContext } from "../pulumi/commandContext";
 import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";

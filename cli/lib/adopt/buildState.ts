@@ -3,7 +3,7 @@ import { hasPlaceholder } from "../evaluate/resources/placeholders";
 import type { Registration } from "../evaluate/resources/resource";
 import { revealSecrets } from "../evaluate/resources/secrets";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { isFrontEnd, getDeployedRelease } from "../kubernetes/frontEndLabels";
+import { isFrontEnd, getDeployedRelease } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";
 import type { DesiredState } from "../pulumi/desiredState";
 import { readLiveStack } from "../pulumi/liveObjects";

@@ -2,7 +2,7 @@ import { getDataClaimName } from "../../../components/kubernetes";
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndLabels";
+import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getKind, getName, getNamespace, sortNewestFirst } from "../kubernetes/objectMeta";
 import { describeTerminatingPvc } from "../kubernetes/terminatingPvc";
 import { UsageError } from "../util/errors";

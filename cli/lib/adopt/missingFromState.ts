@@ -1,5 +1,5 @@
 import { componentType } from "../../../components/util";
-import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndLabels";
+import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";
 import type { DesiredState } from "../pulumi/desiredState";
 import { type JsonObject, getObject, getString } from "../util/json";

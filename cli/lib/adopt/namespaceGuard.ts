@@ -1,6 +1,6 @@
 import { packageName } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getInstanceName } from "../kubernetes/frontEndObjects";
 import type { DesiredState } from "../pulumi/desiredState";
 import { UsageError } from "../util/errors";
 import { type JsonObject, getString } from "../util/json";

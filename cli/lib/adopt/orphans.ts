@@ -2,7 +2,7 @@ import { getRetainedPasswordsName } from "../../../components/backup";
 import { componentType } from "../../../components/util";
 import { type Registration, buildResourceUrn } from "../evaluate/resources/resource";
 import { toObjectRef } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getInstanceName } from "../kubernetes/frontEndObjects";
 import { getKind, getName, getNamespace } from "../kubernetes/objectMeta";
 import type { JsonObject } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";

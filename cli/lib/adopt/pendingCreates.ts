@@ -1,6 +1,6 @@
 import { packageName } from "../../../components/util";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getInstanceName } from "../kubernetes/frontEndObjects";
 import { getKind, getName } from "../kubernetes/objectMeta";
 import type { CommandContext } from "../pulumi/commandContext";
 import type { Backend } from "../pulumi/state/backend";

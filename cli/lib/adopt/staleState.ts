@@ -1,5 +1,5 @@
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";
 import { type JsonObject, getObject, getString } from "../util/json";
 

@@ -1,6 +1,6 @@
 import { getResourceClass, type Registration } from "../evaluate/resources/resource";
 import type { KubeApi } from "../kubernetes/client";
-import { findCommandPod, getDeployedRelease } from "../kubernetes/frontEndLabels";
+import { findCommandPod, getDeployedRelease } from "../kubernetes/frontEndObjects";
 import { getName, getNamespace } from "../kubernetes/objectMeta";
 import { withTimeoutFallback } from "../util/async";
 import { type JsonObject, getString } from "../util/json";

@@ -1,5 +1,5 @@
 import type { ObjectRef, KubeApi } from "../kubernetes/client";
-import { findCommandPod } from "../kubernetes/frontEndLabels";
+import { findCommandPod } from "../kubernetes/frontEndObjects";
 import { getObjectKey } from "../kubernetes/objectMeta";
 import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
 

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { KubeApi } from "../kubernetes/client";
-import { getInstanceName, isFrontEnd, isLeaderPod } from "../kubernetes/frontEndLabels";
+import { getInstanceName, isFrontEnd, isLeaderPod } from "../kubernetes/frontEndObjects";
 import { getObjectKey, isTerminating, getName } from "../kubernetes/objectMeta";
 import { isReady } from "../kubernetes/podStatus";
 import { type JsonObject, getObject, getString } from "../util/json";

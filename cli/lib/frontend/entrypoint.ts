@@ -4,8 +4,8 @@ import type { KubeApi } from "../kubernetes/client";
 import { type Log, TextSink } from "../kubernetes/execStreams";
 import { UsageError } from "../util/errors";
 import type { JsonObject } from "../util/json";
+import type { FrontEndPod } from "./commandPods";
 import { parseFailureReason, parseJsonResult, unknownCommandExitCode } from "./imageOutput";
-import type { FrontEndPod } from "./pods";
 
 /** Path of the image's entrypoint, which takes a command as its first argument. */
 export const entrypoint = "/usr/local/bin/entrypoint";

@@ -1,6 +1,6 @@
 import { getDataClaimName } from "../../../components/kubernetes";
 import type { KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getInstanceName } from "../kubernetes/frontEndObjects";
 import { getName, getNamespace } from "../kubernetes/objectMeta";
 import { type JsonObject, getString } from "../util/json";
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { hostname, networkInterfaces } from "node:os";
 import { type JsonObject, getString } from "../util/json";
-import { findNodeByLocalAddress } from "./localNode";
+import { findNodeByLocalAddress } from "./nodeAddresses";
 import { getName } from "./objectMeta";
 
 /** What identifies a Linux host when its IP address changes. */

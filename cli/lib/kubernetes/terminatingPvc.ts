@@ -1,7 +1,7 @@
 import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { type JsonObject, getString } from "../util/json";
-import { getInstanceName } from "./frontEndLabels";
+import { getInstanceName } from "./frontEndObjects";
 import { isTerminating, getName, getNamespace } from "./objectMeta";
 
 /**

@@ -2,7 +2,7 @@ import { shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { getClusterId } from "../kubernetes/clusterId";
-import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { UsageError } from "../util/errors";
 import { getObject, getObjects, getString } from "../util/json";
 import type { Backend } from "./state/backend";

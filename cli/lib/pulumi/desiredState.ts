@@ -5,7 +5,7 @@ import { hasPlaceholder } from "../evaluate/resources/placeholders";
 import type { Registration } from "../evaluate/resources/resource";
 import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
 import { type ProviderSettings, collectProviderSettings } from "../kubernetes/auth/kubeconfig";
-import { isFrontEnd } from "../kubernetes/frontEndLabels";
+import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getKind, getName } from "../kubernetes/objectMeta";
 import { asObject, type JsonObject, mapObject, getString } from "../util/json";
 import type { StackOptions } from "./stackOptions";

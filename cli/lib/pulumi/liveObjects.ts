@@ -1,5 +1,5 @@
 import { type ObjectRef, toObjectRef, type KubeApi } from "../kubernetes/client";
-import { getInstanceName } from "../kubernetes/frontEndLabels";
+import { getInstanceName } from "../kubernetes/frontEndObjects";
 import { getName, sortNewestFirst } from "../kubernetes/objectMeta";
 import { type JsonObject, getString, getValue } from "../util/json";
 import { type DesiredResource, isAutoName } from "./desiredState";

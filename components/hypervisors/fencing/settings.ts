@@ -6,7 +6,7 @@ import {
   type Problems,
   wholeNumberRule,
 } from "../../validation";
-import type { KnownHypervisor } from "../hypervisors";
+import type { KnownHypervisor } from "../settings";
 import { singleLineRule } from "./deviceSettings";
 
 /**

@@ -16,7 +16,7 @@ import {
   buildSecretVolume,
 } from "../../kubernetes";
 import { buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../../pod";
-import type { EnrollmentDependencies } from "../enrolmentJob";
+import type { EnrollmentDependencies } from "../enrollmentJob";
 import { type FailoverSettings, buildRecoveryPlan } from "./settings";
 
 const component = "recovery";

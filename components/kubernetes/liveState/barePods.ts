@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isEngineAttached, awaitKnownString, stringAt } from "../validation";
-import { type Cluster, type ClusterAccess, getObjectPath } from "./cluster";
+import { isEngineAttached, awaitKnownString, stringAt } from "../../validation";
+import { type Cluster, type ClusterAccess, getObjectPath } from "./clusterClient";
 
 /** Variable that forces Jobs instead of bare pods, for a policy that the component can't detect. */
 export const noBarePodsVariable = "OPENNEBULA_NO_BARE_PODS";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { arrayAt, awaitKnownString, valueAt } from "../validation";
+import { arrayAt, awaitKnownString, valueAt } from "../../validation";
 
 /** Response of the Kubernetes API server. */
 export interface ApiResponse {

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { stringAt } from "../validation";
-import { findLive, type LiveFrontEnd } from "./cluster";
+import { stringAt } from "../../validation";
+import { findLive, type LiveFrontEnd } from "./clusterClient";
 
 /** Variable that lists front-ends whose pod must name the default ServiceAccount, if the component can't read the cluster. */
 export const namesAccountVariable = "OPENNEBULA_NAMES_ACCOUNT";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isEngineAttached, stringAt, valueAt } from "../validation";
-import { Cluster } from "./cluster";
+import { isEngineAttached, stringAt, valueAt } from "../../validation";
+import { Cluster } from "./clusterClient";
 
 /** How a run of the program relates to a cluster. */
 export interface Connection {
@@ -71,7 +71,7 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
   }
   // The CLI resolves a kubeconfig and authenticates exactly as the provider does, so its client is reused. It is large,
   // and only needed in a deployment.
-  const { openRestClient } = await import("../../cli/lib/kubernetes/restClient.js");
+  const { openRestClient } = await import("../../../cli/lib/kubernetes/restClient.js");
   const settings = {
     kubeconfig: kubeconfig || undefined,
     context: context || undefined,

@@ -1,5 +1,5 @@
-import { stringAt } from "../validation";
-import { findLive, type LiveFrontEnd } from "./cluster";
+import { stringAt } from "../../validation";
+import { findLive, type LiveFrontEnd } from "./clusterClient";
 
 /** Variable that lists PVCs that were never bound, if the component can't read the cluster. */
 export const unusedClaimsVariable = "OPENNEBULA_UNUSED_CLAIMS";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { arrayAt } from "../validation";
-import { findLive, type LiveFrontEnd } from "./cluster";
+import { arrayAt } from "../../validation";
+import { findLive, type LiveFrontEnd } from "./clusterClient";
 
 /** Variable that lists front-ends whose StatefulSet has no `volumeClaimTemplates`, if the component can't read the cluster. */
 export const lacksClaimTemplatesVariable = "OPENNEBULA_LACKS_CLAIM_TEMPLATES";

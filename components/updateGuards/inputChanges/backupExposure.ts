@@ -1,6 +1,6 @@
-import { getExposedBackupsWarning } from "../backupReplication";
-import { GuardError } from "../util";
-import { type HookInputs, valueAt } from "../validation";
+import { getExposedBackupsWarning } from "../../backupReplication";
+import { GuardError } from "../../util";
+import { type HookInputs, valueAt } from "../../validation";
 
 /**
  * Rejects a deployment that lets hypervisors read the front-end's backups. An existing exposure only causes a warning,

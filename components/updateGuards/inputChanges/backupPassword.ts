@@ -1,8 +1,8 @@
-import { listRetainedGenerations } from "../credentials";
-import { GuardError } from "../util";
-import { formatViolation, type HookInputs, isSameAt, valueAt } from "../validation";
+import { listRetainedGenerations } from "../../credentials";
+import { GuardError } from "../../util";
+import { formatViolation, type HookInputs, isSameAt, valueAt } from "../../validation";
+import { hasLastUpdateFailed } from "./compareInputs";
 import { readGenerations } from "./keyRotation";
-import { hasLastUpdateFailed } from "./lastDeployment";
 
 const generations = "backupPasswordGenerations";
 

@@ -1,4 +1,4 @@
-import { isSameAt, valueAt } from "../validation";
+import { isSameAt, valueAt } from "../../validation";
 
 /** Result of `describeDatabaseInput` for a front-end without a database server. */
 export const sqlite = "SQLite";

@@ -1,5 +1,5 @@
-import { GuardError } from "../util";
-import { type HookInputs, valueAt } from "../validation";
+import { GuardError } from "../../util";
+import { type HookInputs, valueAt } from "../../validation";
 import {
   describeDatabaseInput,
   hasLastUpdateFailed,
@@ -7,7 +7,7 @@ import {
   isNewRestore,
   isServerUnknown,
   sqlite,
-} from "./lastDeployment";
+} from "./compareInputs";
 
 /** Rejects a database change that would lose the data in SQLite. Returns a warning for other database changes. */
 export function checkDatabaseChange(inputs: HookInputs): string | undefined {

@@ -1,13 +1,13 @@
-import { defaultMariadbImage } from "../database";
-import { GuardError } from "../util";
+import { defaultMariadbImage } from "../../database";
+import { GuardError } from "../../util";
 import {
   compareVersions,
   formatViolation,
   type HookInputs,
   isSameAt,
   valueAt,
-} from "../validation";
-import { hasLastUpdateFailed } from "./lastDeployment";
+} from "../../validation";
+import { hasLastUpdateFailed } from "./compareInputs";
 
 const property = "database.bundled.reference";
 

@@ -1,7 +1,7 @@
-import { type Scope, withHooks } from "../kubernetes";
-import { GuardError } from "../util";
-import { arrayAt, beforeUpdate, type HookInputs, valueAt } from "../validation";
-import { hasLastUpdateFailed } from "./lastDeployment";
+import { type Scope, withHooks } from "../../kubernetes";
+import { GuardError } from "../../util";
+import { arrayAt, beforeUpdate, type HookInputs, valueAt } from "../../validation";
+import { hasLastUpdateFailed } from "./compareInputs";
 
 const credentials = ["oneadminPassword", "sshPrivateKey", "sshHostKey"] as const;
 

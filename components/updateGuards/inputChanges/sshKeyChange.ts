@@ -1,8 +1,8 @@
-import { derivePublicKey } from "../credentials";
-import { GuardError } from "../util";
-import { arrayAt, formatViolation, type HookInputs, valueAt } from "../validation";
+import { derivePublicKey } from "../../credentials";
+import { GuardError } from "../../util";
+import { arrayAt, formatViolation, type HookInputs, valueAt } from "../../validation";
+import { hasLastUpdateFailed } from "./compareInputs";
 import { readGenerations } from "./keyRotation";
-import { hasLastUpdateFailed } from "./lastDeployment";
 
 const generations = "sshKeyGenerations";
 const property = `keyRotation.${generations}`;

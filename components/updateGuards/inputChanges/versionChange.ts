@@ -1,12 +1,12 @@
-import { GuardError, isOutput } from "../util";
-import { compareVersions, type HookInputs, valueAt, formatViolation } from "../validation";
+import { GuardError, isOutput } from "../../util";
+import { compareVersions, type HookInputs, valueAt, formatViolation } from "../../validation";
 import {
   describeDatabaseInput,
   hasLastUpdateFailed,
   hasOtherVolume,
   isNewRestore,
   sqlite,
-} from "./lastDeployment";
+} from "./compareInputs";
 
 /** Rejects an OpenNebula version that can't use the existing database: a downgrade, or a skipped major version. */
 export function checkVersionChange({ oldInputs, newInputs, oldOutputs }: HookInputs): void {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { buildVerificationReader } from "../../../cli/commands/twin/backup/readerPod";
-import type { ImageRelease } from "../../../cli/commands/twin/context";
-import { testUpgrade } from "../../../cli/commands/twin/upgrade";
+import type { ImageRelease } from "../../../cli/commands/twin/upgradeTargets";
+import { testUpgrade } from "../../../cli/commands/twin/upgradeTest";
 import { monitorDowntime } from "../../../cli/lib/frontend/downtimeMonitor";
 import { resolveKubeContext } from "../../../cli/lib/kubernetes/auth/kubeconfig";
 import { KubeApi } from "../../../cli/lib/kubernetes/client";

@@ -1,14 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { expect } from "chai";
+import {
+  type BackupSource,
+  openBackupSource,
+} from "../../../cli/commands/twin/backup/backupSource";
 import { buildVerificationReader } from "../../../cli/commands/twin/backup/readerPod";
-import { type BackupSource, openBackupSource } from "../../../cli/commands/twin/backup/source";
-import { buildCurrentArgs } from "../../../cli/commands/twin/clone/args";
 import { FrontEndClone } from "../../../cli/commands/twin/clone/clone";
+import { buildCurrentArgs } from "../../../cli/commands/twin/clone/componentArgs";
 import {
   buildIsolationContainer,
   buildCloneManifests,
 } from "../../../cli/commands/twin/clone/manifests";
-import { testUpgrade } from "../../../cli/commands/twin/upgrade";
+import { testUpgrade } from "../../../cli/commands/twin/upgradeTest";
 import { generateSshKeys, renderSimulation } from "../../../cli/lib/simulation/manifests";
 import { FrontEnd } from "../../support/frontEnd";
 import { evaluating } from "../../support/inProcess";

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { buildAlertRules } from "../../../components/metrics/alertRules";
-import { resolveAlerts } from "../../../components/metrics/metrics";
+import { resolveAlerts } from "../../../components/metrics/settings";
 import { Problems } from "../../../components/validation";
 import { type CommandResult, runCommand } from "../../support/command";
 import { temporaryFolder } from "../../support/scratch";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
 import { outputOf } from "../../support/command";
-import { FakePullRequestApi } from "../../support/forum";
+import { FakePullRequestApi } from "../../support/fakePullRequestApi";
 import { pluginSchema } from "../../support/pluginSchema";
 import { projectFolder } from "../../support/projectFiles";
 import { installation, releasedRepository, tag } from "../../support/releaseTag";

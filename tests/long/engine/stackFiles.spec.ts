@@ -11,7 +11,7 @@ import {
 } from "../../support/stackFiles";
 import { writtenFiles } from "../../support/writtenFiles";
 
-// tests/component/stackFiles.spec.ts compares our own reading with the record.
+// tests/component/stackFileParsing.spec.ts compares our own reading with the record.
 describe("what Pulumi's engine reads in a stack's file", () => {
   const folder = new Scratch();
   const now: Record<string, FileReading> = {};

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../../components/util";
 import type { ObjectRef, KubeApi } from "../../../lib/kubernetes/client";
-import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import { getName } from "../../../lib/kubernetes/objectMeta";
 import { diagnosePod } from "../../../lib/kubernetes/podStatus";
 import { UsageError } from "../../../lib/util/errors";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, type StatsFs, statfsSync } from "node:fs";
 import { connect } from "node:net";
 import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
-import { getLocalAddress } from "../../../lib/kubernetes/localNode";
+import { getLocalAddress } from "../../../lib/kubernetes/nodeAddresses";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage, UsageError } from "../../../lib/util/errors";

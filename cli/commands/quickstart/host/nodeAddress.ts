@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
-import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { getString } from "../../../lib/util/json";
 import { type LocalCluster, waitForCluster } from "../cluster";

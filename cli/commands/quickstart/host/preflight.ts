@@ -5,7 +5,7 @@ import { imageReferenceRule } from "../../../../components/image";
 import { componentNameRule } from "../../../../components/validation";
 import { formatKubeContext } from "../../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
-import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import { findClass } from "../../../lib/preflight/context";
 import { getFailureReason } from "../../../lib/pulumi/cli/subprocess";
 import { getErrorMessage } from "../../../lib/util/errors";

@@ -3,7 +3,7 @@ import { commandName } from "../../../lib/args/parse";
 import { listWorkloadNamespaces } from "../../../lib/frontend/foreignWorkloads";
 import { formatKubeContext } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { KubeApi } from "../../../lib/kubernetes/client";
-import { getNodeAddress } from "../../../lib/kubernetes/localNode";
+import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import { getName } from "../../../lib/kubernetes/objectMeta";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { getErrorMessage, UsageError } from "../../../lib/util/errors";

@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 import { CodedError } from "../../../../components/util";
-import { entrypoint } from "../../../lib/frontend/execRole";
+import { entrypoint } from "../../../lib/frontend/entrypoint";
 import {
   parseFailureReason,
   parseResultLine,

@@ -13,7 +13,7 @@ import {
   getString,
 } from "../../../lib/util/json";
 import { backupReaderLabel } from "../clone/manifests";
-import type { UpgradeTarget } from "../context";
+import type { UpgradeTarget } from "../upgradeTargets";
 
 /** The objects that read the backup repository for a clone. */
 export interface BackupReader {

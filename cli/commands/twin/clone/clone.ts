@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { PassThrough } from "node:stream";
 import { CodedError } from "../../../../components/util";
 import { type Downtime, monitorDowntime } from "../../../lib/frontend/downtimeMonitor";
-import { entrypoint } from "../../../lib/frontend/execRole";
+import { entrypoint } from "../../../lib/frontend/entrypoint";
 import { inlineCause } from "../../../lib/frontend/imageOutput";
 import { type ObjectRef, type KubeApi, ApiError } from "../../../lib/kubernetes/client";
 import { TextSink } from "../../../lib/kubernetes/execStreams";
@@ -15,12 +15,12 @@ import {
 } from "../../../lib/kubernetes/podStatus";
 import { UsageError } from "../../../lib/util/errors";
 import { type JsonObject, getString } from "../../../lib/util/json";
-import type { CloneBackup, BackupSource } from "../backup/source";
+import type { CloneBackup, BackupSource } from "../backup/backupSource";
 import { deleteCloneNamespace } from "../cleanup";
-import type { ImageRelease, UpgradeTarget } from "../context";
 import { raceInterrupt, type InterruptibleSession } from "../interrupt";
 import type { CloneIsolation } from "../report/report";
 import { getStartupOverhead } from "../report/startupOverhead";
+import type { ImageRelease, UpgradeTarget } from "../upgradeTargets";
 import {
   buildDenyAllPolicies,
   buildIsolationContainer,

@@ -1,5 +1,5 @@
 import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
-import type { ImageRelease, UpgradeTarget } from "../context";
+import type { ImageRelease, UpgradeTarget } from "../upgradeTargets";
 
 /** The namespace of a clone, and credentials generated only for that clone. */
 export interface CloneIdentity {

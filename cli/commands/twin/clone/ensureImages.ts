@@ -5,8 +5,8 @@ import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../../lib/pulumi/cli/subprocess";
 import type { DesiredState } from "../../../lib/pulumi/desiredState";
 import type { ClusterConnection } from "../../../lib/pulumi/openStack";
-import type { UpgradeTarget } from "../context";
 import type { InterruptibleSession } from "../interrupt";
+import type { UpgradeTarget } from "../upgradeTargets";
 
 /** Builds and pushes the front-end images that are missing from their registry, as `up` would. */
 export async function ensureCloneImages(

@@ -1,5 +1,5 @@
 import { buildDatabaseInitSql } from "../../../../components/database";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { getLabel, getKind } from "../../../lib/kubernetes/objectMeta";
 import { withPodSpec } from "../../../lib/simulation/manifests";
 import {

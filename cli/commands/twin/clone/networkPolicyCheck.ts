@@ -8,8 +8,8 @@ import {
   isContainerRunning,
 } from "../../../lib/kubernetes/podStatus";
 import { type JsonObject, getString } from "../../../lib/util/json";
-import type { ImageRelease } from "../context";
 import type { InterruptibleSession } from "../interrupt";
+import type { ImageRelease } from "../upgradeTargets";
 import { buildPolicy } from "./manifests";
 import { waitForPod } from "./waitForPod";
 

@@ -1,5 +1,5 @@
 import { formatList, formatShortList } from "../../../lib/util/text";
-import type { CloneBackup } from "../backup/source";
+import type { CloneBackup } from "../backup/backupSource";
 import type { DatabaseUpgrade } from "./databaseLog";
 
 /** Comparison of the OpenNebula objects of one kind before and after an upgrade. */

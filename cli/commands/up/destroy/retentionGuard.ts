@@ -1,7 +1,7 @@
 import { componentType } from "../../../../components/util";
 import { listUnrelatedWorkloads } from "../../../lib/frontend/foreignWorkloads";
 import type { KubeApi } from "../../../lib/kubernetes/client";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { getName } from "../../../lib/kubernetes/objectMeta";
 import { getObject, getString, getValue } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/text";

@@ -1,6 +1,6 @@
 import { componentType } from "../../../../components/util";
 import type { KubeApi } from "../../../lib/kubernetes/client";
-import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { findCommandPod, isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { type JsonObject, getObject, getObjects, getString } from "../../../lib/util/json";
 import { formatShortList } from "../../../lib/util/text";
 

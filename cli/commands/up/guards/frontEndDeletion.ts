@@ -1,7 +1,7 @@
 import { componentType, shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { toObjectRef } from "../../../lib/kubernetes/client";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { getName } from "../../../lib/kubernetes/objectMeta";
 import type { PlanStep } from "../../../lib/plan/compare/step";
 import { getObject, getString } from "../../../lib/util/json";

@@ -1,7 +1,7 @@
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { getKind, getName, getNamespace } from "../../../lib/kubernetes/objectMeta";
 import { type JsonObject, getObject, getString } from "../../../lib/util/json";
 import type { UpOptions } from "../options";

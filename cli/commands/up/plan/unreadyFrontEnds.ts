@@ -1,5 +1,5 @@
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { getInstanceName, isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { getInstanceName, isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { getName, getNamespace } from "../../../lib/kubernetes/objectMeta";
 import { isReady, diagnosePod } from "../../../lib/kubernetes/podStatus";
 import { toSingleLine } from "../../../lib/terminal/output";

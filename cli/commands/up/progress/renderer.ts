@@ -1,8 +1,8 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../../components/util";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import type { Terminal } from "../../../lib/terminal/interactive";
 import { toSingleLine, truncate, escapeControlCharacters } from "../../../lib/terminal/output";
+import type { Terminal } from "../../../lib/terminal/terminal";
 import { formatDuration } from "../../../lib/util/duration";
 import { formatList } from "../../../lib/util/text";
 import { DiagnosticPrinter } from "./diagnostics";

@@ -6,7 +6,7 @@ import {
   type ProviderEnvironment,
   type ProviderSettings,
 } from "../../../lib/kubernetes/auth/kubeconfig";
-import { isFrontEnd } from "../../../lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import type { StateProvider, StackState } from "../../../lib/pulumi/state/checkpoint";
 import { getErrorMessage } from "../../../lib/util/errors";
 import { getObject } from "../../../lib/util/json";

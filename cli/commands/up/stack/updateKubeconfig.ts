@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { toStateSecret } from "../../../lib/adopt/secretValues";
+import { toStateSecret } from "../../../lib/adopt/providerState/stateSecrets";
 import { findClusterEntry, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { Backend } from "../../../lib/pulumi/state/backend";
 import { UsageError } from "../../../lib/util/errors";

@@ -13,7 +13,7 @@ import {
   mapObject,
   getObject,
 } from "../../util/json";
-import { toStateSecret } from "../secretValues";
+import { toStateSecret } from "./stateSecrets";
 
 /** Generated values found in live Secrets, keyed by the placeholder that represents each during evaluation. */
 export type GeneratedValues = ReadonlyMap<string, string>;

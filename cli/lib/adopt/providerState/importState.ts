@@ -5,7 +5,7 @@ import { kubernetesProviderType } from "../../kubernetes/providerCluster";
 import type { Backend } from "../../pulumi/state/backend";
 import { UsageError } from "../../util/errors";
 import { type JsonObject, getString } from "../../util/json";
-import { toStateSecret } from "../secretValues";
+import { toStateSecret } from "./stateSecrets";
 
 /** Major versions of the providers whose state layout this adapter reproduces. */
 export const supportedProviderMajors = { kubernetes: 4, random: 4, tls: 5 };

@@ -8,4 +8,4 @@ export {
   buildObjectState,
   toProviderReference,
 } from "./kubernetesObjects";
-export { toStateSecrets } from "../secretValues";
+export { toStateSecrets } from "./stateSecrets";

@@ -10,7 +10,7 @@ import {
   getString,
 } from "../../util/json";
 import { findPulumiManager } from "../fieldManagers";
-import { toStateSecret } from "../secretValues";
+import { toStateSecret } from "./stateSecrets";
 
 /** Annotation that the Kubernetes provider sets on auto-named objects. */
 const autonamed = "pulumi.com/autonamed";

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ComponentPlugin } from "../monitor/componentPlugin";
-import { createMonitorHandlers } from "../monitor/handlers";
-import type { MockMonitor } from "../monitor/mockMonitor";
-import { checkMockApi } from "../monitor/sdk";
-import { TransformRunner } from "../monitor/transforms";
+import { ComponentPlugin } from "./componentPlugin";
+import { createMonitorHandlers } from "./handlers";
+import type { MockMonitor } from "./mockMonitor";
+import { checkMockApi } from "./sdk";
+import { TransformRunner } from "./transforms";
 
 /** Runs a program in this process, with the mock monitor in place of the engine's. */
 export async function runInProcess(
@@ -29,7 +29,7 @@ export async function runInProcess(
 /** Creates the monitor client that the SDK uses instead of a gRPC connection. */
 function createClient(monitor: MockMonitor): object {
   const address = async (): Promise<string> => {
-    const { serveMonitor } = await import("../monitor/server.js");
+    const { serveMonitor } = await import("./server.js");
     return (await serveMonitor(monitor)).address;
   };
   const plugin = new ComponentPlugin(monitor.context, address);

@@ -1,5 +1,5 @@
-import { buildInlineRubyCommand } from "../../frontend/inlineScript";
-import { findCommandPod } from "../../kubernetes/frontEndLabels";
+import { buildInlineRubyCommand } from "../../frontend/inlineRubyScript";
+import { findCommandPod } from "../../kubernetes/frontEndObjects";
 import { listFrontEndStatefulSets } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
 import type { PreflightContext } from "../context";

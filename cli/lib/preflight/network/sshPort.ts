@@ -1,4 +1,4 @@
-import { getLoadBalancerAddresses } from "../../kubernetes/frontEndLabels";
+import { getLoadBalancerAddresses } from "../../kubernetes/frontEndObjects";
 import { getName } from "../../kubernetes/objectMeta";
 import { listDesiredObjects } from "../../pulumi/desiredState";
 import { getObjects, getString, getStrings } from "../../util/json";

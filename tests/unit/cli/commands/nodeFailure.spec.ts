@@ -1,24 +1,16 @@
 import { expect } from "chai";
-import { backUpFrontEnds } from "../../../../../cli/commands/backup/runBackup";
-import {
-  formatAvailability,
-  readAvailability,
-} from "../../../../../cli/commands/status/availability";
-import { readStackStatus } from "../../../../../cli/commands/status/frontEnd";
-import { SchedulingCheck } from "../../../../../cli/lib/frontend/jobScheduling";
-import { checkReplicas, readStatefulSetReplicas } from "../../../../../cli/lib/frontend/replicas";
-import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { checkAvailability } from "../../../../../cli/lib/preflight/cluster/replicas";
-import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../support/apiStub";
-import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
-import { expectRejection } from "../../../../support/errors";
-import {
-  buildCluster,
-  buildLocalVolume,
-  buildNode,
-  buildPod,
-} from "../../../../support/liveReplicas";
+import { backUpFrontEnds } from "../../../../cli/commands/backup/backupJob";
+import { formatAvailability, readAvailability } from "../../../../cli/commands/status/availability";
+import { readStackStatus } from "../../../../cli/commands/status/stackStatus";
+import { SchedulingCheck } from "../../../../cli/lib/frontend/jobScheduling";
+import { checkReplicas, readStatefulSetReplicas } from "../../../../cli/lib/frontend/replicas";
+import { getName } from "../../../../cli/lib/kubernetes/objectMeta";
+import { checkAvailability } from "../../../../cli/lib/preflight/cluster/replicas";
+import { type JsonObject, getObject } from "../../../../cli/lib/util/json";
+import { clusterForEach } from "../../../support/apiStub";
+import { frontEndOf, objectOf, stackOf } from "../../../support/declaredStack";
+import { expectRejection } from "../../../support/errors";
+import { buildCluster, buildLocalVolume, buildNode, buildPod } from "../../../support/liveReplicas";
 
 const labels = { "app.kubernetes.io/instance": "one" };
 const statefulSet = { ...frontEndOf(), spec: { ...getObject(frontEndOf(), "spec"), replicas: 3 } };

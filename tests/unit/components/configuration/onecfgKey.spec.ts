@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parseOnecfgKey, onecfgKeyRule } from "../../../../components/configuration/key";
+import { parseOnecfgKey, onecfgKeyRule } from "../../../../components/configuration/onecfgKey";
 
 describe("onecfg key", () => {
   for (const [path, levels, token] of [

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { checkReservedKey } from "../../../../components/configuration/packageKeys";
+import { checkReservedKey } from "../../../../components/configuration/reservedKeys";
 
 const [oned, monitord] = ["/etc/one/oned.conf", "/etc/one/monitord.conf"];
 const [flow, gate] = ["/etc/one/oneflow-server.conf", "/etc/one/onegate-server.conf"];

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import sshpk from "sshpk";
-import { oneadminPasswordRule } from "../../../../components/credentials/credentials";
+import { oneadminPasswordRule } from "../../../../components/credentials/settings";
 import {
   privateKeyInput,
   privateKeyRule,
   publicKeyRule,
-} from "../../../../components/credentials/sshKeys";
+} from "../../../../components/credentials/sshKeyValidation";
 import { describeRule } from "../../../support/ruleTable";
 import { publicKeyNamed, sampleKeys } from "../../../support/sampleKeys";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Probes } from "../../../../components/daemons/daemon";
+import type { Probes } from "../../../../components/daemons/definition";
 import { daemons } from "../../../../components/daemons/registry";
 import { packageRoot } from "../../../../components/util";
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { buildPrepareCommand } from "../../../../components/hypervisors/hostScript";
+import { buildPrepareCommand } from "../../../../components/hypervisors/hostSetupScript";
 import { runCommand } from "../../../support/command";
 import { libvirt, PlainMachine } from "../../../support/plainMachine";
 import { valueOf } from "../../../support/settle";

@@ -3,7 +3,7 @@ import {
   platformRule,
   registryRule,
   versionRule,
-} from "../../../../components/image/references";
+} from "../../../../components/image/referenceValidation";
 import { describeRule } from "../../../support/ruleTable";
 import { describeValidation } from "../../../support/validation";
 

@@ -3,7 +3,7 @@ import {
   scheduleRule,
   getMaxIntervalSeconds,
   spreadSchedule,
-} from "../../../../components/kubernetes/schedule";
+} from "../../../../components/kubernetes/cronSchedule";
 import { describeRule } from "../../../support/ruleTable";
 import { valueOf } from "../../../support/settle";
 

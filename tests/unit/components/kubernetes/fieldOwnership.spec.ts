@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { type JsonObject, getObject, getObjects } from "../../../../cli/lib/util/json";
-import { Cluster } from "../../../../components/kubernetes/cluster";
 import { transferFields } from "../../../../components/kubernetes/fieldOwnership";
+import { Cluster } from "../../../../components/kubernetes/liveState/clusterClient";
 import { providerRecords } from "../../../support/providerRecords";
 
 describe("the transfer of a new object's fields", () => {

@@ -9,7 +9,7 @@ import {
   getDefaultAccountFields,
   unusedClaimsVariable,
 } from "../../../../components/kubernetes";
-import { rejectsBarePods } from "../../../../components/kubernetes/barePods";
+import { rejectsBarePods } from "../../../../components/kubernetes/liveState/barePods";
 import { clusterForEach } from "../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../support/declaredStack";
 import { connectToStub, frontEndIn, runGuard } from "../../../support/liveFrontEnd";

@@ -1,10 +1,10 @@
 import { expect } from "chai";
+import { createNamespaceRule } from "../../../../components/kubernetes/namespace";
 import {
   getPodSecurityLevel,
   type LiveNamespace,
   isManagedNamespace,
-} from "../../../../components/kubernetes/foundNamespace";
-import { createNamespaceRule } from "../../../../components/kubernetes/namespace";
+} from "../../../../components/kubernetes/namespaceOwnership";
 import { describeRule } from "../../../support/ruleTable";
 import { expectProblems, validate } from "../../../support/validation";
 

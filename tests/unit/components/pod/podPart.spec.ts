@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { mergeContainerParts } from "../../../../components/pod/part";
+import { mergeContainerParts } from "../../../../components/pod/podPart";
 
 describe("merging container parts", () => {
   const probe = { exec: { command: ["true"] } };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { buildHostAliases } from "../../../../components/pod/pod";
+import { buildHostAliases } from "../../../../components/pod/podSpec";
 import type { OpenNebulaArgs } from "../../../../index";
 import { containerOf, containersOf, type PlainPod, podOf } from "../../../support/podParts";
 import { scenarios } from "../../../support/scenarios";

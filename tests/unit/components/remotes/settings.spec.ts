@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { resolveRemotes, getUnknownRemotesWarnings } from "../../../../components/remotes/files";
+import { resolveRemotes, getUnknownRemotesWarnings } from "../../../../components/remotes/settings";
 import { Problems } from "../../../../components/validation/problems";
 import { describeValidation } from "../../../support/validation";
 

@@ -3,8 +3,8 @@ import { expect } from "chai";
 import {
   getClientHost,
   listCertificateNameWarnings,
-} from "../../../../components/network/clientName";
-import { getCertificateNames } from "../../../../components/tls/names";
+} from "../../../../components/network/clientHost";
+import { getCertificateNames } from "../../../../components/tls/certificateNames";
 import type { OpenNebulaArgs } from "../../../../index";
 import { settingsOf } from "../../../support/podParts";
 import { valueOf } from "../../../support/settle";

@@ -1,6 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
-import { buildCertificateSpec, describeIssuerTimeout } from "../../../../components/tls/issued";
+import {
+  buildCertificateSpec,
+  describeIssuerTimeout,
+} from "../../../../components/tls/certManager";
 import { certificateNameRule, resolveTls } from "../../../../components/tls/settings";
 import { Problems } from "../../../../components/validation/problems";
 import type { Issuer } from "../../../../index";

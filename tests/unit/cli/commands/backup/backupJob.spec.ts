@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/backup/runBackup";
+import { backUpFrontEnds, type BackupRun } from "../../../../../cli/commands/backup/backupJob";
 import { buildJobFromCronJob } from "../../../../../cli/lib/frontend/jobs";
 import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
 import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";

@@ -10,7 +10,7 @@ import {
   parseCheckResult,
   type Severity,
 } from "../../../../../cli/lib/frontend/checkFindings";
-import { createEntrypointRunner } from "../../../../../cli/lib/frontend/execRole";
+import { createEntrypointRunner } from "../../../../../cli/lib/frontend/entrypoint";
 import type { KubeApi } from "../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { expectRejection } from "../../../../support/errors";

@@ -5,7 +5,7 @@ import {
   loadImage,
   planDelivery,
 } from "../../../../../cli/lib/images/loadIntoCluster";
-import { getLocalAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { provideFrontEndImage } from "../../../../../cli/lib/simulation/frontEndImage";
 import type { JsonObject } from "../../../../../cli/lib/util/json";

@@ -7,7 +7,7 @@ import {
 import { getCommentMarker } from "../../../../../cli/lib/plan/render/markdown";
 import { getRequestErrorMessage } from "../../../../../cli/lib/util/errors";
 import { expectError, expectRejection } from "../../../../support/errors";
-import { buildAuthor, FakePullRequestApi } from "../../../../support/forum";
+import { buildAuthor, FakePullRequestApi } from "../../../../support/fakePullRequestApi";
 import { scratchForEach } from "../../../../support/scratch";
 
 const issue = "/repos/cloud/infrastructure/issues";

@@ -11,7 +11,7 @@ import {
   StackSettings,
 } from "../../../../../cli/commands/quickstart/settings";
 import { findLocalNode } from "../../../../../cli/lib/kubernetes/hostIdentity";
-import { getLocalAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 import { projectFolder } from "../../../../support/projectFiles";

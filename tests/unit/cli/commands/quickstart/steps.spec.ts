@@ -21,7 +21,7 @@ import { StackSettings } from "../../../../../cli/commands/quickstart/settings";
 import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/inventory";
 import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
 import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStackLock";
-import { getLocalAddress } from "../../../../../cli/lib/kubernetes/localNode";
+import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { getServiceStatus } from "../../../../../cli/commands/status/addresses";
 import { getPodStatus } from "../../../../../cli/commands/status/pod";
+import { getServiceStatus } from "../../../../../cli/commands/status/services";
 import { findTerminatingPvcs } from "../../../../../cli/commands/status/terminatingPvcs";
 import { readHypervisorStatus } from "../../../../../cli/lib/frontend/hostStatus";
 import { parseBackupResult, getJobStatus } from "../../../../../cli/lib/frontend/jobResults";
-import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { isFrontEnd } from "../../../../../cli/lib/kubernetes/frontEndObjects";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { frontEndOf, objectOf } from "../../../../support/declaredStack";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { parseBackupCopyStatuses } from "../../../../../cli/commands/status/copies";
-import type { FrontEndStatus } from "../../../../../cli/commands/status/frontEnd";
+import { parseBackupCopyStatuses } from "../../../../../cli/commands/status/backupCopies";
+import type { FrontEndStatus } from "../../../../../cli/commands/status/stackStatus";
 import { formatStatusTable } from "../../../../../cli/commands/status/table";
 import { formatTimeAgo } from "../../../../../cli/lib/util/time";
 

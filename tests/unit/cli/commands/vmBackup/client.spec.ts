@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { VmBackupClient } from "../../../../../cli/commands/vmBackup/execRole";
+import { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
 import type { ObjectRef } from "../../../../../cli/lib/kubernetes/client";
 import { TextSink } from "../../../../../cli/lib/kubernetes/execStreams";
 import { toErrorResult } from "../../../../../cli/lib/pulumi/commandContext";

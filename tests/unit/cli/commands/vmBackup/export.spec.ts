@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/execRole";
+import type { VmBackupClient } from "../../../../../cli/commands/vmBackup/client";
 import { exportVm } from "../../../../../cli/commands/vmBackup/export";
 import { CodedError } from "../../../../../components/util";
 import { expectRejection } from "../../../../support/errors";

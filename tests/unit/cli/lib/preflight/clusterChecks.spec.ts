@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { checkKubernetesVersion } from "../../../../../cli/commands/doctor/runChecks";
-import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { getLoadBalancerAddresses } from "../../../../../cli/lib/kubernetes/frontEndObjects";
 import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/namespace";
 import { checkPermissions } from "../../../../../cli/lib/preflight/cluster/rbac";
 import { checkStorage } from "../../../../../cli/lib/preflight/cluster/storage";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { checkImageDelivery } from "../../../../../cli/lib/preflight/images";
+import { checkImageDelivery } from "../../../../../cli/lib/preflight/imageDelivery";
 import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { buildOf, objectOf } from "../../../../support/declaredStack";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { getInstanceName } from "../../../../../cli/lib/kubernetes/frontEndLabels";
+import { getInstanceName } from "../../../../../cli/lib/kubernetes/frontEndObjects";
 import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
 import type { DesiredResource } from "../../../../../cli/lib/pulumi/desiredState";
 import { readLiveStack, type LiveStack } from "../../../../../cli/lib/pulumi/liveObjects";

@@ -3,9 +3,9 @@ import {
   findAwsUdpWarning,
   listNodeSshWarnings,
   claimsNewAddresses,
-} from "../../../../components/network/service/warnings";
-import type { Expose } from "../../../../index";
-import { settingsOf } from "../../../support/podParts";
+} from "../../../../../components/network/service/warnings";
+import type { Expose } from "../../../../../index";
+import { settingsOf } from "../../../../support/podParts";
 
 describe("the warning about SSH access to nodes", () => {
   const balanced = { type: "LoadBalancer" } as const;

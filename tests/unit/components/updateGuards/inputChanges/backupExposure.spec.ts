@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { getExposedBackupsWarning } from "../../../../components/backupReplication";
-import { checkBackupExposure } from "../../../../components/updateGuards/exposure";
-import { unknownUntilUpdate } from "../../../support/settle";
-import { describeGuard } from "./describeGuard";
+import { getExposedBackupsWarning } from "../../../../../components/backupReplication";
+import { checkBackupExposure } from "../../../../../components/updateGuards/inputChanges/backupExposure";
+import { unknownUntilUpdate } from "../../../../support/settle";
+import { describeGuard } from "../describeGuard";
 
 const endpoint = "https://s3.example.net";
 const bucket = { endpoint, bucket: "backups", accessKeyId: "id-1" };

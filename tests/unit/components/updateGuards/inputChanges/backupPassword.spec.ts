@@ -1,5 +1,5 @@
-import { checkBackupPassword } from "../../../../components/updateGuards/backupPassword";
-import { describeGuard } from "./describeGuard";
+import { checkBackupPassword } from "../../../../../components/updateGuards/inputChanges/backupPassword";
+import { describeGuard } from "../describeGuard";
 
 const custom = (password: string, formerBackupPassword?: string, repository?: object) => ({
   backup: { password, repository },

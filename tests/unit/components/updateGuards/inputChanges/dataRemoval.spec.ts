@@ -1,5 +1,5 @@
-import { checkDataRemoval } from "../../../../components/updateGuards/dataRemoval";
-import { describeGuard } from "./describeGuard";
+import { checkDataRemoval } from "../../../../../components/updateGuards/inputChanges/dataRemoval";
+import { describeGuard } from "../describeGuard";
 
 const storage = { retain: false };
 const before = { storage };

@@ -1,6 +1,6 @@
-import { checkDatabaseChange } from "../../../../components/updateGuards/databaseChange";
-import { unknownUntilUpdate } from "../../../support/settle";
-import { describeGuard } from "./describeGuard";
+import { checkDatabaseChange } from "../../../../../components/updateGuards/inputChanges/databaseChange";
+import { unknownUntilUpdate } from "../../../../support/settle";
+import { describeGuard } from "../describeGuard";
 
 const sqlite = {};
 const external = { database: { host: "db.example.net", existingSecret: "login" } };

@@ -1,5 +1,5 @@
-import { checkDatabaseDowngrade } from "../../../../components/updateGuards/serverVersion";
-import { describeGuard } from "./describeGuard";
+import { checkDatabaseDowngrade } from "../../../../../components/updateGuards/inputChanges/databaseDowngrade";
+import { describeGuard } from "../describeGuard";
 
 const server = (reference?: string, overrides: object = {}) => ({
   database: { bundled: { ...(reference !== undefined && { reference }) } },

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checkImmutableClaimFields } from "../../../../components/updateGuards/claimChange";
-import { unknownUntilUpdate } from "../../../support/settle";
-import { describeGuard } from "./describeGuard";
+import { checkImmutableClaimFields } from "../../../../../components/updateGuards/inputChanges/immutableClaimFields";
+import { unknownUntilUpdate } from "../../../../support/settle";
+import { describeGuard } from "../describeGuard";
 
 const deletable = { storage: { retain: false } };
 const fast = { storageClass: "fast" };

@@ -1,8 +1,8 @@
 import {
   checkKeyRotation,
   checkPasswordRotation,
-} from "../../../../components/updateGuards/keyRotation";
-import { describeGuard } from "./describeGuard";
+} from "../../../../../components/updateGuards/inputChanges/keyRotation";
+import { describeGuard } from "../describeGuard";
 
 for (const [kind, owner] of [
   ["databasePasswordGenerations", { database: { bundled: {} } }],

@@ -1,8 +1,8 @@
 import {
   checkDatastoresRemoval,
   checkFederationRemoval,
-} from "../../../../components/updateGuards/removals";
-import { describeGuard } from "./describeGuard";
+} from "../../../../../components/updateGuards/inputChanges/removedInputs";
+import { describeGuard } from "../describeGuard";
 
 const images = { storage: { datastores: {} } };
 

@@ -3,9 +3,9 @@ import {
   checkRestoredPod,
   checkRestoreWhileRunning,
   checkRestoreRemoval,
-} from "../../../../components/updateGuards/restoreChange";
-import type { HookInputs } from "../../../../components/validation";
-import { describeGuard } from "./describeGuard";
+} from "../../../../../components/updateGuards/inputChanges/restoreChange";
+import type { HookInputs } from "../../../../../components/validation";
+import { describeGuard } from "../describeGuard";
 
 const restore = { snapshot: "latest" };
 const credentials = { oneadminPassword: "a", sshPrivateKey: "b", sshHostKey: "c" };

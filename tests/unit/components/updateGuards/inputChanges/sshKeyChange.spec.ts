@@ -1,6 +1,6 @@
-import { checkSshKeyChange } from "../../../../components/updateGuards/sshKeyChange";
-import { sampleKeys } from "../../../support/sampleKeys";
-import { describeGuard } from "./describeGuard";
+import { checkSshKeyChange } from "../../../../../components/updateGuards/inputChanges/sshKeyChange";
+import { sampleKeys } from "../../../../support/sampleKeys";
+import { describeGuard } from "../describeGuard";
 
 const { pkcs1, pkcs8, sec1, openssh } = sampleKeys;
 const customKey = (key: { readonly privateKey: string }, keyRotation = {}) => ({

@@ -1,5 +1,5 @@
-import { checkVersionChange } from "../../../../components/updateGuards/versionChange";
-import { describeGuard } from "./describeGuard";
+import { checkVersionChange } from "../../../../../components/updateGuards/inputChanges/versionChange";
+import { describeGuard } from "../describeGuard";
 
 /** Parses space-separated version changes, such as "7.4.0-7.4.1". */
 const parseChanges = (steps: string) =>

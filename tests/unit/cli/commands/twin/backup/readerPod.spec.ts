@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { buildVerificationReader } from "../../../../../../cli/commands/twin/backup/readerPod";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/context";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
 import { type JsonObject, getObjects, getString } from "../../../../../../cli/lib/util/json";
 
 const release = { version: "7.4.0", image: "cloud/one:7.4.0" };

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import {
   describeDriverChanges,
   parseDriverDigests,
-} from "../../../../../../cli/commands/twin/clone/drivers";
+} from "../../../../../../cli/commands/twin/clone/customDrivers";
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const buildPackage = (version: string, files: Readonly<Record<string, string>>) =>

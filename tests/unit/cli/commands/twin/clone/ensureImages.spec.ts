@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/images";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/context";
+import { ensureCloneImages } from "../../../../../../cli/commands/twin/clone/ensureImages";
 import type { InterruptibleSession } from "../../../../../../cli/commands/twin/interrupt";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
 import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../../../../cli/lib/util/json";
 import { buildOf } from "../../../../../support/declaredStack";

@@ -2,13 +2,13 @@ import { expect } from "chai";
 import {
   buildCurrentArgs,
   buildUpgradedArgs,
-} from "../../../../../../cli/commands/twin/clone/args";
+} from "../../../../../../cli/commands/twin/clone/componentArgs";
 import {
   buildCloneManifests,
   withDatabasePassword,
 } from "../../../../../../cli/commands/twin/clone/manifests";
-import type { UpgradeTarget } from "../../../../../../cli/commands/twin/context";
-import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/frontEndLabels";
+import type { UpgradeTarget } from "../../../../../../cli/commands/twin/upgradeTargets";
+import { isFrontEnd } from "../../../../../../cli/lib/kubernetes/frontEndObjects";
 import { getKind } from "../../../../../../cli/lib/kubernetes/objectMeta";
 import { generateSshKeys, renderSimulation } from "../../../../../../cli/lib/simulation/manifests";
 import {

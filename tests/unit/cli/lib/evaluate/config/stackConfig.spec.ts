@@ -4,10 +4,10 @@ import {
   parseRequiredSetting,
   readStackConfig,
   type StackConfig,
-} from "../../../../../cli/lib/evaluate/config/stackConfig";
-import { readProject, type Project } from "../../../../../cli/lib/yaml/projectFile";
-import { expectError } from "../../../../support/errors";
-import { scratchForEach } from "../../../../support/scratch";
+} from "../../../../../../cli/lib/evaluate/config/stackConfig";
+import { readProject, type Project } from "../../../../../../cli/lib/yaml/projectFile";
+import { expectError } from "../../../../../support/errors";
+import { scratchForEach } from "../../../../../support/scratch";
 
 const declared = `
 name: sample

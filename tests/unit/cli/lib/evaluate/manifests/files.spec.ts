@@ -5,11 +5,11 @@ import {
   toManifestFiles,
   writeManifestFiles,
   type ManifestFile,
-} from "../../../../../cli/lib/evaluate/manifests/files";
-import type { Manifest } from "../../../../../cli/lib/evaluate/manifests/render";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { expectError } from "../../../../support/errors";
-import { scratchForEach } from "../../../../support/scratch";
+} from "../../../../../../cli/lib/evaluate/manifests/files";
+import type { Manifest } from "../../../../../../cli/lib/evaluate/manifests/render";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { expectError } from "../../../../../support/errors";
+import { scratchForEach } from "../../../../../support/scratch";
 
 function manifest(kind: string, metadata: JsonObject, apiVersion = "v1"): Manifest {
   const content = { apiVersion, kind, metadata };

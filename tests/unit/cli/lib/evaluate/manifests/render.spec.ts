@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { type Manifest, renderManifest } from "../../../../../cli/lib/evaluate/manifests/render";
-import { markSecret } from "../../../../../cli/lib/evaluate/resources/secrets";
-import { getName } from "../../../../../cli/lib/kubernetes/objectMeta";
-import { type JsonObject, getObject } from "../../../../../cli/lib/util/json";
-import { requestOf } from "../../../../support/resources";
+import { type Manifest, renderManifest } from "../../../../../../cli/lib/evaluate/manifests/render";
+import { markSecret } from "../../../../../../cli/lib/evaluate/resources/secrets";
+import { getName } from "../../../../../../cli/lib/kubernetes/objectMeta";
+import { type JsonObject, getObject } from "../../../../../../cli/lib/util/json";
+import { requestOf } from "../../../../../support/resources";
 
 const base = { apiVersion: "v1", kind: "ConfigMap" };
 const metadata = { name: "n" };

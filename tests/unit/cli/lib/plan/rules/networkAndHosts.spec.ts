@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { SnapshotResource } from "../../../../../cli/lib/plan/compare/snapshot";
-import type { Json, JsonObject } from "../../../../../cli/lib/util/json";
-import { describePlanItems } from "../../../../support/planItems";
-import { changeOf } from "../../../../support/plans";
-import { declared, objectIn } from "../../../../support/sides";
+import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/snapshot";
+import type { Json, JsonObject } from "../../../../../../cli/lib/util/json";
+import { describePlanItems } from "../../../../../support/planItems";
+import { changeOf } from "../../../../../support/plans";
+import { declared, objectIn } from "../../../../../support/sides";
 
 const service = (spec: JsonObject, annotations: JsonObject = {}): SnapshotResource =>
   objectIn("Service", { metadata: { annotations }, spec });

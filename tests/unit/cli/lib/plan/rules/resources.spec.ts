@@ -1,7 +1,7 @@
-import type { SnapshotResource } from "../../../../../cli/lib/plan/compare/snapshot";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { describePlanItems } from "../../../../support/planItems";
-import { declared, objectIn } from "../../../../support/sides";
+import type { SnapshotResource } from "../../../../../../cli/lib/plan/compare/snapshot";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { describePlanItems } from "../../../../../support/planItems";
+import { declared, objectIn } from "../../../../../support/sides";
 
 const pvc = (storageClassName: string, name = "one-data"): SnapshotResource =>
   objectIn("PersistentVolumeClaim", { spec: { storageClassName } }, name);

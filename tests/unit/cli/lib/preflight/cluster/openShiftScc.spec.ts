@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { findRejectedPods } from "../../../../../cli/lib/preflight/cluster/admission";
-import { checkNamespaces } from "../../../../../cli/lib/preflight/cluster/namespace";
-import type { JsonObject } from "../../../../../cli/lib/util/json";
-import { frontEndOf, objectOf, stackOf } from "../../../../support/declaredStack";
-import { OpenShift, userRange } from "../../../../support/openShift";
+import { findRejectedPods } from "../../../../../../cli/lib/preflight/cluster/admission";
+import { checkNamespaces } from "../../../../../../cli/lib/preflight/cluster/namespace";
+import type { JsonObject } from "../../../../../../cli/lib/util/json";
+import { frontEndOf, objectOf, stackOf } from "../../../../../support/declaredStack";
+import { OpenShift, userRange } from "../../../../../support/openShift";
 
 const securityContext = { runAsUser: 9869, fsGroup: 9869 };
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Backend } from "../../../../../cli/lib/pulumi/state/backend";
-import { takeForecasts, writeForecasts } from "../../../../../cli/lib/pulumi/state/stackTags";
-import { PulumiStub } from "../../../../support/pulumiStub";
+import { Backend } from "../../../../../../cli/lib/pulumi/state/backend";
+import { takeForecasts, writeForecasts } from "../../../../../../cli/lib/pulumi/state/stackTags";
+import { PulumiStub } from "../../../../../support/pulumiStub";
 
 describe("takeForecasts", () => {
   it("returns the stored downtimes, rounded, and only once", async () => {
