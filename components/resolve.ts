@@ -119,11 +119,20 @@ function resolveNetwork(problems: Problems, args: OpenNebulaArgs) {
   const tproxy = resolveTransparentProxy(problems, args.tproxy, args.services);
   const { publicUrl, ingress, gateway } = resolvePublicUrl(problems, args);
   return {
-    expose: withSourceRanges(expose, access, hasIngressOrGateway({ ingress, gateway })),
+    expose: withSourceRanges(
+      expose,
+      access,
+      hasIngressOrGateway({
+        ingress,
+        gateway,
+      }),
+    ),
     access,
     tproxy,
     tls: resolveTls(problems, args.tls),
-    ...{ publicUrl, ingress, gateway },
+    publicUrl,
+    ingress,
+    gateway,
     ...resolveAddressing(problems, args, tproxy),
     monitorPort: resolveMonitorPort(problems, args.monitorPort, expose),
     clusterDomain: rules.withoutFinalDot(args.clusterDomain ?? "cluster.local"),

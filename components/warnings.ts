@@ -94,8 +94,9 @@ function checkInternalHostname(settings: Settings): string | undefined {
 
 function checkSshNodePort({ expose, hostname }: Settings): string | undefined {
   const onPort22 = expose.hostNetwork || expose.nodePorts["ssh"] === 22;
-  if (expose.type !== ServiceType.NodePort || hasExternalAddress(expose) || onPort22)
+  if (expose.type !== ServiceType.NodePort || hasExternalAddress(expose) || onPort22) {
     return undefined;
+  }
   const unset = hostname === undefined;
   return formatViolation(
     "expose.type",

@@ -140,13 +140,15 @@ function formatSuite(
 function printSummary(suites: readonly Suite[], root: string, results: ResultsBySpec): Results {
   const total = sumResults(Object.values(results));
   print("\n== slowest spec files");
-  for (const [path, spec] of listSlowest(results))
+  for (const [path, spec] of listSlowest(results)) {
     print(`${relative(root, path)}: ${formatTime(spec)}`);
+  }
   print("\n== durations");
   for (const timing of timings) print(timing);
   print("\n== summary");
-  for (const suite of suites)
+  for (const suite of suites) {
     print(`${suite.name.padEnd(10)} ${formatSuite(suite, root, results)}`);
+  }
   for (const failure of total.failures) print(`failed: ${failure}`);
   print(formatCounts(total));
   const skipped = suites.flatMap(({ name, skipReason }) =>

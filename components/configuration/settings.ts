@@ -107,8 +107,9 @@ export function warnAboutUnknownSettings(
   return settings.flatMap(({ file, path }, index) => {
     const property = `settings[${index}]`;
     const fileViolation = checkPackagedFile(version, file, additionalFiles);
-    if (fileViolation !== undefined)
+    if (fileViolation !== undefined) {
       return [formatViolation(`${property}.file`, file, fileViolation)];
+    }
     const keyViolation = checkPackagedKey(version, file, path);
     return keyViolation === undefined
       ? []

@@ -7,7 +7,7 @@ const privateKeyPattern =
 export const privateKeyRule: Rule<string> = (value) => {
   const text = restoreLineBreaks(trimKey(value));
   const [, keyType, content = ""] = privateKeyPattern.exec(text) ?? [];
-  if (/^PuTTY-User-Key-File/.test(text)) {
+  if (text.startsWith("PuTTY-User-Key-File")) {
     return "is a PuTTY key, which OpenSSH cannot read. Use the output of Conversions > Export OpenSSH key in PuTTYgen.";
   }
   if (/^(ssh-|ecdsa-)\S+ AAAA/.test(text)) {

@@ -57,7 +57,8 @@ export const oned = {
     readinessProbe: buildHealthProbe("oned", { periodSeconds: 10, failureThreshold: 2 }),
     // A hung oned ignores SIGTERM, so keep the grace period short.
     livenessProbe: buildHealthProbe("oned-lives", {
-      ...{ periodSeconds: 20, failureThreshold: 6 },
+      periodSeconds: 20,
+      failureThreshold: 6,
       terminationGracePeriodSeconds: 20,
     }),
   },

@@ -55,8 +55,11 @@ const daemonTable = [
       fixed: {
         served: ["host", "port"],
         inThePod: [
-          ...["one_xmlrpc", "oneflow_server", "subscriber_endpoint"],
-          ...["guacd/host", "guacd/port"],
+          "one_xmlrpc",
+          "oneflow_server",
+          "subscriber_endpoint",
+          "guacd/host",
+          "guacd/port",
         ],
       },
       keys:

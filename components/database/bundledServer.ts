@@ -41,8 +41,9 @@ export function createDatabase(
 ): DeployedDatabase {
   const { database } = settings;
   if (database === undefined) return buildDatabaseAccess(undefined);
-  if ("bundled" in database)
+  if ("bundled" in database) {
     return buildDatabaseAccess(createServer(scope, runtime, database, settings));
+  }
   const external = "existingSecret" in database ? database : storeCredentials(scope, database);
   return { ...buildDatabaseAccess(external), external };
 }

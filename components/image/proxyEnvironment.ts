@@ -13,7 +13,13 @@ export function buildProxyVariables(
 ): Record<string, pulumi.Input<string>> {
   const noProxy = pulumi.output([internalHosts, except]).apply((names) => names.flat().join(","));
   return {
-    ...{ http_proxy: url, https_proxy: url, no_proxy: noProxy },
-    ...{ HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: noProxy },
+    http_proxy: url,
+    https_proxy: url,
+    no_proxy: noProxy,
+    ...{
+      HTTP_PROXY: url,
+      HTTPS_PROXY: url,
+      NO_PROXY: noProxy,
+    },
   };
 }

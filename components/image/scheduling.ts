@@ -115,8 +115,9 @@ export function getImageArchitecture(
   { nodeSelector = {}, affinity }: Scheduling,
   version: string,
 ): string | undefined {
-  if (architectureLabel in nodeSelector || containsString(affinity, architectureLabel))
+  if (architectureLabel in nodeSelector || containsString(affinity, architectureLabel)) {
     return undefined;
+  }
   if (build !== undefined) return build.platform.split("/")[1];
   return reference === findPublishedImage(version) ? "amd64" : undefined;
 }

@@ -63,7 +63,14 @@ export function createScope(
   // Updates replace Jobs and Secrets, which `protect` would forbid. The deletion guard protects all children instead.
   const opts = { parent: component, protect: false, hooks };
   const scope: Scope = {
-    ...{ name, version, namespace, labels, annotations, timeZone, opts, cluster },
+    name,
+    version,
+    namespace,
+    labels,
+    annotations,
+    timeZone,
+    opts,
+    cluster,
     claims: [],
     acceptsBarePods: checkBarePods(cluster, namespace),
   };

@@ -39,11 +39,31 @@ function getDashboardUid(frontEnd: string): string {
 function buildPanel(panel: Panel, index: number, matcher: string): object {
   const { title, type = "timeseries", unit, expr, legend, description } = panel;
   return {
-    ...{ id: index + 1, title, type, description },
-    datasource: { type: "prometheus", uid: "${source}" },
-    gridPos: { w: width, h: height, x: (index % 2) * width, y: Math.floor(index / 2) * height },
-    fieldConfig: { defaults: { unit }, overrides: [] },
-    targets: [{ refId: "A", expr: expr.replaceAll("MINE", matcher), legendFormat: legend }],
+    id: index + 1,
+    title,
+    type,
+    description,
+    datasource: {
+      type: "prometheus",
+      uid: "${source}",
+    },
+    gridPos: {
+      w: width,
+      h: height,
+      x: (index % 2) * width,
+      y: Math.floor(index / 2) * height,
+    },
+    fieldConfig: {
+      defaults: { unit },
+      overrides: [],
+    },
+    targets: [
+      {
+        refId: "A",
+        expr: expr.replaceAll("MINE", matcher),
+        legendFormat: legend,
+      },
+    ],
   };
 }
 

@@ -125,8 +125,9 @@ function getDefaultOnegateEndpoint(
   balancer: pulumi.Output<string> | undefined,
 ): pulumi.Output<string> {
   const { services, tls, tproxy } = settings;
-  if (listProxiedPorts(tproxy).includes(onegateServicePort))
+  if (listProxiedPorts(tproxy).includes(onegateServicePort)) {
     return pulumi.output(proxiedOnegateUrl);
+  }
   if (!getDaemonSettings(services, "onegate").enabled) return pulumi.output("");
   if (balancer === undefined) return pulumi.output("");
   const scheme = tls === undefined ? "http" : "https";

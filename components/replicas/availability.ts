@@ -67,7 +67,11 @@ export async function readReplicas(reader: ObjectReader, group: ReplicaGroup): P
     const outage =
       findNodeOutage(pod, node, isUnreachable) ?? (await findPodOutage(reader, group, name, pod));
     return {
-      ...{ name, pod, node: nodeName, isUnreachable, outage },
+      name,
+      pod,
+      node: nodeName,
+      isUnreachable,
+      outage,
       zone: node === forbidden ? undefined : node?.metadata?.labels?.[zoneLabel],
       isLeader: pod !== undefined && hasLeaderLabel(pod) && outage?.cause !== "nodeDown",
       holdsRolloutFor: splitAnnotation(pod, heldAnnotation),

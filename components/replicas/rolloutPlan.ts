@@ -29,8 +29,9 @@ export function planRollout(replicas: readonly Replica[], restart: Restart): Rol
       (ordinal < restart.replicas || (outage.cause === "nodeDown" && node !== undefined)),
   );
   if (unavailable.length === 0) return { action: "roll" };
-  if (unavailable.some(({ outage }) => outage?.cause === "nodeDown"))
+  if (unavailable.some(({ outage }) => outage?.cause === "nodeDown")) {
     return buildRejection(unavailable);
+  }
   // Without a leader there is no quorum to lose, and the change may be what restores it.
   if (!replicas.some(({ isLeader }) => isLeader)) return { action: "roll" };
   const staysPending =

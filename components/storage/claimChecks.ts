@@ -16,8 +16,9 @@ export async function checkExpansion(frontEnd: LiveFrontEnd, claim: unknown): Pr
   if (name === undefined || size === undefined) return;
   const { object: live } = await findLive(frontEnd, "PersistentVolumeClaim", name);
   const [current, storageClass] = [stringAt(live, sizePath), stringAt(live, classPath)];
-  if (current === undefined || !storageClass || parseQuantity(size) <= parseQuantity(current))
+  if (current === undefined || !storageClass || parseQuantity(size) <= parseQuantity(current)) {
     return;
+  }
   const lookup = await (await frontEnd.cluster())?.find("StorageClass", storageClass);
   if (lookup?.status !== "found" || valueAt(lookup.object, ["allowVolumeExpansion"]) === true) {
     return;

@@ -90,8 +90,12 @@ export function resolveTls(problems: Problems, tls: Tls | undefined): TlsSetting
   const settings = {
     timeoutSeconds: publicNames ? 300 : 60,
     ...tls,
-    ...{ names, publicNames },
-    selfSigned: tls.selfSigned && { validityDays: 730, ...tls.selfSigned },
+    names,
+    publicNames,
+    selfSigned: tls.selfSigned && {
+      validityDays: 730,
+      ...tls.selfSigned,
+    },
     issuer: issuer && resolveIssuer(problems, "tls.issuer", issuer),
   };
   return checkFields<TlsSettings>(problems, "tls", settings, {

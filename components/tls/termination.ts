@@ -44,8 +44,9 @@ function createCertificate(
 ): Certificate {
   const { certificateSecret, issuer, selfSigned, timeoutSeconds } = tls;
   const authority = pulumi.output("");
-  if (certificateSecret !== undefined)
+  if (certificateSecret !== undefined) {
     return { secretName: certificateSecret, caCertificate: authority };
+  }
   const names = getCertificateNames(settings, addresses);
   const secretName = `${scope.name}-tls`;
   if (issuer !== undefined) {

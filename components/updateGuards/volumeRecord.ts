@@ -154,7 +154,9 @@ async function observeClaim(
   const volumeName = stringAt(object, ["spec", "volumeName"]);
   const isDeleted = stringAt(object, ["metadata", "deletionTimestamp"]) !== undefined;
   return {
-    ...{ name, volumeName, isPlanned },
+    name,
+    volumeName,
+    isPlanned,
     uid: stringAt(object, ["metadata", "uid"]),
     isMissing: status === "missing",
     isTerminating: isDeleted && volumeName !== undefined,

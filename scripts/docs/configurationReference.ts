@@ -62,7 +62,10 @@ function topicLines(inputs: Properties, sources: Sources): string[] {
   return [
     ...["## Other inputs", ""],
     ...Object.entries(topics).flatMap(([title, names]) => [
-      ...[`### ${title}`, "", ...inputTable(chosen(inputs, names), sources), ""],
+      `### ${title}`,
+      "",
+      ...inputTable(chosen(inputs, names), sources),
+      "",
     ]),
   ];
 }

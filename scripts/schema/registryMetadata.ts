@@ -26,21 +26,28 @@ export function forRegistry(schema: AnalyzedSchema): object {
   const { name, version, description, language, ...contents } = structuredClone(schema);
   keepReleasedSdkTypes(contents);
   return {
-    ...{ name, version, description, displayName: "OpenNebula on Kubernetes" },
-    // Else a package from a git repository gets SDKs that are named after the repository's owner.
+    name,
+    version,
+    description,
+    displayName: "OpenNebula on Kubernetes",
     namespace: "pulumi",
-    // The SDKs have their version, and all that their package managers need.
     meta: { supportPack: true },
     publisher: path.split("/")[0],
     keywords: [...keywords, "category/cloud", "kind/component"],
-    ...{ license, homepage, repository: homepage },
+    ...{
+      license,
+      homepage,
+      repository: homepage,
+    },
     logoUrl: `https://raw.githubusercontent.com/${path}/main/docs/logo.svg`,
     pluginDownloadURL: `github://api.github.com/${path}`,
     ...contents,
-    // Go finds a module by its address alone. What has a namespace gets a wrong group in Java.
     language: {
       ...language,
-      java: { ...language["java"], basePackage: "com.pulumi" },
+      java: {
+        ...language["java"],
+        basePackage: "com.pulumi",
+      },
       go: {
         ...language["go"],
         importBasePath: `github.com/${path}/sdk/go/${name.replaceAll("-", "")}`,

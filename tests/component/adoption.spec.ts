@@ -160,7 +160,7 @@ describe("`up` on a stack whose state is lost", () => {
   });
 
   it("keeps the Secret with the passwords of old backups", async () => {
-    const plain = await rehearseFrontEnd({ ...{ backup: undefined } });
+    const plain = await rehearseFrontEnd({ backup: undefined });
     cluster.objects.length = 0;
     deploy(plain);
     const secret =

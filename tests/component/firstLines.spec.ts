@@ -38,10 +38,17 @@ class Laptop {
     }
     const path = [this.home.at("bin"), dirname(process.execPath), "/usr/bin", "/bin"];
     this.env = {
-      ...{ HOME: this.home.path, PATH: path.join(delimiter), LANG: "C.UTF-8" },
-      // The clone is made of this folder's last commit.
-      ...{ GIT_CONFIG_COUNT: "1", GIT_CONFIG_KEY_0: `url.${projectFolder}.insteadOf` },
-      ...{ GIT_CONFIG_VALUE_0: address, npm_config_update_notifier: "false" },
+      HOME: this.home.path,
+      PATH: path.join(delimiter),
+      LANG: "C.UTF-8",
+      ...{
+        GIT_CONFIG_COUNT: "1",
+        GIT_CONFIG_KEY_0: `url.${projectFolder}.insteadOf`,
+      },
+      ...{
+        GIT_CONFIG_VALUE_0: address,
+        npm_config_update_notifier: "false",
+      },
     };
   }
 

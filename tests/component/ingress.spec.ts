@@ -83,8 +83,12 @@ describe("Traefik in front of Sunstone", () => {
 
   async function openConsole(entryPoint: string): Promise<Duplex> {
     const headers = {
-      ...{ connection: "Upgrade", upgrade: "websocket" },
-      ...{ "sec-websocket-version": "13", "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==" },
+      connection: "Upgrade",
+      upgrade: "websocket",
+      ...{
+        "sec-websocket-version": "13",
+        "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==",
+      },
     };
     const sent = to(entryPoint, "/fireedge/vnc", { headers }).end();
     const [, socket] = (await once(sent, "upgrade")) as [IncomingMessage, Duplex];

@@ -20,7 +20,9 @@ describe("the proxy to the internet", () => {
     },
     "isn't between several replicas, which call each other by short names": {
       args: {
-        ...{ internetProxy: { url }, hostname: "one.example.net", replicas: 3 },
+        internetProxy: { url },
+        hostname: "one.example.net",
+        replicas: 3,
         storage: { datastores: { accessMode: "ReadWriteMany" } },
       },
       objects: {

@@ -139,9 +139,15 @@ describe("outputs of the component", () => {
       expect(await pulumi.isSecret(result.oneadminPassword)).to.equal(true);
       expect(await pulumi.isSecret(result.backupPassword)).to.equal(true);
       const publicOutputs: readonly pulumi.Output<unknown>[] = [
-        ...[result.hostname, result.monitorAddress, result.sshPublicKey, result.sshHostKey],
-        ...[result.endpoints, result.imageReference, result.namespace],
-        ...[result.enrolCommand, result.hypervisorStates],
+        result.hostname,
+        result.monitorAddress,
+        result.sshPublicKey,
+        result.sshHostKey,
+        result.endpoints,
+        result.imageReference,
+        result.namespace,
+        result.enrolCommand,
+        result.hypervisorStates,
       ];
       for (const output of publicOutputs) {
         expect(await pulumi.isSecret(output)).to.equal(false);

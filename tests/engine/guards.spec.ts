@@ -16,9 +16,16 @@ describe("the component's guards under the real engine", () => {
     await stack.importState([
       { urn: root, type: "pulumi:pulumi:Stack", custom: false },
       {
-        ...{ urn: `urn:pulumi:test::routes::${componentType}::one`, type: componentType },
-        ...{ custom: false, parent: root },
-        inputs: { ...args, version: "7.4.0" },
+        urn: `urn:pulumi:test::routes::${componentType}::one`,
+        type: componentType,
+        ...{
+          custom: false,
+          parent: root,
+        },
+        inputs: {
+          ...args,
+          version: "7.4.0",
+        },
         outputs: { imageReference: "registry.example.net/one:7.4.0" },
       },
     ]);
@@ -39,9 +46,19 @@ describe("the component's guards under the real engine", () => {
     const labels = { "app.kubernetes.io/managed-by": packageName };
     const template = { metadata: { labels }, spec: { containers: [{ name, image: name }] } };
     const statefulSet = {
-      ...{ apiVersion: "apps/v1", kind: "StatefulSet" },
-      metadata: { name, namespace: name, labels },
-      spec: { replicas: 0, serviceName: name, selector: { matchLabels: labels }, template },
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata: {
+        name,
+        namespace: name,
+        labels,
+      },
+      spec: {
+        replicas: 0,
+        serviceName: name,
+        selector: { matchLabels: labels },
+        template,
+      },
     };
     const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
     await kubectl(["apply", "-f", "-"], { input: listOf([namespace, statefulSet]) });

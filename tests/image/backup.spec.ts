@@ -42,8 +42,13 @@ describe("A backup of the front-end", () => {
     const files = (await restic("ls latest")).split("\n");
     const keys = ["one_key", "one_auth", "sunstone_auth", "oneflow_auth", "onegate_auth"];
     expect(files).to.include.members([
-      ...["/database.sqlite", "/manifest.json", "/host-key/ssh_host_key", "/home/.ssh/id_rsa"],
-      ...["/etc/oned.conf", "/etc/monitord.conf", ...keys.map((name) => `/home/.one/${name}`)],
+      "/database.sqlite",
+      "/manifest.json",
+      "/host-key/ssh_host_key",
+      "/home/.ssh/id_rsa",
+      "/etc/oned.conf",
+      "/etc/monitord.conf",
+      ...keys.map((name) => `/home/.one/${name}`),
     ]);
     expect(files).to.include("/home/oneform/drivers/own/main.tf");
     expect(files.join("\n")).not.to.contain("provisions");

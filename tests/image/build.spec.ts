@@ -14,9 +14,19 @@ describe("The image", () => {
     const told = await docker(["inspect", "-f", "{{json .Config}}", image.reference]);
     const configured = JSON.parse(told) as Record<"ExposedPorts" | "User" | "Entrypoint", unknown>;
     expect(configured.ExposedPorts).to.have.all.keys(
-      ...["2633/tcp", "2634/tcp", "2616/tcp", "2474/tcp", "5030/tcp", "22/tcp"],
-      ...["4124/tcp", "4124/udp"],
-      ...["12633/tcp", "12634/tcp", "12616/tcp", "12474/tcp", "15030/tcp"],
+      "2633/tcp",
+      "2634/tcp",
+      "2616/tcp",
+      "2474/tcp",
+      "5030/tcp",
+      "22/tcp",
+      "4124/tcp",
+      "4124/udp",
+      "12633/tcp",
+      "12634/tcp",
+      "12616/tcp",
+      "12474/tcp",
+      "15030/tcp",
     );
     expect(configured.User).to.equal("9869:9869");
     expect(configured.Entrypoint).to.deep.equal([

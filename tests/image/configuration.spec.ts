@@ -51,10 +51,16 @@ describe("The role prepare", () => {
   it("writes where to listen and log, what hypervisors are told, and the database", async () => {
     const oned = (await pod.read("etc/oned.conf")).replaceAll(/\s+/g, " ");
     for (const part of [
-      ...['SYSTEM = "std"', 'ONEGATE_ENDPOINT = "http://169.254.16.9:5030"'],
-      ...['BACKEND = "mysql"', 'SERVER = "db.example.net"', "PORT = 3307"],
-      ...['DB_NAME = "one"', 'USER = "nebula"', 'PASSWD = "pass-word"'],
-      ...['VM_RESTRICTED_ATTR = "RECOVERY"', 'ENCRYPTED_ATTR = "RESTIC_S3_SECRET_ACCESS_KEY"'],
+      'SYSTEM = "std"',
+      'ONEGATE_ENDPOINT = "http://169.254.16.9:5030"',
+      'BACKEND = "mysql"',
+      'SERVER = "db.example.net"',
+      "PORT = 3307",
+      'DB_NAME = "one"',
+      'USER = "nebula"',
+      'PASSWD = "pass-word"',
+      'VM_RESTRICTED_ATTR = "RECOVERY"',
+      'ENCRYPTED_ATTR = "RESTIC_S3_SECRET_ACCESS_KEY"',
     ]) {
       expect(oned).to.contain(part);
     }

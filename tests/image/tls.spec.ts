@@ -123,8 +123,12 @@ describe("TLS before a front-end", () => {
       await eventually(`it answers ${answer}`, () => Promise.resolve(told.includes(answer)), 15);
     };
     const upgrade = [
-      ...["GET /fireedge/websockets/hooks HTTP/1.1", "Host: localhost", "Connection: Upgrade"],
-      ...["Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGVzdA=="],
+      "GET /fireedge/websockets/hooks HTTP/1.1",
+      "Host: localhost",
+      "Connection: Upgrade",
+      "Upgrade: websocket",
+      "Sec-WebSocket-Version: 13",
+      "Sec-WebSocket-Key: dGVzdA==",
     ];
     await says([...upgrade, "", ""].join("\r\n"), "101 Switching Protocols");
     await says("after", "after");

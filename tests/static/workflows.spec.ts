@@ -37,8 +37,9 @@ describe("GitHub workflows", () => {
       (file) => read(file).match(/(?<=uses: )[^.].*/g) ?? [],
     );
     expect(references).not.to.be.empty;
-    for (const reference of references)
+    for (const reference of references) {
       expect(reference).to.match(/@[0-9a-f]{40} # v\d+\.\d+\.\d+$/);
+    }
   });
 });
 

@@ -63,7 +63,11 @@ function metadataOf(told: Told): StepEventMetadata {
   const parent =
     told.frontEnd === undefined ? "" : urnOf({ type: componentType, name: told.frontEnd });
   const state = (end: 0 | 1): StepEventStateMetadata => ({
-    ...{ type, urn, parent, id: "", provider: "" },
+    type,
+    urn,
+    parent,
+    id: "",
+    provider: "",
     custom: type !== componentType && !type.startsWith("pulumi:pulumi:"),
     inputs: inputs[end] ?? {},
     outputs: outputs[end] ?? {},
@@ -71,7 +75,10 @@ function metadataOf(told: Told): StepEventMetadata {
   const isNew = op === "create";
   const isGone = op === "delete";
   return {
-    ...{ op, urn, type, provider: "" },
+    op,
+    urn,
+    type,
+    provider: "",
     ...(!isNew && { old: state(0) }),
     ...(!isGone && { new: state(1) }),
   };

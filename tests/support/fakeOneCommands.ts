@@ -7,8 +7,17 @@ export interface Fields {
 }
 
 const elements = {
-  ...{ hook: "HOOK", host: "HOST", image: "IMAGE", market: "MARKETPLACE" },
-  ...{ marketapp: "MARKETPLACEAPP", template: "VMTEMPLATE", user: "USER", vm: "VM", vnet: "VNET" },
+  hook: "HOOK",
+  host: "HOST",
+  image: "IMAGE",
+  market: "MARKETPLACE",
+  ...{
+    marketapp: "MARKETPLACEAPP",
+    template: "VMTEMPLATE",
+    user: "USER",
+    vm: "VM",
+    vnet: "VNET",
+  },
 };
 
 type Kind = keyof typeof elements;

@@ -34,7 +34,8 @@ function imageFiles(): readonly ImageFile[] {
     ...[...imageScripts()].map(([name, file]) => [join(library, name), file] as const),
     ...commands.map((name) => [name, join(projectFolder, "docker", basename(name))] as const),
   ].map(([place, file]) => ({
-    ...{ place, mode: statSync(file).mode },
+    place,
+    mode: statSync(file).mode,
     texts: readFileSync(file, "utf8").split(places),
   }));
   return read;
@@ -81,13 +82,14 @@ export class Library {
     }
     // At level 1, Bash takes a socket as stdin for a remote login, and reads the user's files.
     const own = {
+      HOME: this.path("/var/lib/one"),
+      TMPDIR: this.path("/tmp"),
+      LANG: "C.UTF-8",
+      SHLVL: "2",
       ...{
-        HOME: this.path("/var/lib/one"),
-        TMPDIR: this.path("/tmp"),
-        LANG: "C.UTF-8",
-        SHLVL: "2",
+        LIBRARY: join(this.root, library),
+        ROLE: "oned",
       },
-      ...{ LIBRARY: join(this.root, library), ROLE: "oned" },
     };
     const path = `${quickRestic}:${ruby["PATH"] ?? process.env["PATH"] ?? ""}`;
     const env = { ...process.env, ...ruby, PATH: path, ...own, ...variables };

@@ -29,20 +29,28 @@ echo "$name $*" >>"$FOLDER/calls"
 export const libvirt = `mkdir -p "$FOLDER/etc/libvirt" && touch "$FOLDER/etc/libvirt/libvirtd.conf"`;
 
 const commands = [
-  ...[
-    "apt-get",
-    "apt-cache",
-    "apt-mark",
-    "apt-helper",
-    "dpkg",
-    "dpkg-query",
-    "dnf",
-    "rpm",
-    "crb",
-    "chown",
-  ],
-  ...["systemctl", "id", "install", "sleep", "df", "systemd-detect-virt", "modprobe", "usermod"],
-  ...["sanlock", "setsebool", "virsh", "apparmor_parser"],
+  "apt-get",
+  "apt-cache",
+  "apt-mark",
+  "apt-helper",
+  "dpkg",
+  "dpkg-query",
+  "dnf",
+  "rpm",
+  "crb",
+  "chown",
+  "systemctl",
+  "id",
+  "install",
+  "sleep",
+  "df",
+  "systemd-detect-virt",
+  "modprobe",
+  "usermod",
+  "sanlock",
+  "setsebool",
+  "virsh",
+  "apparmor_parser",
 ];
 
 /** A machine that is to become a hypervisor: a folder with stand-ins of the commands that change it. */

@@ -55,14 +55,20 @@ export class PlayedCloud {
 
   private get pools(): Readonly<Record<string, Map<string, Item>>> {
     return {
+      datastore: this.datastores,
+      backupjob: this.jobs,
+      vm: this.machines,
+      image: this.images,
       ...{
-        datastore: this.datastores,
-        backupjob: this.jobs,
-        vm: this.machines,
-        image: this.images,
+        template: this.templates,
+        vn: this.networks,
+        cluster: this.clusters,
+        host: this.hosts,
       },
-      ...{ template: this.templates, vn: this.networks, cluster: this.clusters, host: this.hosts },
-      ...{ user: this.users, group: this.groups },
+      ...{
+        user: this.users,
+        group: this.groups,
+      },
     };
   }
 

@@ -203,8 +203,13 @@ export class SettingsCloud {
 
   private save(): void {
     saveBackups(this.data, this.keptPasswords, {
-      ...{ args: this.args, namespace: this.namespace, given: this.given },
-      ...{ cloud: this.running, key: this.pod?.key ?? "" },
+      args: this.args,
+      namespace: this.namespace,
+      given: this.given,
+      ...{
+        cloud: this.running,
+        key: this.pod?.key ?? "",
+      },
       ...this.found,
       secret: (name, field) => this.secret(name, field),
     });

@@ -13,7 +13,11 @@ export async function twinParts(frontEnd: FrontEnd, running: ImageRelease, args:
   if (verification === undefined) throw new Error("there is no CronJob");
   const declared = { version: image.version, image: image.reference };
   const subject: UpgradeTarget = {
-    ...{ name, namespace, running, declared, verification },
+    name,
+    namespace,
+    running,
+    declared,
+    verification,
     args: getObject(JSON.parse(JSON.stringify(args)) as Json),
   };
   const api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));

@@ -76,9 +76,15 @@ describe("test runner", () => {
     );
     folder.write("engine/f.spec.ts", 'it("f", () => {});');
     const { code, stdout } = await runTests([], {
-      ...{ HOME: "/proc", TZ: "Pacific/Kiritimati", LANG: "de_DE.UTF-8" },
-      ...{ PULUMI_HOME: "x", KUBECONFIG: "x", GIT_DIR: "x", npm_config_json: "true" },
-      // Simulates a failed background build of Pulumi's engine.
+      HOME: "/proc",
+      TZ: "Pacific/Kiritimati",
+      LANG: "de_DE.UTF-8",
+      ...{
+        PULUMI_HOME: "x",
+        KUBECONFIG: "x",
+        GIT_DIR: "x",
+        npm_config_json: "true",
+      },
       OPENNEBULA_TEST_ENGINE: "sleep 0.1; echo no memory >&2; exit 1",
     });
     expect(stdout).to.match(/{"HOME":"[^"]+\/test-\w+","TZ":"UTC","LANG":"C.UTF-8","umask":18}/);

@@ -43,8 +43,9 @@ export async function writeBundle(
   if (version.code !== 0) throw toPulumiError(version);
 
   const images: BundledImage[] = [];
-  for (const image of listUsedImages(stack))
+  for (const image of listUsedImages(stack)) {
     images.push(await saveImage(directory, image, shell, log));
+  }
   log("Packing the project, Pulumi and its plugins.");
   await savePulumi(directory, plugins, shell);
   await saveProject(directory, project, shell);
@@ -95,8 +96,9 @@ async function savePulumi(
 ): Promise<void> {
   const host = "pulumi-language-nodejs";
   const found = findExecutable(host);
-  if (found === undefined)
+  if (found === undefined) {
     throw new PulumiUnavailableError(`${host} isn't installed next to pulumi`);
+  }
   const args = ["-chf-", "-C", dirname(found), "pulumi", host];
   await shell.save(join(folder, "pulumi.tar.gz"), "tar", args);
   for (const [{ name }, file] of plugins) {

@@ -101,8 +101,9 @@ async function ensureCluster(
   const previous = context === undefined ? clusters.existing : undefined;
   if (previous !== undefined) {
     checkNotBeingCreated(previous);
-    if (isCreated(previous) && (await clusters.exists(previous)))
+    if (isCreated(previous) && (await clusters.exists(previous))) {
       return resolveKubeContext(previous, execOptions);
+    }
     // Its creation was interrupted, or the user has deleted the cluster.
     await clusters.remove(previous);
   }

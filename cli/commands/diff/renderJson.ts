@@ -7,7 +7,9 @@ export function renderPlanJson(plans: readonly StackPlan[]): string {
     stack: plan.stack,
     ...serializePlan(plan),
     engine: plan.engine && serializePreview(plan.engine),
-    ...{ twin: plan.twin, outlook: plan.outlook, dangers: plan.dangers },
+    twin: plan.twin,
+    outlook: plan.outlook,
+    dangers: plan.dangers,
   }));
   return `${JSON.stringify({ verdict: getVerdict(plans), stacks }, null, 2)}\n`;
 }

@@ -29,7 +29,7 @@ import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandContext } from "../../lib/pulumi/commandContext";
 import { listDesiredObjects, type DesiredState } from "../../lib/pulumi/desiredState";
 import { findStackBackend, openCluster } from "../../lib/pulumi/openStack";
-import type { StackOptions as StackOptions } from "../../lib/pulumi/stackOptions";
+import type { StackOptions } from "../../lib/pulumi/stackOptions";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { getErrorMessage } from "../../lib/util/errors";
 import { getObjects, getString } from "../../lib/util/json";

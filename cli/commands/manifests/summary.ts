@@ -144,7 +144,8 @@ function resourceTree(rehearsal: Evaluation): ResourceNode[] {
   const node = ({ type, name, urn, existing }: Registration): ResourceNode => {
     const { file, manifest } = files.get(urn) ?? {};
     return {
-      ...{ type, name },
+      type,
+      name,
       object: manifest && `${getKind(manifest.shown)}/${getName(manifest.shown) ?? ""}`,
       file,
       existing: existing || undefined,

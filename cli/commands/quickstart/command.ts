@@ -22,7 +22,8 @@ and prompts before the first change. Run it again to resume. It supports Debian 
     yes: { ...flag("don't prompt for confirmation"), short: "y" },
     stack: {
       ...option("NAME", "name of the stack and the front-end (default: quick)"),
-      ...{ short: "s", default: "quick" },
+      short: "s",
+      default: "quick",
     },
     disk: option(
       "FILE",
@@ -58,8 +59,9 @@ export async function quickstart(
     }
     if (!(await confirm("Continue?"))) throw new UsageError("Canceled", "Nothing was changed.");
   };
-  if (flags.delete)
+  if (flags.delete) {
     return { text: await tearDown(stack, host, confirmPlan, commandContext), code: 0 };
+  }
   const options = { stack, disk, image, registry };
   const plan = await createPlan(options, host, commandContext);
   await confirmPlan(plan.text);

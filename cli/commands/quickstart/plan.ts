@@ -141,7 +141,14 @@ async function gatherFacts(
   const network = await readHostNetwork(host);
   const registered = cluster && getNodeAddress(cluster.node);
   return {
-    ...{ host, options, env: execOptions.env, config, system, architecture, cluster, network },
+    host,
+    options,
+    env: execOptions.env,
+    config,
+    system,
+    architecture,
+    cluster,
+    network,
     address: (isLocalAddress(registered) ? registered : network.address) ?? "127.0.0.1",
     driver: hasKvm(host, architecture) ? "kvm" : "qemu",
     version: readVersion(execOptions.cwd, options.stack),

@@ -20,8 +20,9 @@ async function releaseVolume(api: KubeApi, pvc: JsonObject): Promise<string | un
   const name = getString(pvc, "spec", "volumeName") ?? "";
   const ref = { apiVersion: "v1", kind: "PersistentVolume", name };
   const volume = name === "" ? undefined : await api.find(ref).catch(() => undefined);
-  if (volume === undefined || getString(volume, "spec", reclaimPolicy) !== "Retain")
+  if (volume === undefined || getString(volume, "spec", reclaimPolicy) !== "Retain") {
     return undefined;
+  }
   // Leave statically provisioned volumes alone: an administrator may want to reuse them.
   const provisioner = getString(
     volume,

@@ -93,8 +93,9 @@ function wrapRunner(run: EntrypointRunner, name: string): EntrypointRunner {
   return async (args, onOutput) => {
     const response = await run(["undo", ...args], onOutput);
     const problem = getString(response, "problem");
-    if (problem !== undefined)
+    if (problem !== undefined) {
       throw new CodedError("UndoFailed", `${name}: ${toSingleLine(problem)}`);
+    }
     return response;
   };
 }

@@ -43,8 +43,9 @@ export async function runVmBackup(
   }
   await checkReplicas(cluster.api, frontEnd, tools.log);
   const client = new VmBackupClient(cluster.api, frontEnd);
-  if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg)))
+  if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg))) {
     await client.useSecondaryRepository();
+  }
   let code = 0;
   if (action === "export") {
     const log = (text: string): void => void output.write(escapeControlCharacters(text));

@@ -95,9 +95,15 @@ async function evaluateWithConfig(
   const { withSecrets = false, key, traces = false, quiet = false, program } = options;
   const { folder, entry } = resolveEntryPoint(project);
   const launch = {
-    ...{ project, stack, config: config.values, secretKeys: config.secretKeys },
-    ...{ withSecrets, key, traces },
-    // With --program, the directory of the project's `main` may not exist.
+    project,
+    stack,
+    config: config.values,
+    secretKeys: config.secretKeys,
+    ...{
+      withSecrets,
+      key,
+      traces,
+    },
     cwd: existsSync(folder) ? folder : project.directory,
     program: program === undefined ? entry : path.resolve(program),
   };
@@ -105,8 +111,9 @@ async function evaluateWithConfig(
   const result = await runner(launch, output);
   const { findings = new ProgramRecord() } = result;
   findings.warnings.push(...checkSdkVersion(project, path.resolve(launch.cwd, launch.program)));
-  for (const text of collectConfigSecrets(config.values, config.secretKeys))
+  for (const text of collectConfigSecrets(config.values, config.secretKeys)) {
     findings.secrets.add(text);
+  }
   checkResult(quiet ? { ...result, errorOutput: "" } : result, findings, traces);
   return buildEvaluation(launch, config, findings);
 }

@@ -19,7 +19,10 @@ export async function buildImage(
   // only Pulumi can decrypt must be set in the user's environment variable of the same name.
   const build = (secrets === undefined ? shell : shell.withVariables(secrets)).follow(
     progress.read,
-    ...["docker", "build", "--tag", name],
+    "docker",
+    "build",
+    "--tag",
+    name,
     ...Object.entries(options).flatMap(([key, value]) => (value ? [`--${key}`, value] : [])),
     ...Object.entries(args).flatMap(([key, value]) => [
       "--build-arg",

@@ -70,8 +70,9 @@ export class KubeApi {
   static async open({ kubeconfig }: KubeContext): Promise<KubeApi> {
     const client = await import("./clientNode.mjs");
     const config = new client.KubeConfig();
-    if (kubeconfig !== undefined)
+    if (kubeconfig !== undefined) {
       return new KubeApi(client, config, await loadKubeconfigInto(config, kubeconfig));
+    }
     config.loadFromCluster();
     return new KubeApi(client, config, undefined);
   }

@@ -71,6 +71,7 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
   }
   // The CLI resolves a kubeconfig and authenticates exactly as the provider does, so its client is reused. It is large,
   // and only needed in a deployment.
+  // oxlint-disable-next-line project/layers
   const { openRestClient } = await import("../../../cli/lib/kubernetes/restClient.js");
   const settings = {
     kubeconfig: kubeconfig || undefined,

@@ -14,8 +14,9 @@ export function resolveClaimTemplates<T>(
   templates: T[] | undefined,
 ): Promise<T[] | undefined> | T[] | undefined {
   if (templates === undefined || !pulumi.runtime.isDryRun()) return templates;
-  if (process.env[lacksClaimTemplatesVariable]?.split(" ").includes(scope.name) === true)
+  if (process.env[lacksClaimTemplatesVariable]?.split(" ").includes(scope.name) === true) {
     return undefined;
+  }
   return findLive(scope, "StatefulSet", scope.name).then(({ status, object }) => {
     const isLacking =
       status === "found" && arrayAt(object, ["spec", "volumeClaimTemplates"]).length === 0;

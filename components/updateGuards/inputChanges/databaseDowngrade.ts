@@ -16,8 +16,9 @@ const property = "database.bundled.reference";
  * the newer server may never have started.
  */
 export function checkDatabaseDowngrade({ oldInputs, newInputs, oldOutputs }: HookInputs): void {
-  if (hasLastUpdateFailed(oldOutputs) || isSameAt(["namespace"], oldInputs, newInputs) !== true)
+  if (hasLastUpdateFailed(oldOutputs) || isSameAt(["namespace"], oldInputs, newInputs) !== true) {
     return;
+  }
   const [from, to] = [oldInputs, newInputs].map(getBundledReference);
   const [before, after] = [from, to].map(parseSeries);
   if (before === undefined || after === undefined || compareVersions(after, before) >= 0) return;

@@ -32,8 +32,9 @@ export function suggestProperty(parent: string, key: string, names: readonly str
   const nearest = nested.length === 0 ? findNearestName(key, names) : undefined;
   if (nearest !== undefined) return suggestSibling(nearest);
   if (nested.length > 0) return { hint: `Did you mean \`${nested.join("` or `")}\`?` };
-  if (getInputType(key) !== undefined)
+  if (getInputType(key) !== undefined) {
     return { hint: `Did you mean the top-level input \`${key}\`?` };
+  }
   return { hint: `Valid properties: ${[...names].sort().join(", ")}.` };
 }
 

@@ -159,10 +159,25 @@ export const timeZoneRule: Rule<string> = (value) => {
 };
 
 const zoneAbbreviations: Readonly<Record<string, string>> = {
-  ...{ mez: "Europe/Berlin", mesz: "Europe/Berlin", cest: "Europe/Berlin", bst: "Europe/London" },
-  ...{ ist: "Asia/Kolkata", jst: "Asia/Tokyo", edt: "America/New_York", cst: "America/Chicago" },
-  ...{ cdt: "America/Chicago", mdt: "America/Denver", pst: "America/Los_Angeles" },
-  ...{ pdt: "America/Los_Angeles", aest: "Australia/Sydney" },
+  mez: "Europe/Berlin",
+  mesz: "Europe/Berlin",
+  cest: "Europe/Berlin",
+  bst: "Europe/London",
+  ...{
+    ist: "Asia/Kolkata",
+    jst: "Asia/Tokyo",
+    edt: "America/New_York",
+    cst: "America/Chicago",
+  },
+  ...{
+    cdt: "America/Chicago",
+    mdt: "America/Denver",
+    pst: "America/Los_Angeles",
+  },
+  ...{
+    pdt: "America/Los_Angeles",
+    aest: "Australia/Sydney",
+  },
 };
 
 /** Suggests the time zone for an abbreviation, a UTC offset, a city or a mistyped name. */

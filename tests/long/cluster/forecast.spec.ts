@@ -77,8 +77,13 @@ describe("The downtime that a clone predicts", function () {
 function generateSize(chance: () => number): Size {
   const upTo = (max: number): number => Math.ceil(chance() * max);
   return {
-    ...{ hosts: upTo(100), machines: upTo(1500), users: upTo(200) },
-    ...{ hasServer: chance() < 0.5, hasServices: chance() < 0.5 },
+    hosts: upTo(100),
+    machines: upTo(1500),
+    users: upTo(200),
+    ...{
+      hasServer: chance() < 0.5,
+      hasServices: chance() < 0.5,
+    },
   };
 }
 

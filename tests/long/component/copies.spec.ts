@@ -13,7 +13,10 @@ describe("Copies of backups in a bucket with Object Lock", function () {
   /** Copies as a Job does; the settings are in the place of some of its own. */
   const copy = (settings: object = {}, variables?: Record<string, string>) => {
     const whole = {
-      ...{ password: "a-password-of-the-repository", host: "clouds/one", days: 30, locked: true },
+      password: "a-password-of-the-repository",
+      host: "clouds/one",
+      days: 30,
+      locked: true,
       first: { folder: scripts.repository },
       copy: { s3: store().bucket("copies", "one") },
       ...settings,

@@ -136,7 +136,8 @@ describe("A power control that we didn't write", () => {
       const own = "00000000-0000-0000-0000-ac1f6b123456";
       const odd = { ipmi: controller(own), ...login };
       expect(await said(odd, `power.fault("${own}")`, "power.certain")).to.deep.equal([
-        ...["nil", "true"],
+        "nil",
+        "true",
       ]);
     });
   });

@@ -11,7 +11,13 @@ const name = "opennebula-kubernetes";
 async function nodeFolder(): Promise<string> {
   if (Number.parseInt(process.versions.node) >= 22) return dirname(process.execPath);
   const { stdout } = await run(projectFolder, "npm", [
-    ...["exec", "--yes", "--package=node@22", "--", "node", "-p", "process.execPath"],
+    "exec",
+    "--yes",
+    "--package=node@22",
+    "--",
+    "node",
+    "-p",
+    "process.execPath",
   ]);
   return dirname(stdout.trim());
 }

@@ -17,7 +17,9 @@ describe("Copies of virtual machines' backups", function () {
   const restic = { restic: 'exec /usr/bin/restic "$@"' };
 
   const settings = () => ({
-    ...{ password, days: 30, locked: true },
+    password,
+    days: 30,
+    locked: true,
     first: { s3: store().bucket("first") },
     copy: { s3: store().bucket("copies", "machines") },
   });

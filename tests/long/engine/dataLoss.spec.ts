@@ -74,10 +74,20 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     stack = await RoutedStack.create();
     const off = { enabled: false };
     const args = {
-      ...{ version, image: { reference }, createNamespace: false },
-      services: { fireedge: off, oneflow: off, onegate: off, hem: off },
+      version,
+      image: { reference },
+      createNamespace: false,
+      services: {
+        fireedge: off,
+        oneflow: off,
+        onegate: off,
+        hem: off,
+      },
       storage: { size: "2Gi" },
-      backup: { schedule: "0 0 1 1 *", repository: { volume: { size: "1Gi" } } },
+      backup: {
+        schedule: "0 0 1 1 *",
+        repository: { volume: { size: "1Gi" } },
+      },
     };
     base = { name, args, declaredNamespace: name, protect: true };
     stack.declare(base);

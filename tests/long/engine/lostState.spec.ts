@@ -24,11 +24,13 @@ describe("a front-end on a bad day, with the manual alone", function () {
     project = await EngineProject.create(stack);
     const { reference, version, standin } = await testImage();
     await project.configure({
-      ...{ name, version, "image.reference": reference, "storage.size": "2Gi" },
+      name,
+      version,
+      "image.reference": reference,
+      "storage.size": "2Gi",
       "storage.storageClass": keeping,
       "backup.schedule": "0 0 1 1 *",
       "backup.repository.volume.size": "1Gi",
-      // The stand-in of oned has no backup jobs.
       ...(standin ? {} : { "vmBackup.schedule": "0 0 1 1 *" }),
       "hypervisors[0].name": "kvm1",
       "enrolment.onFailure": "warn",

@@ -47,7 +47,8 @@ describe("a stack in a namespace that another team made", () => {
 
   it("takes away at `destroy` what it made in it, and nothing else", async () => {
     await project.configure({
-      ...{ createNamespace: "false", name: `${name}-2` },
+      createNamespace: "false",
+      name: `${name}-2`,
       "storage.retain": "false",
     });
     await project.stack.up();

@@ -27,7 +27,9 @@ class Deployment {
     const [[label, group] = ["", ""]] = Object.entries(nodes.scheduling.nodeSelector);
     const off = ["hem", "fireedge", "guacd", "oneflow", "onegate"];
     await project.configure({
-      ...{ namespace, replicas: "3", "storage.storageClass": storageClass },
+      namespace,
+      replicas: "3",
+      "storage.storageClass": storageClass,
       "storage.datastores.accessMode": "ReadWriteMany",
       "backup.repository.volume.storageClass": storageClass,
       "backup.schedule": "0 0 1 1 *",

@@ -81,10 +81,15 @@ describe(`what \`up\` says before random changes, with the seed ${seed}`, functi
     project = await EngineProject.withFrontEnd("sentences-test", await builtImage());
     writeFileSync(join(project.folder, "stack", "start.js"), program);
     small = {
-      ...{ version, image: { reference }, storage: { size: "1Gi" }, services },
-      // What doesn't start says so, and the other rounds go on.
+      version,
+      image: { reference },
+      storage: { size: "1Gi" },
+      services,
       startTimeoutSeconds: 200,
-      enrolment: { onFailure: "warn", timeoutSeconds: 10 },
+      enrolment: {
+        onFailure: "warn",
+        timeoutSeconds: 10,
+      },
     };
     await up(names.map(() => ({})));
   });

@@ -128,8 +128,14 @@ describe("A member's database on a server", () => {
       echo elsewhere >$IN_USE
       has_database || echo "it doesn't"`),
     ).to.deep.equal([
-      ...["former", "opennebula_kubernetes_cloud", "user_pool", "é utf8mb3", "joined 12ab"],
-      ...["TABLE `former`", "it belongs here", "it doesn't"],
+      "former",
+      "opennebula_kubernetes_cloud",
+      "user_pool",
+      "é utf8mb3",
+      "joined 12ab",
+      "TABLE `former`",
+      "it belongs here",
+      "it doesn't",
     ]);
   });
 

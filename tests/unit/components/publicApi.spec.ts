@@ -14,9 +14,19 @@ const sources = readdirSync(directory, { recursive: true, encoding: "utf8" })
 describe("public API of the package", () => {
   it("exports only the component and its enums at run time", () => {
     expect(library).to.have.all.keys(
-      ...["OpenNebula", "ServiceType", "TrafficPolicy", "PullPolicy", "SettingAction"],
-      ...["AccessMode", "FailurePolicy", "FederationMode", "ServiceLayout"],
-      ...["LdapEncryption", "LoginDriver", "SamlMappingMode", "KeyAlgorithm"],
+      "OpenNebula",
+      "ServiceType",
+      "TrafficPolicy",
+      "PullPolicy",
+      "SettingAction",
+      "AccessMode",
+      "FailurePolicy",
+      "FederationMode",
+      "ServiceLayout",
+      "LdapEncryption",
+      "LoginDriver",
+      "SamlMappingMode",
+      "KeyAlgorithm",
     );
     expect(library.OpenNebula.prototype).to.be.instanceOf(pulumi.ComponentResource);
   });

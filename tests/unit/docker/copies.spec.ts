@@ -11,8 +11,14 @@ describe("Copies of backups", function () {
   it("go to a place without Object Lock if that is declared", async () => {
     const folder = `${scripts.repository}-copied`;
     const settings = {
-      ...{ password: "a-password-of-the-repository", host: "clouds/one", days: 30, locked: false },
-      ...{ first: { folder: scripts.repository }, copy: { folder } },
+      password: "a-password-of-the-repository",
+      host: "clouds/one",
+      days: 30,
+      locked: false,
+      ...{
+        first: { folder: scripts.repository },
+        copy: { folder },
+      },
     };
     const copied = await scripts.run(
       `ROLE=backup bash "$LIBRARY/roles/backup"

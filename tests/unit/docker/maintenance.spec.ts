@@ -132,9 +132,12 @@ describe("A maintenance", () => {
     ]);
     expect(lines.join("\n")).to.contain("kvm4: its package manager doesn't say which patches");
     expect(changes.filter((call) => /^(disable|offline|enable)/.test(call))).to.deep.equal([
-      ...["disable kvm2", "enable kvm2", "disable kvm3"],
-      // Monitoring starts again.
-      ...["offline kvm3", "enable kvm3", "enable kvm3"],
+      "disable kvm2",
+      "enable kvm2",
+      "disable kvm3",
+      "offline kvm3",
+      "enable kvm3",
+      "enable kvm3",
     ]);
   });
 
@@ -152,7 +155,8 @@ describe("A maintenance", () => {
     const { code, lines, changes } = await cloud.maintain("patch kvm1", machines, hosts);
     expect(code, lines.join("\n")).to.equal(0);
     expect(changes.filter((call) => call.includes("terminate"))).to.deep.equal([
-      ...["terminate-hard 1", "terminate-hard 99"],
+      "terminate-hard 1",
+      "terminate-hard 99",
     ]);
   });
 });

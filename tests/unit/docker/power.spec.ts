@@ -223,9 +223,17 @@ describe("Power control", () => {
     const refused = ["OPERATOR", /RAKP 2 HMAC is invalid/];
     const lines = (await ruby(code)).split("\n");
     const wanted = [
-      ...["OPERATOR", "false", "OPERATOR", "false"],
-      ...["OPERATOR", "ADMINISTRATOR", "false", "ADMINISTRATOR", "false"],
-      ...[...refused, ...refused],
+      "OPERATOR",
+      "false",
+      "OPERATOR",
+      "false",
+      "OPERATOR",
+      "ADMINISTRATOR",
+      "false",
+      "ADMINISTRATOR",
+      "false",
+      ...refused,
+      ...refused,
     ];
     expect(lines).to.have.length(wanted.length);
     for (const [place, line] of wanted.entries()) expect(lines[place]).to.match(new RegExp(line));

@@ -26,7 +26,10 @@ describe("The proof that a cloud works", () => {
     const file = "/usr/local/lib/opennebula-kubernetes/proof/step.rb";
     const { stdout } = await scripts.script(`ruby -r ${file} -e "$CODE"`, "", { CODE: code });
     expect(stdout.trim().split("\n")).to.deep.equal([
-      ...["a", "a proven runs", "b impossible is alone", "c failed has no room"],
+      "a",
+      "a proven runs",
+      "b impossible is alone",
+      "c failed has no room",
     ]);
   });
 

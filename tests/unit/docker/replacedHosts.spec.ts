@@ -45,8 +45,12 @@ describe("SSH to hypervisors", () => {
       SshFiles.forget("kvm1"); p Peers.changes(heard)`,
     );
     expect(found.trim().split("\n")).to.deep.equal([
-      ...["false", "{}", "true", `["forget kvm1 -", "add kvm1 ${key}"]`],
-      ...["[]", '["forget kvm1 -"]'],
+      "false",
+      "{}",
+      "true",
+      `["forget kvm1 -", "add kvm1 ${key}"]`,
+      "[]",
+      '["forget kvm1 -"]',
     ]);
   });
 });

@@ -67,7 +67,9 @@ describe("The simulated hypervisors", () => {
   it("leave a host of a restored database as it was, and measure the machines that run there", async () => {
     const messages = await said(["START_MONITOR - 1 0 x"], 3);
     expect([...messages.keys()]).to.have.members([
-      ...["MONITOR_HOST SUCCESS 1", "MONITOR_VM SUCCESS 1", "START_MONITOR SUCCESS 1"],
+      "MONITOR_HOST SUCCESS 1",
+      "MONITOR_VM SUCCESS 1",
+      "START_MONITOR SUCCESS 1",
     ]);
     const [cpu = 0, free = 0] = ["USEDCPU", "FREECPU"].map((key) =>
       Number(

@@ -137,7 +137,9 @@ describe("The driver of a twin's virtual machines", () => {
       cat /tmp/started; wc -c </tmp/orders`,
     );
     expect(stdout.trim().split("\n"), stderr).to.deep.equal([
-      ...["INIT SUCCESS - -", "-t 15 -r 0 kvm", "0"],
+      "INIT SUCCESS - -",
+      "-t 15 -r 0 kvm",
+      "0",
     ]);
   });
 });
@@ -167,9 +169,12 @@ describe("What a twin gets of a backup", function () {
     );
     const [size, ...rest] = stdout.trim().split("\n").reverse();
     expect(rest.reverse(), stderr).to.deep.equal([
-      ...["./database.sql", "./manifest.json"],
-      ...["./migrators/local/7.2.0_to_7.4.0.rb", "./migrators/shared/7.2.0_to_7.4.0.rb"],
-      ...[proxy, size],
+      "./database.sql",
+      "./manifest.json",
+      "./migrators/local/7.2.0_to_7.4.0.rb",
+      "./migrators/shared/7.2.0_to_7.4.0.rb",
+      proxy,
+      size,
     ]);
     expect(stderr).to.match(/^RESULT \{"time":"[^"]+","version":"7\.2\.0","seconds":\d+,/m);
   });

@@ -30,9 +30,15 @@ describe("The keys of a hypervisor", () => {
       done
       cat ~/.ssh/known_hosts ~/.ssh/config ~/.ssh/hypervisors.conf; ls ~/.ssh`);
     expect(stdout.split("\n"), stderr).to.deep.equal([
-      ...["kvm1 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOld", "kvm2 ssh-ed25519 new"],
-      ...["Include hypervisors.conf", "Host *", "Host kvm2"],
-      ...["config", "hypervisors.conf", "known_hosts", ""],
+      "kvm1 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOld",
+      "kvm2 ssh-ed25519 new",
+      "Include hypervisors.conf",
+      "Host *",
+      "Host kvm2",
+      "config",
+      "hypervisors.conf",
+      "known_hosts",
+      "",
     ]);
   });
 });

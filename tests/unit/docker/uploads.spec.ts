@@ -15,7 +15,10 @@ describe("Images that were uploaded in Sunstone", () => {
       remove_uploads .`);
     expect([result.code, result.stderr]).to.deep.equal([0, ""]);
     expect(result.stdout.split("\n").filter(Boolean)).to.have.members([
-      ...[`${upload}ab`, `${upload}c`, `${upload}d`, "notes"],
+      `${upload}ab`,
+      `${upload}c`,
+      `${upload}d`,
+      "notes",
     ]);
   });
 });

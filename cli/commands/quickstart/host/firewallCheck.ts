@@ -26,8 +26,12 @@ const probePod: ObjectRef = {
 };
 
 const apiEndpointSlice: ObjectRef = {
-  ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" },
-  ...{ name: "kubernetes", namespace: "default" },
+  apiVersion: "discovery.k8s.io/v1",
+  kind: "EndpointSlice",
+  ...{
+    name: "kubernetes",
+    namespace: "default",
+  },
 };
 
 /**
@@ -97,12 +101,28 @@ function buildProbePod(
   const security = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
   const container = { name: "ports", image, command: ["bash", "-c", script] };
   return {
-    ...{ apiVersion: "v1", kind: "Pod" },
-    metadata: { name: probePod.name, namespace: "default" },
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name: probePod.name,
+      namespace: "default",
+    },
     spec: {
-      ...{ nodeName, restartPolicy: "Never", activeDeadlineSeconds: 600 },
-      ...{ automountServiceAccountToken: false, terminationGracePeriodSeconds: 0 },
-      containers: [{ ...container, securityContext: security }],
+      ...{
+        nodeName,
+        restartPolicy: "Never",
+        activeDeadlineSeconds: 600,
+      },
+      ...{
+        automountServiceAccountToken: false,
+        terminationGracePeriodSeconds: 0,
+      },
+      containers: [
+        {
+          ...container,
+          securityContext: security,
+        },
+      ],
     },
   };
 }

@@ -22,9 +22,11 @@ const uninstallScript = "/usr/local/bin/k3s-uninstall.sh";
 /** Installs and starts k3s. Idempotent. */
 export async function installK3s(host: Host): Promise<void> {
   const options = [
-    // ServiceLB would bind port 22 of this host and block SSH logins.
-    ...["--disable=servicelb", "--disable=traefik", `--node-label=${ownerLabel}`],
-    ...["--write-kubeconfig-mode=640", `--write-kubeconfig-group=${process.getgid?.() ?? 0}`],
+    "--disable=servicelb",
+    "--disable=traefik",
+    `--node-label=${ownerLabel}`,
+    "--write-kubeconfig-mode=640",
+    `--write-kubeconfig-group=${process.getgid?.() ?? 0}`,
   ];
   const script = 'curl --fail --silent --show-error --location "$1" | sh -s - "${@:2}"';
   const args = ["-o", "pipefail", "-c", script, "bash", k3sInstaller, ...options];

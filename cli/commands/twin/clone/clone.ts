@@ -146,8 +146,9 @@ export class FrontEndClone {
   }
 
   async remove(): Promise<void> {
-    for (const message of await deleteCloneNamespace(this.api, this.namespaceRef))
+    for (const message of await deleteCloneNamespace(this.api, this.namespaceRef)) {
       this.session.log(message);
+    }
   }
 
   /** Returns a problem's message, including the log line that the message refers to. */

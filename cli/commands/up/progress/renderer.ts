@@ -185,9 +185,9 @@ export class ProgressRenderer {
     const batches = new Map<string, Map<string, string[]>>();
     const slow: string[] = [];
     for (const { verb, kind, name, durationMs } of this.completed.splice(0)) {
-      if (durationMs >= slowStepMs)
+      if (durationMs >= slowStepMs) {
         slow.push(`  ${verb} ${kind} ${name}, ${formatDuration(durationMs)}`);
-      else {
+      } else {
         const kinds = batches.get(verb) ?? new Map<string, string[]>();
         batches.set(verb, kinds.set(kind, [...(kinds.get(kind) ?? []), name]));
       }

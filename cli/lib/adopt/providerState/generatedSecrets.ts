@@ -89,12 +89,21 @@ async function buildKeyState(
   const publicKey = key.toPublic();
   const id = createHash("sha1").update(pem).digest("hex");
   const outputs = {
-    ...{ __meta: '{"schema_version":"1"}', rsaBits: 2048, ecdsaCurve: "P224", ...inputs, id },
+    __meta: '{"schema_version":"1"}',
+    rsaBits: 2048,
+    ecdsaCurve: "P224",
+    ...inputs,
+    id,
     privateKeyOpenssh: toStateSecret(output("privateKeyOpenssh") ?? key.toString("openssh")),
     privateKeyPem: toStateSecret(output("privateKeyPem") ?? pem),
     privateKeyPemPkcs8: toStateSecret(pkcs8),
     publicKeyOpenssh: `${publicKey.toString("ssh").trim()}\n`,
-    publicKeyPem: createPublicKey(privateKey).export({ type: "spki", format: "pem" }).toString(),
+    publicKeyPem: createPublicKey(privateKey)
+      .export({
+        type: "spki",
+        format: "pem",
+      })
+      .toString(),
     publicKeyFingerprintMd5: publicKey.fingerprint("md5").toString("hex").replace(/^MD5:/i, ""),
     publicKeyFingerprintSha256: publicKey.fingerprint("sha256").toString(),
   };

@@ -90,8 +90,9 @@ function ensureDefaultProvider(
   const [stack = "", project = ""] = getString(resource, "urn")?.split("::") ?? [];
   const type = `pulumi:providers:${getString(resource, "type")?.split(":")[0] ?? ""}`;
   const known = providers.find((other) => other["type"] === type);
-  if (known !== undefined)
+  if (known !== undefined) {
     return `${getString(known, "urn") ?? ""}::${getString(known, "id") ?? ""}`;
+  }
   const inputs = {
     ...(kubeconfig !== undefined && { kubeconfig: toStateSecret(kubeconfig) }),
     ...(context !== undefined && { context }),

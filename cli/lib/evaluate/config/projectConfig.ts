@@ -24,7 +24,11 @@ export function listConfigDeclarations(project: Project): ConfigDeclaration[] {
     const declaration = isObject(content) ? content : { default: content };
     const value = declaration["value"] ?? declaration["default"];
     return {
-      ...{ name, key, value, type: parseType(declaration), secret: declaration["secret"] === true },
+      name,
+      key,
+      value,
+      type: parseType(declaration),
+      secret: declaration["secret"] === true,
       required: value === undefined && key.startsWith(`${project.name}:`),
     };
   });

@@ -46,7 +46,9 @@ export function toManifestFiles(registered: ReadonlyMap<string, Manifest>): Mani
 function createFile(file: string, urn: string, manifest: Manifest): ManifestFile {
   let text: string | undefined;
   return {
-    ...{ file, urn, manifest },
+    file,
+    urn,
+    manifest,
     get text() {
       return (text ??= toYaml(manifest.content));
     },

@@ -18,8 +18,9 @@ export function computeSteps(before: StackSnapshot, after: StackSnapshot): PlanS
     for (const step of resourceSteps.filter(({ operation }) => operation === "replace")) {
       names.replaced.add(resource.key);
       replaced.push(step);
-      if (isDeletedFirst(step))
+      if (isDeletedFirst(step)) {
         names.cascade = findCascadingReplacements(replaced, before.resources);
+      }
     }
     return resourceSteps;
   });

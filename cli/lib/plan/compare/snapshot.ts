@@ -122,7 +122,9 @@ function createConverter(
     const { urn, type, name } = resource;
     const parent = byUrn.get(resource.parent);
     const converted = {
-      ...{ key: getResourceKey(urn), type, name },
+      key: getResourceKey(urn),
+      type,
+      name,
       inputs: hideSecrets(getComparableInputs(resource, evaluation), key),
       frontEnd: type === componentType ? name : parent?.frontEnd,
       parent: parent?.key,

@@ -34,10 +34,15 @@ export function toSnapshotResource(
     sanitizeInputs(asObject(state.inputs), side, listChangedPaths(step)),
   );
   return {
-    ...{ key: getResourceKey(state.urn), type: state.type, name: getUrnName(state.urn) },
+    key: getResourceKey(state.urn),
+    type: state.type,
+    name: getUrnName(state.urn),
     inputs,
     aliases: [],
-    lifecycle: { isProtected: state.protect, isRetained: state.retainOnDelete },
+    lifecycle: {
+      isProtected: state.protect,
+      isRetained: state.retainOnDelete,
+    },
     frontEnd,
     generatedName,
   };

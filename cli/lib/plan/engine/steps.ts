@@ -90,7 +90,8 @@ function toStep(change: ResourceChange, names: GeneratedNames): PlanStep[] {
   const resource = after ?? before;
   if (operation === undefined || resource === undefined) return [];
   const step = {
-    ...{ ...getStepIdentity(resource), operation },
+    ...getStepIdentity(resource),
+    operation,
     before: operation === "create" ? undefined : before,
     after: operation === "delete" ? undefined : after,
   };

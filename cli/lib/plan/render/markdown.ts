@@ -97,8 +97,9 @@ function buildSection(title: string, texts: readonly string[], rank: keyof typeo
 function buildPreviewSections(plan: StackPlan): Section[] {
   const part = summarizePreview(plan);
   if (part === undefined) return [];
-  if ("summary" in part)
+  if ("summary" in part) {
     return [buildSection("", [`_${escapeMarkdown(part.summary)}_\n`], "destructive")];
+  }
   // The empty part keeps the title even if there are no mismatches.
   const title = "#### Pulumi preview\n\n";
   const texts = ["", ...formatList("≠ ", part.disagreements)];

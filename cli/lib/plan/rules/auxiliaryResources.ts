@@ -65,8 +65,9 @@ export function describeStep(step: PlanStep): PlanItem {
     return createItem("ResourceChanged", `${name} has failed and runs again.`, [step]);
   }
   const isReleased = operation === "delete" || (operation === "replace" && type.endsWith("Patch"));
-  if (isReleased && isObjectRetained(step))
+  if (isReleased && isObjectRetained(step)) {
     return createItem("ResourceChanged", formatRelease(step), [step]);
+  }
   const isContent = contentKinds.includes(kind) || type === componentType;
   const destructive = !isContent && (operation === "delete" || operation === "replace");
   const fields =

@@ -9,9 +9,19 @@ import { formatChangedInputs, hasChangedInputs, listEditedInputs } from "./resta
 
 // Kinds that only support other objects, which have plan items of their own.
 const supportingKinds = [
-  ...["ConfigMap", "Secret", "Job", "Pod", "Role", "RoleBinding", "ServiceAccount"],
-  ...["PodDisruptionBudget", "PrivateKey", "RandomPassword"],
-  ...["SelfSignedCert", "CertRequest", "LocallySignedCert"],
+  "ConfigMap",
+  "Secret",
+  "Job",
+  "Pod",
+  "Role",
+  "RoleBinding",
+  "ServiceAccount",
+  "PodDisruptionBudget",
+  "PrivateKey",
+  "RandomPassword",
+  "SelfSignedCert",
+  "CertRequest",
+  "LocallySignedCert",
 ];
 
 // If more objects than this are created, they share one item.

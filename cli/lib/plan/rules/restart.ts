@@ -44,7 +44,10 @@ export const restartRule: PlanRule = (change) => {
   const restart: RestartForecast = {
     code: isUpgrade ? "FrontEndUpgrade" : "FrontEndRestart",
     summary: `the front-end restarts${version} because ${reason.text}`,
-    ...{ inputs: reason.inputs, services, seconds, time: `${seconds} s` },
+    inputs: reason.inputs,
+    services,
+    seconds,
+    time: `${seconds} s`,
     ...describeDatabaseUpgrade(change),
   };
   return [createRestartItem(restart, steps, isUpgrade)];
@@ -107,7 +110,10 @@ function forecastReplicaRestart(
     return {
       summary: `the ${after} pods restart one at a time because ${text}`,
       time: "5 s per leader election, at most twice",
-      ...{ inputs, seconds: 5, work: [], notes: [] },
+      inputs,
+      seconds: 5,
+      work: [],
+      notes: [],
     };
   }
   return {
@@ -115,7 +121,10 @@ function forecastReplicaRestart(
       before === after
         ? `the ${after} pods restart together because ${text}`
         : `the front-end scales from ${before} to ${after} replicas, which restart together, because ${text}`,
-    ...{ inputs, time: "a minute", seconds: 60, work: ["upgrading or copying the database"] },
+    inputs,
+    time: "a minute",
+    seconds: 60,
+    work: ["upgrading or copying the database"],
     notes: blockers.length === 0 ? [] : [`a rolling update can't apply ${formatList(blockers)}`],
   };
 }

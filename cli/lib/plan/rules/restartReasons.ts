@@ -141,8 +141,16 @@ function findComponentStep({ steps }: FrontEndChange): PlanStep | undefined {
 
 // Input groups whose presence enables a feature.
 const featureGroups = [
-  ...["backup", "federation", "gateway", "ingress", "internetProxy", "metrics"],
-  ...["recovery", "restore", "tproxy", "vmBackup"],
+  "backup",
+  "federation",
+  "gateway",
+  "ingress",
+  "internetProxy",
+  "metrics",
+  "recovery",
+  "restore",
+  "tproxy",
+  "vmBackup",
 ];
 
 function listInputNames({ path, before, after }: FieldChange): string[] {

@@ -104,7 +104,9 @@ async function dryRunAs(
   workload: JsonObject = {},
 ): Promise<JsonObject> {
   const owner = {
-    ...{ apiVersion: kind === "Job" ? "batch/v1" : "apps/v1", kind, controller: true },
+    apiVersion: kind === "Job" ? "batch/v1" : "apps/v1",
+    kind,
+    controller: true,
     name: getName(workload) ?? "opennebula",
     uid: getString(workload, "metadata", "uid") ?? "00000000-0000-4000-8000-000000000000",
   };

@@ -41,7 +41,10 @@ async function checkKind(
   const { name: plural, namespaced } = resource;
   const group = apiVersion.split("/").slice(0, -1).join();
   const reviewed = permissions.map(({ verb, name, namespace }) => ({
-    ...{ verb, group, resource: plural, name },
+    verb,
+    group,
+    resource: plural,
+    name,
     namespace: namespaced ? namespace : undefined,
   }));
   const denied = await filterDenied(api, reviewed);

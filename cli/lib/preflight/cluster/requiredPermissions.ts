@@ -75,7 +75,11 @@ export function listGrantedPermissions({ resources }: DesiredState): ResourceAcc
         getStrings(rule, "resources").flatMap((resource) =>
           getStrings(rule, "verbs").flatMap((verb) =>
             (names.length === 0 ? [undefined] : names).map((name) => ({
-              ...{ verb, group, resource, name, namespace: getNamespace(role) },
+              verb,
+              group,
+              resource,
+              name,
+              namespace: getNamespace(role),
             })),
           ),
         ),

@@ -23,8 +23,9 @@ export async function checkLoadBalancer({
 
 function checkAddresses(services: readonly JsonObject[]): PreflightFinding {
   const count = services.filter((service) => getLoadBalancerAddresses(service).length > 0).length;
-  if (count > 0)
+  if (count > 0) {
     return pass(`${count} of ${services.length} LoadBalancer Services have an address.`);
+  }
   return warn(
     services.length === 0
       ? "No Service uses a load balancer yet, so only `up` can show whether one exists. See docs/configuration/networking.md for the options."

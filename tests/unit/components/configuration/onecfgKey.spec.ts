@@ -23,7 +23,18 @@ describe("onecfg key", () => {
   }
 
   for (const path of [
-    ...["", "/", "//", '""', " ", " A", "A ", "A\nB", "A\tB", "A\u00a0B", "a \\b", "x".repeat(257)],
+    "",
+    "/",
+    "//",
+    '""',
+    " ",
+    " A",
+    "A ",
+    "A\nB",
+    "A\tB",
+    "A\u00a0B",
+    "a \\b",
+    "x".repeat(257),
   ]) {
     it(`rejects ${JSON.stringify(path).slice(0, 20)}`, () => {
       expect(onecfgKeyRule(true)(path)).to.match(/^is not a valid onecfg key/);

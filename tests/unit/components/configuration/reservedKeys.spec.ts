@@ -37,8 +37,15 @@ const reserved: readonly (readonly [file: string, words: string, paths: readonly
 
 const allowed: Readonly<Record<string, readonly string[]>> = {
   [oned]: [
-    ...["LOG/DEBUG_LEVEL", "DB_X", "HOSTNAMES", "DEFAULT/HOSTNAME", "VNC_PORTS", ":tproxy_debug"],
-    ...['IM_MAD/"monitord"/THREADS', "AUTH_MAD/AUTHN", "RAFT/ELECTION_TIMEOUT_MS"],
+    "LOG/DEBUG_LEVEL",
+    "DB_X",
+    "HOSTNAMES",
+    "DEFAULT/HOSTNAME",
+    "VNC_PORTS",
+    ":tproxy_debug",
+    'IM_MAD/"monitord"/THREADS',
+    "AUTH_MAD/AUTHN",
+    "RAFT/ELECTION_TIMEOUT_MS",
   ],
   [monitord]: ["NETWORK/THREADS", "LOG/DEBUG_LEVEL", "PROBES_PERIOD"],
   [flow]: [":log/:level", "HOSTNAME"],

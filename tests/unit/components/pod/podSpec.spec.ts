@@ -120,9 +120,14 @@ describe("the front-end pod", () => {
   it("mounts the volume roots in `prepare`, and OpenNebula's paths in each daemon", async () => {
     const pod = await podOf({ storage: { datastores: {} } });
     const home = [
-      ...["data /var/lib/one home", "data /var/log/one log", "remotes /var/lib/one/remotes"],
-      ...["datastores /var/lib/one/datastores", "etc /etc/one"],
-      ...["run /run", "tmp /tmp", "var-tmp /var/tmp"],
+      "data /var/lib/one home",
+      "data /var/log/one log",
+      "remotes /var/lib/one/remotes",
+      "datastores /var/lib/one/datastores",
+      "etc /etc/one",
+      "run /run",
+      "tmp /tmp",
+      "var-tmp /var/tmp",
     ];
     for (const { name, volumeMounts = [] } of containersOf(pod)) {
       const mounts = volumeMounts.map((mount) =>

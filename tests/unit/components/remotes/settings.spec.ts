@@ -4,13 +4,27 @@ import { Problems } from "../../../../components/validation/problems";
 import { describeValidation } from "../../../support/validation";
 
 const driverPaths = [
-  ...["hooks/ft/fence_host.sh", "vmm/kvm/deploy", "tm/my-tm/clone", "datastore/fs/cp"],
-  ...["im/kvm-probes.d/host/system/own_probe.rb", "auth/own/authenticate", "market/mine/monitor"],
-  ...["scripts_common.sh", "vnm/hooks/pre/a-b_c.1", "hooks/9"],
+  "hooks/ft/fence_host.sh",
+  "vmm/kvm/deploy",
+  "tm/my-tm/clone",
+  "datastore/fs/cp",
+  "im/kvm-probes.d/host/system/own_probe.rb",
+  "auth/own/authenticate",
+  "market/mine/monitor",
+  "scripts_common.sh",
+  "vnm/hooks/pre/a-b_c.1",
+  "hooks/9",
 ];
 const invalidPaths = [
-  ...["hooks/../auth/a", "../a", "./hooks/a", "hooks//a", "hooks/", "hooks/.hidden"],
-  ...["hooks/a b", "hooks/a\n", "hooks/ä"],
+  "hooks/../auth/a",
+  "../a",
+  "./hooks/a",
+  "hooks//a",
+  "hooks/",
+  "hooks/.hidden",
+  "hooks/a b",
+  "hooks/a\n",
+  "hooks/ä",
 ];
 const nonRelativePaths = ["/hooks/a", "/var/lib/one/remotes/hooks/a", "remotes/hooks/a"];
 const invalidKeys = ["a/b", "..", ".", "..a", "a b", "ä", "x".repeat(254)];

@@ -11,12 +11,18 @@ const buildClaim = (storage = "20Gi", spec = {}) => ({
   spec: { storageClassName: "fast", resources: { requests: { storage } }, ...spec },
 });
 const buildStorageClass = (name: string, fields = {}) => ({
-  ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name } },
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name },
   ...fields,
 });
 const buildVolume = (spec: object, annotations = {}) => ({
-  ...{ apiVersion: "v1", kind: "PersistentVolume" },
-  metadata: { name: "pv-1", annotations },
+  apiVersion: "v1",
+  kind: "PersistentVolume",
+  metadata: {
+    name: "pv-1",
+    annotations,
+  },
   spec: { ...spec },
 });
 

@@ -7,8 +7,15 @@ const publicUrl = "https://cloud.example.net";
 describeRule("publicUrl", createPublicUrlRule({}), {
   allowed: [publicUrl, "https://cloud.example.net/", "http://cloud:8080"],
   refused: [
-    ...["", "cloud.example.net", "ftp://cloud", "https://192.0.2.1", "https://[fd00::1]"],
-    ...["https://cloud/fireedge", "https://cloud/?a=b", "https://cloud/#a", "https://a:b@cloud"],
+    "",
+    "cloud.example.net",
+    "ftp://cloud",
+    "https://192.0.2.1",
+    "https://[fd00::1]",
+    "https://cloud/fireedge",
+    "https://cloud/?a=b",
+    "https://cloud/#a",
+    "https://a:b@cloud",
   ],
 });
 

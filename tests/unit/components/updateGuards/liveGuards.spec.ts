@@ -109,7 +109,11 @@ describe("guards that read the cluster", () => {
     const replaced = { ...same, uid: "new", volumeName: "pv-new" };
     const second = { ...same, name: "data-one-1", uid: "second" };
     const observe = (changes: Partial<Observation>): Observation => ({
-      ...{ namespace: "one", data: [same], terminating: [], clusterId: "home", restore: undefined },
+      namespace: "one",
+      data: [same],
+      terminating: [],
+      clusterId: "home",
+      restore: undefined,
       ...changes,
     });
     const check = (changes: Partial<Observation>, recorded = {}, hasStarted = true) =>
@@ -121,8 +125,16 @@ describe("guards that read the cluster", () => {
         }),
       );
     const volume = (claimRef = {}) => ({
-      ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "pv-old" } },
-      spec: { claimRef: { name: "data-one-0", namespace: "one", ...claimRef } },
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: "pv-old" },
+      spec: {
+        claimRef: {
+          name: "data-one-0",
+          namespace: "one",
+          ...claimRef,
+        },
+      },
     });
 
     it("reject a missing or replaced PVC, and list the remedies", async () => {

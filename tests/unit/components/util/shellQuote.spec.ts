@@ -21,8 +21,28 @@ describe("shell template tag", () => {
 
   it("passes each value to the shell as one word", () => {
     const known = [
-      ...["", "`id`", "$(id)", "it's", "!!", "!x'!y", "a;b", "~root", "=ls", "*", "#", "\\", '"'],
-      ...["a\nb", "\r", "\u001B[2J", "\u009B31m", "\u202Egnp", "\u2028", "名前", "e\u0301", "👩‍💻"],
+      "",
+      "`id`",
+      "$(id)",
+      "it's",
+      "!!",
+      "!x'!y",
+      "a;b",
+      "~root",
+      "=ls",
+      "*",
+      "#",
+      "\\",
+      '"',
+      "a\nb",
+      "\r",
+      "\x1B[2J",
+      "31m",
+      "‮gnp",
+      "\u2028",
+      "名前",
+      "é",
+      "👩‍💻",
     ];
     const unit = fc.constantFrom(..."'\"`$!\\ \n\u0003\u009B\u202Eaé7=~".split(""));
     const random = fc.sample(fc.string({ unit, maxLength: 12 }), { numRuns: 300, seed: 1 });

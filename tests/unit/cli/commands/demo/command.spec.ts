@@ -42,8 +42,13 @@ describe("demo", () => {
     const [name, namespace] = ["opennebula", "opennebula-demo"];
     const labels = { "app.kubernetes.io/version": "7.4" };
     cluster.objects.push({
-      ...{ apiVersion: "apps/v1", kind: "StatefulSet" },
-      metadata: { name, namespace, labels },
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata: {
+        name,
+        namespace,
+        labels,
+      },
     });
     const { said } = await operation.run("demo --opennebula 7.2");
     expect(said).to.match(/OpenNebula 7\.4 .* first run .* demo --delete/);
@@ -59,9 +64,21 @@ describe("demo", () => {
     };
     const state = { waiting: { reason: "CrashLoopBackOff", message: "back-off 10s" } };
     cluster.objects.push({
-      ...{ apiVersion: "v1", kind: "Pod" },
-      metadata: { name: "opennebula-0", namespace: "opennebula-demo" },
-      status: { containerStatuses: [{ name, state, lastState }] },
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: {
+        name: "opennebula-0",
+        namespace: "opennebula-demo",
+      },
+      status: {
+        containerStatuses: [
+          {
+            name,
+            state,
+            lastState,
+          },
+        ],
+      },
     });
     const logged: string[] = [];
     const frontEnd = new DemoFrontEnd(await cluster.api(), (text) => logged.push(text));
@@ -89,8 +106,13 @@ describe("demo", () => {
 describe("a simulated front-end", () => {
   it("has no PVC and uses the simulation drivers", async () => {
     const args = {
-      ...{ version: "7.4.0", namespace: "trial", image: { reference: "cloud/one:1" } },
-      credentials: { oneadminPassword: "a-password-1", ...generateSshKeys() },
+      version: "7.4.0",
+      namespace: "trial",
+      image: { reference: "cloud/one:1" },
+      credentials: {
+        oneadminPassword: "a-password-1",
+        ...generateSshKeys(),
+      },
     };
     const objects = await renderEphemeralSimulation("one", args, evaluating());
     expect(JSON.stringify(objects)).not.to.match(/placeholder-for|PersistentVolumeClaim/);

@@ -43,7 +43,8 @@ describe("the demo's image", () => {
   it("needs no registry for the kind nodes of Docker Desktop, or for a renamed kind context", () => {
     const buildKindNode = (name: string, cluster: string): JsonObject => ({
       ...buildNode("amd64"),
-      ...{ metadata: { name }, spec: { providerID: `kind://docker/${cluster}/${name}` } },
+      metadata: { name },
+      spec: { providerID: `kind://docker/${cluster}/${name}` },
     });
     const desktop = ["desktop-control-plane", "desktop-worker"].map((name) =>
       buildKindNode(name, "desktop"),

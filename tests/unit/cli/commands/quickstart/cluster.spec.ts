@@ -17,8 +17,17 @@ import { expectRejection } from "../../../../support/errors";
 import { projectFolder } from "../../../../support/projectFiles";
 
 const buildNode = (address: string) => ({
-  ...{ apiVersion: "v1", kind: "Node", metadata: { name: "one" } },
-  status: { addresses: [{ type: "InternalIP", address }] },
+  apiVersion: "v1",
+  kind: "Node",
+  metadata: { name: "one" },
+  status: {
+    addresses: [
+      {
+        type: "InternalIP",
+        address,
+      },
+    ],
+  },
 });
 
 describe("quickstart's cluster and stack settings", () => {

@@ -28,8 +28,17 @@ import { expectRejection } from "../../../../support/errors";
 import { temporaryFolder } from "../../../../support/scratch";
 
 const buildNode = (address: string) => ({
-  ...{ apiVersion: "v1", kind: "Node", metadata: { name: "one" } },
-  status: { addresses: [{ type: "InternalIP", address }] },
+  apiVersion: "v1",
+  kind: "Node",
+  metadata: { name: "one" },
+  status: {
+    addresses: [
+      {
+        type: "InternalIP",
+        address,
+      },
+    ],
+  },
 });
 
 describe("quickstart steps", () => {
@@ -38,7 +47,9 @@ describe("quickstart steps", () => {
 
   it("computes the missing disk space, including the 5% that k3s keeps free", () => {
     const disk = (free: number, size: number) => () => ({
-      ...{ bsize: 4096, bavail: free * 2 ** 18, blocks: size * 2 ** 18 },
+      bsize: 4096,
+      bavail: free * 2 ** 18,
+      blocks: size * 2 ** 18,
     });
     expect(getMissingDiskGiB("/", disk(4, 40))).to.equal(4);
     expect(getMissingDiskGiB("/", disk(8, 40))).to.equal(0);
@@ -48,8 +59,12 @@ describe("quickstart steps", () => {
     const address = getLocalAddress() ?? "";
     const node = { ...buildNode(address), spec: { podCIDR: "10.42.0.0/24" } };
     cluster.objects.push({
-      ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice" },
-      metadata: { name: "kubernetes", namespace: "default" },
+      apiVersion: "discovery.k8s.io/v1",
+      kind: "EndpointSlice",
+      metadata: {
+        name: "kubernetes",
+        namespace: "default",
+      },
       endpoints: [{ addresses: [address] }],
       ports: [{ port: 6443 }],
     });
@@ -234,12 +249,13 @@ describe("quickstart steps", () => {
     cluster.objects.push({ apiVersion: "v1", kind: "Namespace", metadata: system });
     const containers = [{ name: "oned", image: "one:1" }];
     cluster.objects.push({
-      ...{
-        apiVersion: "apps/v1",
-        kind: "StatefulSet",
-        spec: { template: { spec: { containers } } },
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      spec: { template: { spec: { containers } } },
+      metadata: {
+        name: "quick",
+        namespace: "quick",
       },
-      metadata: { name: "quick", namespace: "quick" },
     });
     operation.pulumi.backends["https://cloud"] = { quick: { resources: [] } };
     const tools = { execOptions: getExecOptions(), pulumi: operation.pulumi, log: () => undefined };

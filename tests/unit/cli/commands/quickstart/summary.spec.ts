@@ -51,9 +51,20 @@ describe("the quickstart summary", () => {
   };
   const format = (access: Partial<Access>) =>
     formatAccess({
-      ...{ vm, isAddressKnown: false, identityFile: "/home/my user/.ssh/id_rsa", user: "me" },
-      ...{ hostAddress: "203.0.113.5", sshPort: 22, connection: undefined },
-      ...{ serviceAddress: "10.43.0.9", password: "pw", ...access },
+      vm,
+      isAddressKnown: false,
+      identityFile: "/home/my user/.ssh/id_rsa",
+      user: "me",
+      ...{
+        hostAddress: "203.0.113.5",
+        sshPort: 22,
+        connection: undefined,
+      },
+      ...{
+        serviceAddress: "10.43.0.9",
+        password: "pw",
+        ...access,
+      },
     });
 
   it("ends with the command that logs in to the VM", () => {

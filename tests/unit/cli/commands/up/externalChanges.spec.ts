@@ -20,8 +20,14 @@ const buildStateResource = (
   object: JsonObject,
   extra: JsonObject = {},
 ): JsonObject => ({
-  ...{ type: `kubernetes:core/v1:${getKind(object)}`, id: uid, parent: urn },
-  ...{ inputs: object, outputs: { metadata: { uid } }, ...extra },
+  type: `kubernetes:core/v1:${getKind(object)}`,
+  id: uid,
+  parent: urn,
+  ...{
+    inputs: object,
+    outputs: { metadata: { uid } },
+    ...extra,
+  },
 });
 const buildLiveObject = (uid: string, object: JsonObject): JsonObject => ({
   ...object,

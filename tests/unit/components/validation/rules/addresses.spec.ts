@@ -7,15 +7,29 @@ const longName = `${"a".repeat(63)}.${"b".repeat(63)}.${"c".repeat(63)}.${"d".re
 
 const loopback = ["127.0.0.1", "127.8.9.10"];
 const localhosts = [
-  ...["localhost", "LOCALHOST", "Localhost.", "localhost.localdomain", "one.localhost"],
-  ...["ip6-localhost", "localhost6", "localhost4.localdomain4"],
+  "localhost",
+  "LOCALHOST",
+  "Localhost.",
+  "localhost.localdomain",
+  "one.localhost",
+  "ip6-localhost",
+  "localhost6",
+  "localhost4.localdomain4",
 ];
 const nonUnicast = ["0.0.0.0", "0.1.2.3", "224.0.0.1", "239.255.255.250", "255.255.255.255"];
 const linkLocal = ["169.254.0.1", "169.254.169.254"];
 const unreachable = [...loopback, ...localhosts, ...nonUnicast, ...linkLocal];
 const unreachableIPv6 = [
-  ...["::1", "::", "0:0:0:0:0:0:0:1", "ff02::1", "fe80::1", "fe80::1%eth0"],
-  ...["::ffff:127.0.0.1", "::ffff:7f00:1", "::ffff:0.0.0.0", "::ffff:169.254.1.1"],
+  "::1",
+  "::",
+  "0:0:0:0:0:0:0:1",
+  "ff02::1",
+  "fe80::1",
+  "fe80::1%eth0",
+  "::ffff:127.0.0.1",
+  "::ffff:7f00:1",
+  "::ffff:0.0.0.0",
+  "::ffff:169.254.1.1",
 ];
 // Resolvers interpret these as 127.0.0.1 or reject them.
 const obfuscatedIPv4 = ["0x7f.1", "0x7f000001", "127.1", "2130706433", "0177.0.0.1", "1.2.3"];
@@ -23,26 +37,81 @@ const obfuscatedIPv4 = ["0x7f.1", "0x7f000001", "127.1", "2130706433", "0177.0.0
 describe("address rules", () => {
   describeRule("hostname", rules.hostnameRule, {
     allowed: [
-      ...["auto", "one", "n1", "one.example.net", "One.Example", "192.0.2.1", "1.example"],
-      ...["one.example.net.", "localhost.example.net", "mylocalhost", "auto.example.net", longName],
-      ...["10.0.0.1", "100.64.0.1", "172.16.0.255", "126.255.255.255", "128.0.0.1", "223.0.0.1"],
+      "auto",
+      "one",
+      "n1",
+      "one.example.net",
+      "One.Example",
+      "192.0.2.1",
+      "1.example",
+      "one.example.net.",
+      "localhost.example.net",
+      "mylocalhost",
+      "auto.example.net",
+      longName,
+      "10.0.0.1",
+      "100.64.0.1",
+      "172.16.0.255",
+      "126.255.255.255",
+      "128.0.0.1",
+      "223.0.0.1",
     ],
     refused: [
-      ...["", " ", "one example", "one_two", "-one", "one-", ".", "..", ".one", "one..two"],
-      ...["one:22", "ssh://one", "fd00::1", "[fd00::1]", "999.1.1.1", "192.0.2.1/24"],
-      ...[`${"a".repeat(64)}.net`, `${longName}x`, "one\n", "ärger.example", "auto "],
-      ...["Auto", "AUTO", "auto.", ...unreachable, ...obfuscatedIPv4],
+      "",
+      " ",
+      "one example",
+      "one_two",
+      "-one",
+      "one-",
+      ".",
+      "..",
+      ".one",
+      "one..two",
+      "one:22",
+      "ssh://one",
+      "fd00::1",
+      "[fd00::1]",
+      "999.1.1.1",
+      "192.0.2.1/24",
+      `${"a".repeat(64)}.net`,
+      `${longName}x`,
+      "one\n",
+      "ärger.example",
+      "auto ",
+      "Auto",
+      "AUTO",
+      "auto.",
+      ...unreachable,
+      ...obfuscatedIPv4,
     ],
   });
 
   describeRule("monitorAddress", rules.monitorAddressRule, {
     allowed: [
-      ...["auto", "one.example.net", "one.example.net.", "n1", "192.0.2.1", "10.0.0.1"],
-      ...["fd00::1", "2001:db8::1", "::ffff:192.0.2.1", "fe00::1"],
+      "auto",
+      "one.example.net",
+      "one.example.net.",
+      "n1",
+      "192.0.2.1",
+      "10.0.0.1",
+      "fd00::1",
+      "2001:db8::1",
+      "::ffff:192.0.2.1",
+      "fe00::1",
     ],
     refused: [
-      ...["", "one:4124", "192.0.2.1:4124", "[fd00::1]", "fd00::g", "256.0.0.1", "a b"],
-      ...["Auto", "AUTO", ...unreachable, ...unreachableIPv6, ...obfuscatedIPv4],
+      "",
+      "one:4124",
+      "192.0.2.1:4124",
+      "[fd00::1]",
+      "fd00::g",
+      "256.0.0.1",
+      "a b",
+      "Auto",
+      "AUTO",
+      ...unreachable,
+      ...unreachableIPv6,
+      ...obfuscatedIPv4,
     ],
   });
 
@@ -82,9 +151,7 @@ describe("address rules", () => {
 
   describeRule("host of OneGate", rules.onegateHostRule, {
     allowed: ["192.0.2.1", "gate.example.net", "fd00::1", "169.254.16.9", "169.254.169.254"],
-    refused: [
-      ...["::1", "::", "ff02::1", "::ffff:7f00:1", ...loopback, ...localhosts, ...nonUnicast],
-    ],
+    refused: ["::1", "::", "ff02::1", "::ffff:7f00:1", ...loopback, ...localhosts, ...nonUnicast],
   });
 
   describeRule("external IP", rules.externalIPRule, kubernetesValues.externalIP);
@@ -96,9 +163,7 @@ describe("address rules", () => {
 
   describeRule("URL", rules.urlRule, {
     allowed: ["http://169.254.16.9:5030", "https://mirror.example.net/repo/", "http://[fd00::1]:1"],
-    refused: [
-      ...["", "mirror", "ftp://mirror", "file:///etc", "http://", 'http://a/"b', "http://a b"],
-    ],
+    refused: ["", "mirror", "ftp://mirror", "file:///etc", "http://", 'http://a/"b', "http://a b"],
   });
 
   describeRule("CIDR range", rules.cidrRule, {
@@ -107,8 +172,18 @@ describe("address rules", () => {
       "fd00::1/128",
     ],
     refused: [
-      ...["", "192.0.2.0", "192.0.2.0/33", "192.0.2/24", "fd00::/129", "a/8", "1.2.3.4/8/8"],
-      ...["192.0.2.0/024", "192.0.2.0/-1", "192.0.2.0/", "192.0.02.0/24", "fd00::1%eth0/64"],
+      "",
+      "192.0.2.0",
+      "192.0.2.0/33",
+      "192.0.2/24",
+      "fd00::/129",
+      "a/8",
+      "1.2.3.4/8/8",
+      "192.0.2.0/024",
+      "192.0.2.0/-1",
+      "192.0.2.0/",
+      "192.0.02.0/24",
+      "fd00::1%eth0/64",
     ],
   });
 

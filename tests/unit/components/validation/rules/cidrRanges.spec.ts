@@ -21,8 +21,13 @@ describe("normalization of CIDR ranges", () => {
 
   it("keeps the spelling of a range without host bits", () => {
     for (const range of [
-      ...["192.0.2.0/24", "192.0.2.7/32", "0.0.0.0/0", "::/0", "fd00::1/128"],
-      ...["2001:DB8::/32", "2001:0db8:0:0::/64"],
+      "192.0.2.0/24",
+      "192.0.2.7/32",
+      "0.0.0.0/0",
+      "::/0",
+      "fd00::1/128",
+      "2001:DB8::/32",
+      "2001:0db8:0:0::/64",
     ]) {
       expect(toNetworkCidr(range)).to.equal(range);
     }
@@ -54,7 +59,9 @@ describe("normalization of CIDR ranges", () => {
 describe("normalization of IP addresses", () => {
   it("converts an IPv4-mapped address to IPv4 and keeps other addresses", () => {
     expect(["::ffff:192.0.2.7", "192.0.2.7", "fd00::1"].map(unmapIPv4)).to.deep.equal([
-      ...["192.0.2.7", "192.0.2.7", "fd00::1"],
+      "192.0.2.7",
+      "192.0.2.7",
+      "fd00::1",
     ]);
   });
 });

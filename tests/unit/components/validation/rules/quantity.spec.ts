@@ -25,8 +25,9 @@ describe("Kubernetes quantity", () => {
       "5e-1": 0.5,
       "-1Mi": -(2 ** 20),
     };
-    for (const [text, amount] of Object.entries(amounts))
+    for (const [text, amount] of Object.entries(amounts)) {
       expect(parseQuantity(text)).to.equal(amount);
+    }
   });
 
   describeRule("of a volume", sizeRule, {

@@ -20,8 +20,13 @@ const buildLabels = (name: string): JsonObject => ({
 });
 
 const buildObject = (kind: string, name: string, labels: JsonObject = {}): JsonObject => ({
-  ...{ apiVersion: "v1", kind },
-  metadata: { name, namespace: "quick", labels },
+  apiVersion: "v1",
+  kind,
+  metadata: {
+    name,
+    namespace: "quick",
+    labels,
+  },
 });
 
 describe("quickstart teardown", () => {
@@ -33,7 +38,9 @@ describe("quickstart teardown", () => {
     { type: "kubernetes:core/v1:Namespace", external: true, outputs: { metadata: { uid: "7" } } },
   ];
   const stack = {
-    ...{ name: "quick", namespace: "quick", hypervisor: "box" },
+    name: "quick",
+    namespace: "quick",
+    hypervisor: "box",
     listResources: () => Promise.resolve([...resources]),
   };
   let one: FakeOneCommands;

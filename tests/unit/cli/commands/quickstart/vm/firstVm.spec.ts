@@ -16,8 +16,14 @@ const key = "ssh-ed25519 AAAAuser";
 
 function start(one: FakeOneCommands, options: Partial<VmOptions> = {}) {
   return ensureFirstVm(one.client, {
-    ...{ architecture: "x86_64", driver: "kvm", publicKeys: [key], upload: undefined },
-    network: { bridge: "virbr0", gateway: "192.168.122.1" },
+    architecture: "x86_64",
+    driver: "kvm",
+    publicKeys: [key],
+    upload: undefined,
+    network: {
+      bridge: "virbr0",
+      gateway: "192.168.122.1",
+    },
     ...options,
   });
 }

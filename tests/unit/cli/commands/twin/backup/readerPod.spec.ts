@@ -25,10 +25,8 @@ describe("backup reader pod", () => {
       namespace: "cloud",
       args,
       verification,
-      ...{
-        running: release,
-        declared: release,
-      },
+      running: release,
+      declared: release,
     };
     return buildVerificationReader(target, verification).pod;
   };

@@ -36,10 +36,8 @@ describe("ensureCloneImages", () => {
       namespace: "one",
       args: {},
       verification: {},
-      ...{
-        running: release,
-        declared: release,
-      },
+      running: release,
+      declared: release,
     };
     const images = [buildOf(image), buildOf(`${host}/another:1`)];
     const stack = { provider: {}, resources: [], images };

@@ -11,7 +11,8 @@ const service = objectOf("Service", "one");
 const resources: JsonObject[] = [
   { type: componentType, urn: urnOf({ type: componentType, name: "one" }) },
   ...[frontEndOf(), service, objectOf("Namespace", "one")].map((inputs, uid) => ({
-    ...{ type: `kubernetes:core/v1:${getKind(inputs)}`, inputs },
+    type: `kubernetes:core/v1:${getKind(inputs)}`,
+    inputs,
     outputs: { metadata: { uid: String(uid) } },
   })),
 ];

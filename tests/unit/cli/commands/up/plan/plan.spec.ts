@@ -14,7 +14,10 @@ describe("buildUpdatePlan", () => {
     const object = { kind: "Secret", metadata: { name: "one-credentials" } };
     for (const event of [
       begins({
-        ...{ op: "update", type: componentType, name: frontEnd, planning },
+        op: "update",
+        type: componentType,
+        name: frontEnd,
+        planning,
         inputs: [args, { version: "7.4.0" }],
       }),
       begins({ ...secret, op: "replace", planning, inputs: [object, object] }),

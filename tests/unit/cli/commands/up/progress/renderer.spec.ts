@@ -45,8 +45,9 @@ describe("ProgressRenderer", () => {
       renderer.onEvent(begins(step));
     }
     time = 2000;
-    for (const step of [secret("a"), secret("b"), secret("c", "same")])
+    for (const step of [secret("a"), secret("b"), secret("c", "same")]) {
       renderer.onEvent(ends(step));
+    }
     renderer.render();
     for (const step of [secret("d"), role]) [begins(step), ends(step)].forEach(renderer.onEvent);
     renderer.render();

@@ -113,8 +113,11 @@ describe("Pulumi's wire signatures", () => {
   it("match those of the installed SDK", () => {
     expect([signatureKey, unknownValue]).to.deep.equal([rpc.specialSigKey, rpc.unknownValue]);
     expect(Object.values(signatures)).to.deep.equal([
-      ...[rpc.specialSecretSig, rpc.specialOutputValueSig, rpc.specialResourceSig],
-      ...[rpc.specialAssetSig, rpc.specialArchiveSig],
+      rpc.specialSecretSig,
+      rpc.specialOutputValueSig,
+      rpc.specialResourceSig,
+      rpc.specialAssetSig,
+      rpc.specialArchiveSig,
     ]);
   });
 

@@ -176,8 +176,15 @@ describe("runWithLanguageHost", () => {
     const { code, errorOutput } = await run(".");
     expect(code).to.equal(1);
     expect(JSON.parse(errorOutput)).to.deep.equal({
-      ...{ stack: "s", dryrun: true, program: ".", configMap: [["cloud:a", "b"]] },
-      ...{ engine: address, monitorAddress: address, loaderTarget: address },
+      stack: "s",
+      dryrun: true,
+      program: ".",
+      configMap: [["cloud:a", "b"]],
+      ...{
+        engine: address,
+        monitorAddress: address,
+        loaderTarget: address,
+      },
     });
   });
 

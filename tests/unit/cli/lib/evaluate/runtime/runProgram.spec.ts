@@ -56,7 +56,9 @@ describe("extractErrorMessage", () => {
 
 describe("runProgram", () => {
   const node = (script: string, hasMonitor = false) => ({
-    ...{ file: process.execPath, args: ["-e", script], hasMonitor },
+    file: process.execPath,
+    args: ["-e", script],
+    hasMonitor,
     env: { TOLD: "this" },
   });
 
@@ -87,19 +89,52 @@ describe("runProgram", () => {
 
 describe("buildProgramEnvironment", () => {
   const jobVariables = [
-    ...["GITHUB_TOKEN", "GH_TOKEN", "GH_ENTERPRISE_TOKEN", "GITLAB_TOKEN", "CI_JOB_TOKEN"],
-    ...["ACTIONS_RUNTIME_TOKEN", "ACTIONS_ID_TOKEN_REQUEST_URL", "ACTIONS_CACHE_URL"],
-    ...["CI_JOB_JWT_V2", "CI_REGISTRY_PASSWORD", "CI_REPOSITORY_URL", "GITHUB_ENV", "GITHUB_PATH"],
+    "GITHUB_TOKEN",
+    "GH_TOKEN",
+    "GH_ENTERPRISE_TOKEN",
+    "GITLAB_TOKEN",
+    "CI_JOB_TOKEN",
+    "ACTIONS_RUNTIME_TOKEN",
+    "ACTIONS_ID_TOKEN_REQUEST_URL",
+    "ACTIONS_CACHE_URL",
+    "CI_JOB_JWT_V2",
+    "CI_REGISTRY_PASSWORD",
+    "CI_REPOSITORY_URL",
+    "GITHUB_ENV",
+    "GITHUB_PATH",
   ];
   const credentials = [
-    ...["NODE_AUTH_TOKEN", "NPM_TOKEN", "npm_config__authtoken", "npm_config__auth"],
-    ...["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "ARM_CLIENT_SECRET"],
-    ...["AWS_WEB_IDENTITY_TOKEN_FILE", "GOOGLE_APPLICATION_CREDENTIALS", "PULUMI_ACCESS_TOKEN"],
-    ...["PULUMI_CONFIG_PASSPHRASE", "VAULT_TOKEN", "DOCKER_AUTH_CONFIG", "SSH_AUTH_SOCK"],
+    "NODE_AUTH_TOKEN",
+    "NPM_TOKEN",
+    "npm_config__authtoken",
+    "npm_config__auth",
+    "AWS_ACCESS_KEY_ID",
+    "AWS_SECRET_ACCESS_KEY",
+    "AWS_SESSION_TOKEN",
+    "ARM_CLIENT_SECRET",
+    "AWS_WEB_IDENTITY_TOKEN_FILE",
+    "GOOGLE_APPLICATION_CREDENTIALS",
+    "PULUMI_ACCESS_TOKEN",
+    "PULUMI_CONFIG_PASSPHRASE",
+    "VAULT_TOKEN",
+    "DOCKER_AUTH_CONFIG",
+    "SSH_AUTH_SOCK",
   ];
   const harmless = [
-    ...["PATH", "HOME", "CI", "NODE_OPTIONS", "GITHUB_SHA", "GITHUB_REPOSITORY", "CI_COMMIT_SHA"],
-    ...["AWS_REGION", "AWS_PROFILE", "KUBECONFIG", "STAGE", "HTTPS_PROXY", "JAVA_HOME", "KEYBOARD"],
+    "PATH",
+    "HOME",
+    "CI",
+    "NODE_OPTIONS",
+    "GITHUB_SHA",
+    "GITHUB_REPOSITORY",
+    "CI_COMMIT_SHA",
+    "AWS_REGION",
+    "AWS_PROFILE",
+    "KUBECONFIG",
+    "STAGE",
+    "HTTPS_PROXY",
+    "JAVA_HOME",
+    "KEYBOARD",
   ];
   const given = Object.fromEntries(
     [...jobVariables, ...credentials, ...harmless].map((name) => [name, "x"]),

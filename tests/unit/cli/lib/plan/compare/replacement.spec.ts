@@ -177,7 +177,7 @@ describe("a cascading replacement from a Secret", () => {
     it(`${isReplaced ? "replaces" : "doesn't replace"} ${title}`, () => {
       const before = sideOf(buildSecret("a"), resource);
       const steps = stepNames(computePlan(before, sideOf(secret, resource)));
-      expect(steps.some((step) => / it$/.test(step))).to.equal(isReplaced, steps.join());
+      expect(steps.some((step) => step.endsWith(" it"))).to.equal(isReplaced, steps.join());
     });
   }
 });

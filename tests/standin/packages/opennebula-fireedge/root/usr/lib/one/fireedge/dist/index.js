@@ -30,8 +30,12 @@ server.on("upgrade", ({ headers }, socket) => {
   const accepted = `${headers["sec-websocket-key"]}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
   const digest = crypto.createHash("sha1").update(accepted).digest("base64");
   const lines = [
-    ...["HTTP/1.1 101 Switching Protocols", "Upgrade: websocket", "Connection: Upgrade"],
-    ...[`Sec-WebSocket-Accept: ${digest}`, "", ""],
+    "HTTP/1.1 101 Switching Protocols",
+    "Upgrade: websocket",
+    "Connection: Upgrade",
+    `Sec-WebSocket-Accept: ${digest}`,
+    "",
+    "",
   ];
   socket.write(lines.join("\r\n"));
   socket.pipe(socket);
