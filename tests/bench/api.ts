@@ -6,7 +6,7 @@ import type { Benchmark } from "./run";
 import { measureSizes } from "./simulatedHosts";
 
 /** API latency while hosts send monitoring data, compared with reading a single host. */
-export const part: Part = { runs: 1, measure };
+export const part: Benchmark = { runs: 1, measure };
 
 const sizes = [10, 1000, 5000] as const;
 
@@ -40,13 +40,17 @@ type Latencies = Readonly<Record<string, number>>;
 
 async function measure(runs: number): Promise<readonly string[]> {
   const results = await measureSizes(sizes, runs * 60, (frontEnd) =>
-    repeated(runs, () => measureLatencies(frontEnd)),
+    repeat(runs, () => measureLatencies(frontEnd)),
   );
   return results.flatMap((latencies, index) => {
     const getSeries = (name: string): number[] => latencies.map((round) => round[name] ?? NaN);
     return calls.map(({ name }) => {
       const title = `${name}, with ${sizes[index]} hosts`;
-      return figure("ms", [title, getSeries(name)], [baseline.name, getSeries(baseline.name)]);
+      return formatFigure(
+        "ms",
+        [title, getSeries(name)],
+        [baseline.name, getSeries(baseline.name)],
+      );
     });
   });
 }

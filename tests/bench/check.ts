@@ -3,7 +3,7 @@ import { runBenchmarkScript } from "./load";
 import type { Benchmark } from "./run";
 
 /** Duration of `check`, including the work on the hosts, compared with a cloud a tenth of the size. */
-export const part: Part = { runs: 5, measure };
+export const part: Benchmark = { runs: 5, measure };
 
 /** Numbers of VMs and hosts. */
 const counts = [
@@ -12,8 +12,8 @@ const counts = [
 ];
 
 async function measure(runs: number): Promise<readonly string[]> {
-  const rounds = await repeated(runs, () => printedBy<number[]>("check/seconds.rb", counts));
+  const rounds = await repeat(runs, () => runBenchmarkScript<number[]>("check/seconds.rb", counts));
   const getSeconds = (index: number): number[] => rounds.map((round) => round[index] ?? NaN);
   const name = "check of 1,000 VMs on 100 hosts";
-  return [figure("s", [name, getSeconds(1)], ["of 100 on 10", getSeconds(0)])];
+  return [formatFigure("s", [name, getSeconds(1)], ["of 100 on 10", getSeconds(0)])];
 }

@@ -6,7 +6,7 @@ export type Series = readonly [name: string, values: readonly number[]];
 /**
  * Formats a table row of docs/reference/benchmarks.md: a series, its baseline from the same rounds, and their ratio.
  */
-export function figure(
+export function formatFigure(
   unit: string,
   [name, values]: Series,
   [baselineName, baselineValues]: Series,
@@ -45,14 +45,14 @@ export async function measureRounds<K extends string>(
 }
 
 /** Runs a function several times in sequence and returns the results. */
-export async function repeated<T>(times: number, run: () => Promise<T>): Promise<T[]> {
+export async function repeat<T>(times: number, run: () => Promise<T>): Promise<T[]> {
   const results: T[] = [];
   for (let round = 0; round < times; round++) results.push(await run());
   return results;
 }
 
 /** Returns the duration of a function in seconds. */
-export async function secondsOf(run: () => Promise<unknown>): Promise<number> {
+export async function measureSeconds(run: () => Promise<unknown>): Promise<number> {
   const start = performance.now();
   await run();
   return (performance.now() - start) / 1000;

@@ -13,7 +13,7 @@ const tags = {
 };
 
 /** Size and build time of the image, compared with a plain installation of the same packages. */
-export const part: Part = { runs: 2, measure };
+export const part: Benchmark = { runs: 2, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
   const repository = await startRepository();
@@ -26,12 +26,12 @@ async function measure(runs: number): Promise<readonly string[]> {
     });
     const name = "plain install";
     return [
-      figure(
+      formatFigure(
         "MB",
         ["size", [await getImageMegabytes(tags.ours)]],
         [name, [await getImageMegabytes(tags.plain)]],
       ),
-      figure("s", ["build without cache", ours], [name, plain]),
+      formatFigure("s", ["build without cache", ours], [name, plain]),
     ];
   } finally {
     await repository.stop();
@@ -43,7 +43,7 @@ function build(repository: Repository, tag: string, options: readonly string[]):
   const args = Object.entries(packageArguments(repository));
   const flags = args.flatMap(([name, value]) => ["--build-arg", `${name}=${value}`]);
   const command = ["build", "--network", "host", "--no-cache", "--tag", tag, ...flags, ...options];
-  return secondsOf(() => docker(command));
+  return measureSeconds(() => docker(command));
 }
 
 /** Lists the packages of the image, including those of the optional daemons. */

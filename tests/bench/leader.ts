@@ -11,7 +11,7 @@ import type { Benchmark } from "./run";
  * Write downtime after the leader of three pods is deleted, compared with a single pod. The fake oned replicates
  * nothing.
  */
-export const part: Part = { runs: 7, measure };
+export const part: Benchmark = { runs: 7, measure };
 
 async function measure(runs: number): Promise<readonly string[]> {
   const three = await FrontEnd.deploy({ ...forMembers, replicas: 3 });
@@ -26,7 +26,7 @@ async function measure(runs: number): Promise<readonly string[]> {
       only: () => runWithWriters(single, (writers) => deleteSinglePod(single, writers)),
     });
     const name = "write downtime after deleting the leader of three pods";
-    return [figure("s", [name, leader], ["the same with one pod", only])];
+    return [formatFigure("s", [name, leader], ["the same with one pod", only])];
   } finally {
     await three.remove();
     await single.remove();
@@ -52,7 +52,7 @@ async function runWithWriters(
     .start()
     .then(() => work(writers))
     .finally(() => writers.stop());
-  const lost = await writers.lost();
+  const lost = await writers.findLost();
   if (lost.length > 0) throw new Error(`Acknowledged writes were lost: ${lost.join(", ")}`);
   return seconds;
 }

@@ -6,7 +6,10 @@ import { kubectl, read } from "../support/kubectl";
 import { projectFolder } from "../support/projectFiles";
 
 /** Runs a benchmark script in tests/fixtures with these object counts, and parses its JSON output. */
-export async function printedBy<T>(script: string, counts: readonly unknown[]): Promise<T> {
+export async function runBenchmarkScript<T>(
+  script: string,
+  counts: readonly unknown[],
+): Promise<T> {
   const variables = { LIBRARY: installedScripts(), COUNTS: JSON.stringify(counts) };
   const file = join(projectFolder, "tests/fixtures", script);
   return JSON.parse(await outputOf("ruby", [file], { env: { ...process.env, ...variables } })) as T;
@@ -26,7 +29,7 @@ interface Usage {
 }
 
 /** Measures a pod's average CPU usage over `seconds`, and its memory at the end. */
-export async function loadOf(namespace: string, pod: string, seconds: number): Promise<Load> {
+export async function measureLoad(namespace: string, pod: string, seconds: number): Promise<Load> {
   const { cpu: before } = await readUsage(namespace, pod);
   await sleep(seconds * 1000);
   const { cpu, memory } = await readUsage(namespace, pod);

@@ -8,7 +8,7 @@ import { formatFigure, repeat } from "./figure";
 import type { Benchmark } from "./run";
 
 /** Delivery of monitoring data from outside the cluster to the monitor daemon. */
-export const part: Part = { runs: 3, measure };
+export const part: Benchmark = { runs: 3, measure };
 
 const hosts = 200;
 
@@ -18,7 +18,7 @@ async function measure(runs: number): Promise<readonly string[]> {
   const { address } = frontEnd;
   try {
     if (address === undefined) throw new Error("No load balancer address range is configured.");
-    const rounds = await repeated(runs, async () => {
+    const rounds = await repeat(runs, async () => {
       const log = new MonitorLog(frontEnd.place("oned"));
       const simulation = new Simulation(host, { address, hosts, seconds: 60, factor: 10 });
       await simulation.ended;
@@ -31,8 +31,12 @@ async function measure(runs: number): Promise<readonly string[]> {
     const lost = `lost from ${hosts} hosts at ten times the default rate`;
     const heard = `pod deletion until all ${hosts} hosts have reported again`;
     return [
-      figure("datagrams", [lost, getSeries("lost")], ["sent", getSeries("sent")]),
-      figure("s", [heard, getSeries("heard")], ["until the pod is ready", getSeries("ready")]),
+      formatFigure("datagrams", [lost, getSeries("lost")], ["sent", getSeries("sent")]),
+      formatFigure(
+        "s",
+        [heard, getSeries("heard")],
+        ["until the pod is ready", getSeries("ready")],
+      ),
     ];
   } finally {
     await host.remove();

@@ -8,7 +8,7 @@ import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 
 /** Time from pod creation to oned's first response, compared with oned alone. Both start on an initialized volume. */
-export const part: Part = { runs: 5, measure };
+export const part: Benchmark = { runs: 5, measure };
 
 // Polls inside the pod, because an exec or a network hop for each attempt would add latency.
 const waitForOned = "until healthy oned 2>/dev/null; do sleep 0.1; done";
@@ -25,7 +25,7 @@ async function measure(runs: number): Promise<readonly string[]> {
       oned: () => measureOnedStart(standalone),
     });
     const name = "pod creation to the first XML-RPC response";
-    return [figure("s", [name, pod], ["oned alone, same image", oned])];
+    return [formatFigure("s", [name, pod], ["oned alone, same image", oned])];
   } finally {
     await standalone.remove();
     await frontEnd.remove();
@@ -41,7 +41,7 @@ async function measurePodStart(
   await kubectl(["delete", "statefulset", name, "-n", namespace, "--wait=false"]);
   const isGone = async (): Promise<boolean> => (await frontEnd.findPod()) === undefined;
   await eventually("the pod is gone", isGone, 180);
-  const seconds = await secondsOf(async () => {
+  const seconds = await measureSeconds(async () => {
     await apply(statefulSets);
     // The sshd container starts long before oned responds.
     while ((await runIn(frontEnd.place("sshd"), waitForOned)).code !== 0) await sleep(500);

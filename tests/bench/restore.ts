@@ -3,7 +3,7 @@ import { formatFigure, measureRounds, measureSeconds } from "./figure";
 import type { Benchmark } from "./run";
 
 /** Restore of an incompressible 1 GB database, compared with copying the file. */
-export const part: Part = { runs: 3, measure };
+export const part: Benchmark = { runs: 3, measure };
 
 const ballast = `CREATE TABLE ballast (b); WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1000)
   INSERT INTO ballast SELECT randomblob(1000000) FROM n`;

@@ -3,7 +3,7 @@ import { dockerClient } from "../support/needs";
 import { namedRepository } from "../support/repository";
 
 /** A benchmark module and its default number of rounds. */
-export interface Part {
+export interface Benchmark {
   readonly runs: number;
   readonly measure: (runs: number) => Promise<readonly string[]>;
 }
@@ -40,7 +40,7 @@ async function run([requested, runs]: readonly string[]): Promise<void> {
   if (docker !== undefined) process.env["TEST_DOCKER"] = docker;
   for (const name of selected) {
     // Imported late, because the test support reads TEST_DOCKER when it loads.
-    const { part } = (await import(`./${name}`)) as { part: Part };
+    const { part } = (await import(`./${name}`)) as { part: Benchmark };
     const conditions = describeHardware();
     const lines = await part.measure(runs === undefined ? part.runs : Number(runs));
     const day = new Date().toISOString().slice(0, 10);

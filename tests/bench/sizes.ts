@@ -4,7 +4,7 @@ import type { Benchmark } from "./run";
 import { measureSizes } from "./simulatedHosts";
 
 /** CPU and memory usage of a front-end with reporting hosts, compared with an idle front-end. */
-export const part: Part = { runs: 1, measure };
+export const part: Benchmark = { runs: 1, measure };
 
 const sizes = [0, 10, 100, 1000] as const;
 const sampleSeconds = 120;
@@ -16,7 +16,7 @@ type Loads = Readonly<Record<keyof typeof pods, Load>>;
 async function measure(runs: number): Promise<readonly string[]> {
   const seconds = runs * (sampleSeconds + 10);
   const [idle = [], ...busy] = await measureSizes(sizes, seconds, ({ namespace }) =>
-    repeated(runs, () => measureLoads(namespace)),
+    repeat(runs, () => measureLoads(namespace)),
   );
   return busy.flatMap((rounds, index) =>
     formatComparison(`${sizes[index + 1]} hosts`, rounds, idle),
@@ -25,8 +25,8 @@ async function measure(runs: number): Promise<readonly string[]> {
 
 async function measureLoads(namespace: string): Promise<Loads> {
   const [frontEnd, database] = await Promise.all([
-    loadOf(namespace, "one-0", sampleSeconds),
-    loadOf(namespace, "one-database-0", sampleSeconds),
+    measureLoad(namespace, "one-0", sampleSeconds),
+    measureLoad(namespace, "one-database-0", sampleSeconds),
   ]);
   return { "one-0": frontEnd, "one-database-0": database };
 }
@@ -37,7 +37,7 @@ function formatComparison(title: string, busy: readonly Loads[], idle: readonly 
       const values = (rounds: readonly Loads[]): number[] =>
         rounds.map((round) => round[pod][unit]);
       const name = `${pods[pod]} with ${title}`;
-      return figure(unit, [name, values(busy)], ["without hosts", values(idle)]);
+      return formatFigure(unit, [name, values(busy)], ["without hosts", values(idle)]);
     }),
   );
 }

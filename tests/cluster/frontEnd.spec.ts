@@ -79,7 +79,7 @@ describe("A front-end with a bundled database, accessed from inside the cluster"
       const all = await find<{ items: Result[] }>(["configmaps", "-n", namespace]);
       const isResult = (configMap: Result): boolean =>
         configMap.metadata.name.startsWith("one-backup-result");
-      return lastBackupOf(all?.items.find(isResult)?.data);
+      return parseLastBackup(all?.items.find(isResult)?.data);
     }
 
     it("backs up without a restart and emits an event", async () => {

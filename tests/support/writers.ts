@@ -53,7 +53,7 @@ export class Writers {
   }
 
   /** Returns the gaps of more than a second between acknowledgements that ended after `time`, in seconds. */
-  pausesSince(time: number): readonly number[] {
+  listPausesSince(time: number): readonly number[] {
     const times = this.acknowledged.map(({ at }) => at);
     const pauses = times.map((at, index) => (at > time ? at - (times[index - 1] ?? at) : 0) / 1000);
     return pauses.filter((length) => length > 1);
@@ -65,7 +65,7 @@ export class Writers {
   }
 
   /** Lists the acknowledged users that are missing at an address, by default the front-end's. */
-  async lost(address = this.access.address): Promise<string[]> {
+  async findLost(address = this.access.address): Promise<string[]> {
     const expected = this.acknowledged.map(({ id, name }) => `${name} (${id})`);
     const readPool = () => answerOf({ ...this.access, address }, "userpool.info");
     // The responding pod may have just lost the leadership.

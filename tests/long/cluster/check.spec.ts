@@ -39,7 +39,7 @@ describe("`check` on real KVM hosts", function () {
   }
 
   const listFindingIds = async (...args: string[]): Promise<string[]> =>
-    objectsAt(await check(...args), "findings").map((finding) => textAt(finding, "id") ?? "");
+    getObjects(await check(...args), "findings").map((finding) => getString(finding, "id") ?? "");
 
   async function repair(id: string): Promise<void> {
     const result = await check("--repair", id);

@@ -31,7 +31,7 @@ interface Size {
 
 describe("The downtime that a clone predicts", function () {
   this.timeout(rounds * 1_200_000);
-  let previous: Release;
+  let previous: ImageRelease;
 
   before(async function () {
     if (formerVersion === undefined || namedRepository() === undefined) {
@@ -77,13 +77,8 @@ describe("The downtime that a clone predicts", function () {
 function generateSize(chance: () => number): Size {
   const upTo = (max: number): number => Math.ceil(chance() * max);
   return {
-    hosts: upTo(100),
-    machines: upTo(1500),
-    users: upTo(200),
-    ...{
-      hasServer: chance() < 0.5,
-      hasServices: chance() < 0.5,
-    },
+    ...{ hosts: upTo(100), machines: upTo(1500), users: upTo(200) },
+    ...{ hasServer: chance() < 0.5, hasServices: chance() < 0.5 },
   };
 }
 
@@ -110,12 +105,12 @@ async function fill(frontEnd: FrontEnd, size: Size): Promise<void> {
 
 async function predictDowntime(
   frontEnd: FrontEnd,
-  running: Release,
+  running: ImageRelease,
   args: object,
 ): Promise<number> {
   const { subject, verification, api, user } = await twinParts(frontEnd, running, args);
-  const readerFor = () => Promise.resolve(buildVerificationReader(subject, verification));
-  const means = { api, buildReader: readerFor, keep: false };
+  const buildReader = () => Promise.resolve(buildVerificationReader(subject, verification));
+  const means = { api, buildReader, keep: false };
   const { forecast } = await testUpgrade(subject, means, user);
   if ("failure" in forecast) throw new Error(forecast.failure.join(" "));
   return forecast.outage ?? 0;
@@ -123,7 +118,7 @@ async function predictDowntime(
 
 /** Upgrades a front-end and measures the downtime as `up` does. */
 async function measureDowntime(frontEnd: FrontEnd): Promise<number> {
-  const api = await Api.open(findLogin({}, { folder: ".", env: process.env }));
+  const api = await KubeApi.open(resolveKubeContext({}, { cwd: ".", env: process.env }));
   const manifests = await frontEnd.manifests();
   const objects = JSON.parse(JSON.stringify(manifests)) as readonly JsonObject[];
   const resources = objects.map((inputs) => ({ inputs }));

@@ -44,9 +44,11 @@ describe("`check --all` on real KVM hosts", function () {
     const before = await listResources();
     const output = await runInPod("/usr/local/bin/entrypoint proof | tail -n 1");
     const report: unknown = JSON.parse(output);
-    const steps = objectsAt(isObject(report) ? report : {}, "steps");
-    const results = steps.flatMap((step) => objectsAt(step, "results"));
-    const failures = results.filter((result: JsonObject) => textAt(result, "state") !== "proven");
+    const steps = getObjects(isObject(report) ? report : {}, "steps");
+    const results = steps.flatMap((step) => getObjects(step, "results"));
+    const failures = results.filter(
+      (result: JsonObject) => getString(result, "state") !== "proven",
+    );
     expect(failures, JSON.stringify(steps, undefined, 1)).to.deep.equal([]);
     expect(steps).to.have.length(7);
     expect(await listResources()).to.equal(before);

@@ -43,7 +43,7 @@ describe("A clone with only one of its isolation barriers", () => {
     const { version, reference: image } = frontEnd.image;
     const release = { version, image };
     const { subject, verification, api, user } = await twinParts(frontEnd, release, {});
-    twin = new Twin(api, user, "one", namespace);
+    twin = new FrontEndClone(api, user, "one", namespace);
     // The pod keeps its network, and no network policy applies.
     await kubectl(["create", "namespace", namespace]);
     const credentials = { oneadminPassword: "a-password-1", ...generateSshKeys() };
@@ -134,8 +134,8 @@ describe("An upgrade test on a clone", function () {
       const { version, reference: image } = frontEnd.image;
       const parts = await twinParts(frontEnd, { version, image }, commonArgs);
       const { subject, verification, api, user } = parts;
-      const readerFor = () => Promise.resolve(readerOfBackups(subject, verification));
-      const attempt = await attemptFor(subject, { api, readerFor, keeps: true }, user);
+      const buildReader = () => Promise.resolve(buildVerificationReader(subject, verification));
+      const attempt = await testUpgrade(subject, { api, buildReader, keep: true }, user);
       await attempt.kept?.remove();
       expect(attempt.forecast).to.have.property("wayBack").that.is.a("number");
     } finally {

@@ -25,13 +25,8 @@ const controller = "http://127.0.0.1:8000";
 const plan = {
   afterSeconds: 3,
   hosts: names.map((name, number) => ({
-    name,
-    address: `127.1.0.${number + 1}`,
-    sshPort: 2022,
-    powerControl: {
-      redfish: controller,
-      system: name,
-    },
+    ...{ name, address: `127.1.0.${number + 1}`, sshPort: 2022 },
+    powerControl: { redfish: controller, system: name },
   })),
 };
 

@@ -59,7 +59,7 @@ describe("A simulated cloud with three replicas", function () {
     await writers.stop();
     await operator.settle();
     await expectJudged(cloud, chance);
-    expect(await writers.lost(), "lost users").to.deep.equal([]);
+    expect(await writers.findLost(), "lost users").to.deep.equal([]);
     expect((await owners.lost(operator.refused)).join("\n"), "lost VM actions").to.equal("");
     expect(await cloud.doubles()).to.equal("");
     expect(new Set(await zone.users(3)).size, "different databases").to.equal(1);
