@@ -15,104 +15,104 @@ config:
     description: Name of the front-end; StatefulSet, Services and namespace are called so.
     default: opennebula
   version:
-    description: 'OpenNebula version: "7.4" (moving) or "7.4.0" (exact), 7.0 or later.'
+    description: 'OpenNebula version, 7.0 or later: a release series such as "7.4", or an exact release such as "7.4.0".'
     default: 7.4.0
   image:
-    description: "The image of the front-end: an existing image, or an image built from this package's Dockerfile. Members: reference, build, pullPolicy, pullSecrets. Empty: the image published with this release."
+    description: "Container image of the front-end: an existing image, or one built from this package's Dockerfile. Members: reference, build, pullPolicy, pullSecrets. Empty: the image published with this release."
     default: {}
   namespace:
-    description: "Namespace of everything that is deployed. Empty: the component's name."
+    description: "Kubernetes namespace to deploy into. Empty: the component's name."
     default: ""
   createNamespace:
-    description: Create the namespace, with Pod Security "restricted" enforced.
+    description: Whether to create the namespace, with the "restricted" Pod Security Standard enforced.
     default: true
   replicas:
-    description: "Number of pods that run the front-end: 1, or 3 or 5 of which one leads and the others follow, each with a volume of its own."
+    description: "Number of front-end pods: 1, or 3 or 5 for high availability."
     default: 1
   raft:
-    description: "Election of the leader among several pods. Members: electionTimeoutMilliseconds, electionStaggerMilliseconds. Empty: within 2.5 seconds, the first pod preferred."
+    description: "Raft leader election among `replicas`. Members: electionTimeoutMilliseconds, electionStaggerMilliseconds. Empty: failover within 2.5 seconds, preferring the first pod."
     default: {}
   timeZone:
-    description: 'Time zone by its IANA name, such as "Europe/Berlin". Empty: UTC for OpenNebula, and for schedules the zone of the cluster''s controllers.'
+    description: 'IANA time zone, such as "Europe/Berlin". Empty: UTC for OpenNebula, and the time zone of kube-controller-manager for schedules.'
     default: ""
   clusterDomain:
-    description: DNS domain of the cluster.
+    description: DNS domain of the Kubernetes cluster.
     default: cluster.local
   hostname:
-    description: 'Host name or IPv4 address under which hypervisors, and the front-end itself, reach its SSH port 22 to copy images: a name they resolve, "auto" for OpenNebula''s own choice, or unset: the load balancer''s address with `expose.type` "LoadBalancer"; with "ClusterIP" and `hypervisors`, the Service''s address in the cluster, which only its nodes reach; else the name of the pod in the cluster, or of the Service with several `replicas`, which hypervisors outside can''t resolve.'
+    description: DNS name or IPv4 address at which hypervisors, and the front-end itself, reach the front-end on SSH port 22 to copy disk images.
     default: ""
   monitorAddress:
-    description: DNS name or IP address to which hypervisors send monitoring data, by UDP and TCP at `monitorPort`; resolved on the hypervisor.
+    description: DNS name or IP address to which hypervisors send monitoring data, over UDP and TCP on `monitorPort`.
     default: ""
   monitorPort:
-    description: Port of monitoring data, UDP and TCP, the same in the pod, in the Services and on the hypervisors' side.
+    description: UDP and TCP port for monitoring data.
     default: 4124
   onegateEndpoint:
-    description: 'URL of OneGate as virtual machines see it. Empty: "http://169.254.16.9:5030" with the transparent proxy, else OneGate at the load balancer''s address, else unset.'
+    description: 'URL at which VMs reach OneGate. Empty: "http://169.254.16.9:5030" with `tproxy`, otherwise OneGate at the load balancer''s address if there is one, otherwise unset.'
     default: ""
   tproxy:
-    description: "Transparent proxy on the hypervisors, by which virtual machines reach OneGate. Members: enabled, onegate, onegateRemoteAddr, entries. Empty: off."
+    description: "Transparent proxy on the hypervisors, through which VMs reach OneGate. Members: enabled, onegate, onegateRemoteAddr, entries. Empty: disabled."
     default: {}
   services:
-    description: "Switches and resources of the roles that run in the pod. Members: oned, hem, fireedge, guacd, oneflow, onegate, oneform, oneks, tls, sshd, sshAgent. Empty: every role runs but OneForm and OneKS."
+    description: "Enables and configures the OpenNebula services in the pod. Members: oned, hem, fireedge, guacd, oneflow, onegate, oneform, oneks, tls, sshd, sshAgent. Empty: all services except OneForm and OneKS."
     default: {}
   expose:
-    description: 'Access from outside the cluster. Members: type, layout, annotations, loadBalancerClass, loadBalancerSourceRanges, nodePorts, nodePortRange, externalIPs, hostNetwork, externalTrafficPolicy. Empty: a Service of type "ClusterIP".'
+    description: 'How the front-end is exposed outside the Kubernetes cluster. Members: type, layout, annotations, loadBalancerClass, loadBalancerSourceRanges, nodePorts, nodePortRange, externalIPs, hostNetwork, externalTrafficPolicy. Empty: a Service of type "ClusterIP".'
     default: {}
   publicUrl:
-    description: 'Address at which people open Sunstone, such as "https://cloud.example.net": scheme, DNS name and port if need be. Empty: the address of the Service.'
+    description: 'Public URL of Sunstone, such as "https://cloud.example.net": scheme, DNS name and optional port. Empty: the address of the Service.'
     default: ""
   gateway:
-    description: "A Gateway of the Gateway API, 1.2 or newer, that leads from `publicUrl` to Sunstone. Members: name, namespace, sectionName. Empty: none."
+    description: "Gateway (Gateway API 1.2 or later) that routes `publicUrl` to Sunstone. Members: name, namespace, sectionName. Empty: none."
     default: {}
   internetProxy:
-    description: "The HTTP proxy by which OpenNebula reaches marketplaces and other images on the internet. Members: url, except. Empty: none."
+    description: "HTTP proxy through which OpenNebula reaches marketplaces and downloads disk images. Members: url, except. Empty: none."
     default: {}
   storage:
-    description: "The volume that keeps database, images and keys. Members: size, storageClass, accessMode, existingClaim, retain, datastores. Empty: a claim of 20Gi that outlives `pulumi destroy`."
+    description: "Persistent volume for the database, disk images and keys. Members: size, storageClass, accessMode, existingClaim, retain, datastores. Empty: a 20Gi PersistentVolumeClaim that `pulumi destroy` retains."
     default: {}
   credentials:
-    description: "Password and keys. Members: oneadminPassword, sshPrivateKey, sshHostKey. Empty: made once and kept in Pulumi's state, encrypted."
+    description: "Password of oneadmin, and SSH keys. Members: oneadminPassword, sshPrivateKey, sshHostKey. Empty: generated once and stored encrypted in the Pulumi state."
     default: {}
   keyRotation:
-    description: "Changes keys in two steps: which ones are valid, and which are in use. Members: sshKeyGenerations, hostKeyGenerations, monitorKeyGeneration, oneadminPasswordGeneration, serveradminGeneration, databasePasswordGenerations, backupPasswordGenerations, formerBackupPassword, furtherSshPublicKeys, furtherHostPublicKeys. Empty: one key of each kind."
+    description: "Rotates keys in two steps: first add a key as valid, then switch to it. Members: sshKeyGenerations, hostKeyGenerations, monitorKeyGeneration, oneadminPasswordGeneration, serveradminGeneration, databasePasswordGenerations, backupPasswordGenerations, formerBackupPassword, furtherSshPublicKeys, furtherHostPublicKeys. Empty: one key of each kind."
     default: {}
   database:
-    description: "An external MySQL or MariaDB. Members: bundled, host, port, name, existingSecret, username, password, migrateFrom. Empty: SQLite on the data volume."
+    description: "MySQL or MariaDB database, external or bundled. Members: bundled, host, port, name, existingSecret, username, password, migrateFrom. Empty: SQLite on the data volume."
     default: {}
   login:
-    description: "Users whose accounts are in an LDAP directory or with an identity provider (SAML), and the second factor. Members: ldap, saml, defaultAuth, enforceSecondFactor. Empty: only users that OpenNebula keeps itself."
+    description: "LDAP authentication, SAML single sign-on and two-factor authentication. Members: ldap, saml, defaultAuth, enforceSecondFactor. Empty: only OpenNebula's built-in user accounts."
     default: {}
   showback:
-    description: "Cost of virtual machines, calculated by a CronJob that talks to the front-end over SSH. Members: enabled, schedule, costs. Empty: once a day."
+    description: "Showback (VM cost reports), calculated by a CronJob over SSH. Members: enabled, schedule, costs. Empty: once a day."
     default: {}
   restore:
-    description: "A backup to restore. Members: repository, snapshot, asOf, password, host, force. Empty: none."
+    description: "Restores the front-end from a backup. Members: repository, snapshot, asOf, password, host, force. Empty: none."
     default: {}
   federation:
-    description: "A zone that shares users, groups, permissions and marketplaces with those of other front-ends. Members: mode, master, zone, endpoint, force. Empty: none; the front-end has its own."
+    description: "Makes the front-end a zone of a federation, whose zones share users, groups, ACLs and marketplaces. Members: mode, master, zone, endpoint, force. Empty: a standalone front-end."
     default: {}
   settings:
-    description: "Further settings of OpenNebula's configuration files, applied in this order after the component's own. Members: file, path, value, action, secret."
+    description: "Additional changes to OpenNebula's configuration files, applied in order after the component's changes. Members: file, path, value, action, secret."
     default: []
   remotes:
-    description: 'Drivers, hooks and probes of your own, and changed versions of packaged ones, such as "tm/shared/clone". Members: path, content, secret, existingConfigMap, existingSecret, key, executable. Empty: those of the packages.'
+    description: 'Custom drivers, hooks and probes, or overrides of packaged ones such as "tm/shared/clone". Members: path, content, secret, existingConfigMap, existingSecret, key, executable. Empty: only the packaged files.'
     default: []
   enrolment:
-    description: "Setup of hypervisors by `up`. Members: onFailure, timeoutSeconds, preflight, login, updatesAtOnce, packageRepository, packageKey. Empty: `up` fails if a hypervisor isn't monitored within 300 seconds."
+    description: "How `up` sets up and enrolls `hypervisors`. Members: onFailure, timeoutSeconds, preflight, login, updatesAtOnce, packageRepository, packageKey. Empty: `up` fails if a host isn't monitored within 300 seconds."
     default: {}
   encryptMonitoring:
-    description: Encrypt monitoring data with an RSA key that is made once.
+    description: Whether to encrypt monitoring data with a generated RSA key.
     default: false
   containerLimits:
-    description: 'Limits for each container that has none of its own, also in Jobs and in the bundled database: "cpu", "memory" and "ephemeral-storage", such as { cpu: "2", memory: "2Gi" }. Empty: none.'
+    description: "Resource limits for every container that doesn't set its own, including Jobs and the bundled database. Empty: none."
     default: {}
   scheduling:
-    description: "Placement of the pod. Members: nodeSelector, tolerations, affinity, priorityClassName. Empty: anywhere."
+    description: "Scheduling constraints for the pods. Members: nodeSelector, tolerations, affinity, priorityClassName. Empty: any node."
     default: {}
   labels:
-    description: Labels for every object and every pod, beside the component's own.
+    description: Additional labels for all Kubernetes objects and pods.
     default: {}
   annotations:
-    description: Annotations for every object and every pod.
+    description: Additional annotations for all Kubernetes objects and pods.
     default: {}
