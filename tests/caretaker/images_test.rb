@@ -126,7 +126,7 @@ class ImagesTest < Minitest::Test
     ask("INSERT INTO image_pool VALUES (2, '<IMAGE><SOURCE>#{@files}/elsewhere</SOURCE><STATE>1</STATE></IMAGE>')")
     File.delete("#{@files}/b")
     assert_nil run_task('send-images')
-    assert_match(%r{since 1/b can't be read}, @said)
+    assert_match(%r{failed to read 1/b}, @said)
     ask("DELETE FROM image_pool WHERE body LIKE '%/b]%'")
     assert_match(/\A\h{8}\z/, run_task('send-images')&.fetch('snapshot'), @said)
     assert_equal 1, backups.size
