@@ -14,15 +14,15 @@ resources:
       version: 7.4.0
       image:
         reference: registry.example.net/cloud/opennebula:7.4.0
-      # The hypervisor reaches the front-end at this address, and so does the machine on which `pulumi up` runs.
+      # The KVM host and the workstation that runs `pulumi up` both reach the front-end at the load balancer's address.
       expose:
         type: LoadBalancer
       hypervisors:
         - name: kvm1.example.net
-      # Backups are on volumes of this cluster. To keep them when it is lost, name a bucket in `repository`.
+      # These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
       backup: {}
       vmBackup: {}
-  # Pulumi creates resources of this provider when the front-end answers, and deletes them before it.
+  # Pulumi creates this provider's resources after the front-end is ready, and deletes them before the front-end.
   cloud:
     type: pulumi:providers:opennebula
     properties: ${one.providerConfig}
@@ -30,7 +30,7 @@ resources:
     type: opennebula:VirtualNetwork
     properties:
       name: private
-      # The bridge of libvirt's own network.
+      # The bridge of libvirt's default network.
       type: dummy
       bridge: virbr0
       networkAddress: 192.168.122.0
@@ -103,10 +103,10 @@ resources:
       hardShutdown: true
     options:
       provider: ${cloud}
-      # The machine needs an address of this range, so it is deleted first.
+      # The VM leases an address from this range, so it must be deleted first.
       dependsOn:
         - ${addresses}
-# IDs are texts in Pulumi and numbers for this provider, and YAML can't convert them. So this asks OpenNebula for the number.
+# Pulumi IDs are strings, but this provider needs numbers, and YAML can't convert them. These functions look up the numeric IDs.
 variables:
   networkId:
     fn::invoke:

@@ -6,25 +6,25 @@ import { OpenNebula, ServiceType } from "opennebula-kubernetes";
 const frontEnd = new OpenNebula("one", {
   version: "7.4.0",
   image: { reference: "registry.example.net/cloud/opennebula:7.4.0" },
-  // The hypervisor reaches the front-end at this address, and so does the machine on which `pulumi up` runs.
+  // The KVM host and the workstation that runs `pulumi up` both reach the front-end at the load balancer's address.
   expose: { type: ServiceType.LoadBalancer },
   hypervisors: [{ name: "kvm1.example.net" }],
-  // Backups are on volumes of this cluster. To keep them when it is lost, name a bucket in `repository`.
+  // These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
   backup: {},
   vmBackup: {},
 });
 
-// Pulumi creates resources of this provider when the front-end answers, and deletes them before it.
+// Pulumi creates this provider's resources after the front-end is ready, and deletes them before the front-end.
 const provider = new opennebula.Provider("cloud", frontEnd.providerConfig);
 
-/** The number that OpenNebula has given to something. */
-const numberOf = ({ id }: CustomResource) => id.apply(Number);
+/** Returns a resource's numeric OpenNebula ID. */
+const getId = ({ id }: CustomResource) => id.apply(Number);
 
 const network = new opennebula.VirtualNetwork(
   "private",
   {
     name: "private",
-    // The bridge of libvirt's own network.
+    // The bridge of libvirt's default network.
     type: "dummy",
     bridge: "virbr0",
     networkAddress: "192.168.122.0",
@@ -37,7 +37,7 @@ const network = new opennebula.VirtualNetwork(
 
 const addresses = new opennebula.VirtualNetworkAddressRange(
   "private",
-  { virtualNetworkId: numberOf(network), arType: "IP4", ip4: "192.168.122.100", size: 50 },
+  { virtualNetworkId: getId(network), arType: "IP4", ip4: "192.168.122.100", size: 50 },
   { provider },
 );
 
@@ -61,8 +61,8 @@ const template = new opennebula.Template(
     cpu: 0.5,
     vcpu: 1,
     memory: 1024,
-    disks: [{ imageId: numberOf(image), size: 10240 }],
-    nics: [{ networkId: numberOf(network) }],
+    disks: [{ imageId: getId(image), size: 10240 }],
+    nics: [{ networkId: getId(network) }],
     graphics: { type: "VNC", listen: "0.0.0.0" },
     context: { NETWORK: "YES", SSH_PUBLIC_KEY: "$USER[SSH_PUBLIC_KEY]" },
   },
@@ -78,13 +78,13 @@ new opennebula.User(
   { provider },
 );
 
-const machine = new opennebula.VirtualMachine(
+const vm = new opennebula.VirtualMachine(
   "first",
   // `destroy` doesn't wait for the guest to shut down.
-  { name: "first", templateId: numberOf(template), hardShutdown: true },
-  // The machine needs an address of this range, so it is deleted first.
+  { name: "first", templateId: getId(template), hardShutdown: true },
+  // The VM leases an address from this range, so it must be deleted first.
   { provider, dependsOn: addresses },
 );
 
 export const { endpoints } = frontEnd;
-export const address = machine.ip;
+export const address = vm.ip;

@@ -14,7 +14,7 @@ return await Deployment.RunAsync(() =>
 
     return new Dictionary<string, object?>
     {
-        // Pulumi's SDK for .NET exports texts, numbers, lists and maps, and none of a package's own types.
+        // Pulumi's SDK for .NET exports only strings, numbers, lists and maps, not a package's types.
         ["xmlrpc"] = frontEnd.Endpoints.Apply(endpoints => endpoints.Xmlrpc),
         ["sshPublicKey"] = frontEnd.SshPublicKey,
         ["oneadminPassword"] = frontEnd.OneadminPassword,

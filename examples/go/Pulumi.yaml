@@ -1,6 +1,6 @@
 name: one-in-go
 description: An OpenNebula front-end, declared in Go
 runtime: go
-# Written by `pulumi package add ../..`: the folder of opennebula-kubernetes, or its repository.
+# Written by `pulumi package add ../..`. The source is a clone of opennebula-kubernetes or its repository URL.
 packages:
   opennebula-kubernetes: ../..

@@ -4,14 +4,14 @@ const frontEnd = new OpenNebula("one", {
   version: "7.4.0",
   image: { reference: "registry.example.net/cloud/opennebula:7.4.0" },
 
-  // Hypervisors copy images from the load balancer's address, and send monitoring data there.
+  // KVM hosts copy images from the load balancer's address, and send monitoring data to it.
   expose: {
     type: ServiceType.LoadBalancer,
-    // Only hypervisors and administrators reach the front-end.
+    // Allow access only from KVM hosts and administrators.
     loadBalancerSourceRanges: ["192.0.2.0/24", "198.51.100.0/24"],
   },
 
-  // Virtual machines reach OneGate at 169.254.16.9, whatever network they are in.
+  // VMs reach OneGate at 169.254.16.9 from any network.
   tproxy: { enabled: true },
 
   // On each host, run the output `prepareCommand` once as root. `pulumi up` then adds it, and waits until it is monitored.
@@ -20,7 +20,7 @@ const frontEnd = new OpenNebula("one", {
     {
       name: "kvm2",
       address: "192.0.2.22",
-      // From its /etc/ssh/ssh_host_ed25519_key.pub.
+      // The contents of the host's /etc/ssh/ssh_host_ed25519_key.pub.
       sshHostKey:
         "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGtleS1vZi1rdm0yLmV4YW1wbGUubmV0LWluLWRvY3Mt",
     },
@@ -31,13 +31,13 @@ const frontEnd = new OpenNebula("one", {
   // Create this Secret before the first `pulumi up`, with the keys "username" and "password".
   database: { host: "mariadb.example.net", existingSecret: "one-database" },
 
-  // Any other key of OpenNebula's configuration files.
+  // Sets any other key in OpenNebula's configuration files.
   settings: [{ file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "4" }],
 
-  // People log in with the password of their directory.
+  // Users log in with their LDAP password.
   login: { ldap: [{ hosts: ["ldap.example.net"], base: "dc=example,dc=net", userField: "uid" }] },
 
-  // Backups are on volumes of this cluster. To keep them when it is lost, name a bucket in `repository`.
+  // These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
   backup: {},
   vmBackup: {},
 

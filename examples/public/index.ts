@@ -6,7 +6,7 @@ const frontEnd = new OpenNebula("one", {
   version: "7.4.0",
   image: { reference: "registry.example.net/cloud/opennebula:7.4.0" },
 
-  // People open Sunstone at this address. TLS ends at the ingress controller.
+  // The URL of Sunstone. The ingress controller terminates TLS.
   publicUrl: "https://cloud.example.net",
   ingress: { className: "nginx", issuer },
 
@@ -16,11 +16,11 @@ const frontEnd = new OpenNebula("one", {
   tls: { issuer, publicNames: true },
   expose: {
     type: ServiceType.LoadBalancer,
-    // `access` needs the sender's address.
+    // `access` needs the client's source IP.
     externalTrafficPolicy: TrafficPolicy.Local,
   },
 
-  // Hypervisors reach SSH, monitoring and OneGate; clients reach the rest.
+  // KVM hosts may reach SSH, monitoring and OneGate. Clients may reach the other ports.
   access: {
     hypervisorRanges: ["192.0.2.0/24"],
     clientRanges: ["198.51.100.0/24", "203.0.113.0/24"],
@@ -30,7 +30,7 @@ const frontEnd = new OpenNebula("one", {
   // Prometheus Operator selects by this label. Its value is the name of the Helm release.
   metrics: { operator: true, operatorLabels: { release: "prometheus" } },
 
-  // Backups are on volumes of this cluster. To keep them when it is lost, name a bucket in `repository`.
+  // These backups are on volumes in the cluster. To survive the loss of the cluster, set a bucket in `repository`.
   backup: {},
   vmBackup: {},
 

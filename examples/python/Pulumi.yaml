@@ -5,6 +5,6 @@ runtime:
   options:
     toolchain: pip
     virtualenv: venv
-# Written by `pulumi package add ../..`: the folder of opennebula-kubernetes, or its repository.
+# Written by `pulumi package add ../..`. The source is a clone of opennebula-kubernetes or its repository URL.
 packages:
   opennebula-kubernetes: ../..

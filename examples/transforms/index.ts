@@ -1,13 +1,13 @@
 import type { ResourceTransform } from "@pulumi/pulumi";
 import { OpenNebula } from "opennebula-kubernetes";
 
-/** Every object of the front-end passes here before it is deployed. */
+/** Transforms each of the component's resources before it is deployed. */
 const changePod: ResourceTransform = ({ type, props, opts }) => {
   if (type !== "kubernetes:apps/v1:StatefulSet") return undefined;
   const { metadata, spec } = props["spec"].template;
-  // The pod finds hypervisors by their short names.
+  // Lets the pod resolve the hosts' short names.
   spec.dnsConfig = { searches: ["hosts.example.net"] };
-  // On the pod only; the argument `annotations` is for all objects.
+  // Annotates only the pod. The `annotations` input applies to all objects.
   metadata.annotations = { ...metadata.annotations, "linkerd.io/inject": "disabled" };
   return { props, opts };
 };

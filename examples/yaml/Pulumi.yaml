@@ -1,7 +1,7 @@
 name: one-in-yaml
 description: An OpenNebula front-end, declared in YAML
 runtime: yaml
-# Written by `pulumi package add ../..`: the folder of opennebula-kubernetes, or its repository.
+# Written by `pulumi package add ../..`. The source is a clone of opennebula-kubernetes or its repository URL.
 packages:
   opennebula-kubernetes: ../..
 resources:

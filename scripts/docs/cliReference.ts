@@ -23,7 +23,10 @@ export async function cliReference(): Promise<string> {
   return generatedPage("CLI reference", [
     "All commands, flags and exit codes of the command line tool, `npx opennebula-kubernetes COMMAND`.",
     "",
-    ...["## Shared options", "", ...table(["Option", "Description", "Commands"], rows), ""],
+    "## Shared options",
+    "",
+    ...table(["Option", "Description", "Commands"], rows),
+    "",
     ...[...helps].flatMap(([command, help]) => describeCommand(command, help, shared)),
   ]);
 }

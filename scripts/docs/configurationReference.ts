@@ -6,7 +6,7 @@ import { readSchema, shortName } from "./schema";
 import type { NamedType, Properties, PropertySpec, Schema } from "./schema";
 import { firstInputs, topics } from "./topics";
 
-/** A nested type, and where in the arguments or outputs it stands. */
+/** A nested type, and the property paths at which it is used. */
 interface Section {
   readonly name: string;
   readonly type: NamedType;
@@ -15,7 +15,7 @@ interface Section {
 
 interface Sources {
   readonly schema: Schema;
-  /** Docstrings of our own types. */
+  /** Doc comments of this package's types. */
   readonly docs: ReadonlyMap<string, string>;
   /** The type under which each description was first printed. Repetitions link there. */
   readonly described: Map<string, string>;
@@ -25,23 +25,33 @@ interface Sources {
 export function reference(): string {
   const sources = { schema: readSchema(), docs: exportedDocstrings(), described: new Map() };
   const { inputs, outputs } = sources.schema;
-  const groups = sectionsOf(inputs, sources);
-  const results = sectionsOf(outputs, sources);
+  const groups = listSections(inputs, sources);
+  const results = listSections(outputs, sources);
   const isEnum = ({ type }: Section): boolean => type.enum !== undefined;
   return generatedPage("Configuration reference", [
     ...introduction,
-    ...["## Main inputs", "", "Most deployments need only these.", ""],
-    ...inputTable(chosen(inputs, firstInputs), sources),
+    "## Main inputs",
     "",
-    ...topicLines(inputs, sources),
-    ...["## Nested inputs", ""],
-    ...groups.filter((section) => !isEnum(section)).flatMap((group) => groupLines(group, sources)),
-    ...["## Enumerations", ""],
-    ...groups.filter(isEnum).flatMap((section) => enumLines(section, sources)),
-    ...["## Outputs", "", ...outputTable(outputs, sources), ""],
-    ...results.flatMap((section) => resultLines(section, sources)),
-    ...portLines(),
-    ...roleLines(),
+    "Most deployments need only these.",
+    "",
+    ...renderInputTable(pickInputs(inputs, firstInputs), sources),
+    "",
+    ...renderTopics(inputs, sources),
+    "## Nested inputs",
+    "",
+    ...groups
+      .filter((section) => !isEnum(section))
+      .flatMap((group) => renderObjectType(group, sources)),
+    "## Enumerations",
+    "",
+    ...groups.filter(isEnum).flatMap((section) => renderEnum(section, sources)),
+    "## Outputs",
+    "",
+    ...renderOutputTable(outputs, sources),
+    "",
+    ...results.flatMap((section) => renderOutputType(section, sources)),
+    ...renderPorts(),
+    ...renderResourceRequests(),
   ]);
 }
 
@@ -54,23 +64,24 @@ const introduction = [
   "",
 ];
 
-/** The other inputs. Each has its topic, or this throws. */
-function topicLines(inputs: Properties, sources: Sources): string[] {
+/** Renders the remaining inputs by topic. Throws if an input has no topic. */
+function renderTopics(inputs: Properties, sources: Sources): string[] {
   const known: readonly string[] = [...firstInputs, ...Object.values(topics).flat()];
   const missing = Object.keys(inputs).filter((name) => !known.includes(name));
   if (missing.length > 0) throw new Error(`scripts/docs/topics.ts lacks ${missing.join(", ")}.`);
   return [
-    ...["## Other inputs", ""],
+    "## Other inputs",
+    "",
     ...Object.entries(topics).flatMap(([title, names]) => [
       `### ${title}`,
       "",
-      ...inputTable(chosen(inputs, names), sources),
+      ...renderInputTable(pickInputs(inputs, names), sources),
       "",
     ]),
   ];
 }
 
-function chosen(inputs: Properties, names: readonly string[]): Properties {
+function pickInputs(inputs: Properties, names: readonly string[]): Properties {
   return Object.fromEntries(
     names.flatMap((name) => {
       const input = inputs[name];
@@ -79,31 +90,31 @@ function chosen(inputs: Properties, names: readonly string[]): Properties {
   );
 }
 
-function sectionsOf(properties: Properties, sources: Sources): Section[] {
+function listSections(properties: Properties, sources: Sources): Section[] {
   const found = new Map<string, Section>();
-  const visit = (place: string, spec: TypeSpec): void => {
-    if (spec.items !== undefined) visit(`${place}[]`, spec.items);
+  const visit = (path: string, spec: TypeSpec): void => {
+    if (spec.items !== undefined) visit(`${path}[]`, spec.items);
     if (spec.$ref === undefined || !sources.docs.has(shortName(spec.$ref))) return;
     const name = shortName(spec.$ref);
     const type = sources.schema.types.get(name) ?? {};
     const section = found.get(name) ?? { name, type, places: [] };
     found.set(name, section);
-    section.places.push(place);
+    section.places.push(path);
     for (const [key, property] of Object.entries(type.properties ?? {})) {
-      visit(`${place}.${key}`, property);
+      visit(`${path}.${key}`, property);
     }
   };
   for (const [key, property] of Object.entries(properties)) visit(key, property);
   return [...found.values()];
 }
 
-function groupLines({ name, type, places }: Section, sources: Sources): string[] {
+function renderObjectType({ name, type, places: paths }: Section, sources: Sources): string[] {
   const doc = sources.docs.get(name) ?? "";
-  const properties = inputTable(type.properties ?? {}, sources, name);
-  return [`### ${name}`, "", `${placesText(places)}. ${escapeTags(doc)}`, "", ...properties, ""];
+  const properties = renderInputTable(type.properties ?? {}, sources, name);
+  return [`### ${name}`, "", `${formatPaths(paths)}. ${escapeTags(doc)}`, "", ...properties, ""];
 }
 
-function enumLines({ name, type, places }: Section, sources: Sources): string[] {
+function renderEnum({ name, type, places: paths }: Section, sources: Sources): string[] {
   const members = (type.enum ?? []).map((member) => [
     code(JSON.stringify(member.value)),
     code(`${name}.${member.name}`),
@@ -116,21 +127,21 @@ function enumLines({ name, type, places }: Section, sources: Sources): string[] 
   return [
     `### ${name}`,
     "",
-    `${placesText(places)}. ${escapeTags(doc)}`,
+    `${formatPaths(paths)}. ${escapeTags(doc)}`,
     "",
     ...table(head, rows),
     "",
   ];
 }
 
-function resultLines({ name, type, places }: Section, sources: Sources): string[] {
+function renderOutputType({ name, type, places: paths }: Section, sources: Sources): string[] {
   const doc = sources.docs.get(name) ?? "";
-  const properties = outputTable(type.properties ?? {}, sources);
-  return [`### ${name}`, "", `${placesText(places)}. ${escapeTags(doc)}`, "", ...properties, ""];
+  const properties = renderOutputTable(type.properties ?? {}, sources);
+  return [`### ${name}`, "", `${formatPaths(paths)}. ${escapeTags(doc)}`, "", ...properties, ""];
 }
 
-function placesText(places: readonly string[]): string {
-  return places.map(code).join(", ");
+function formatPaths(paths: readonly string[]): string {
+  return paths.map(code).join(", ");
 }
 
 /** Returns the description, or a link if an earlier type has the same long one. */
@@ -141,13 +152,13 @@ function describeOnce(description: string, { described }: Sources, type?: string
   return first === type ? description : `See ${link(code(first), anchor(first))}.`;
 }
 
-function inputTable(properties: Properties, sources: Sources, type?: string): string[] {
+function renderInputTable(properties: Properties, sources: Sources, type?: string): string[] {
   const rows = Object.entries(properties).map(([name, property]) => {
     const { meaning, value } = splitDefault(property.description ?? "");
-    const fallback = property.optional === true ? defaultText(value, meaning) : "required";
+    const fallback = property.optional === true ? formatDefault(value, meaning) : "required";
     return [
       code(name),
-      typeText(property, sources),
+      formatType(property, sources),
       fallback,
       describeOnce(meaning, sources, type),
     ];
@@ -155,22 +166,22 @@ function inputTable(properties: Properties, sources: Sources, type?: string): st
   return table(["Property", "Type", "Default", "Description"], rows);
 }
 
-function outputTable(properties: Properties, sources: Sources): string[] {
+function renderOutputTable(properties: Properties, sources: Sources): string[] {
   const rows = Object.entries(properties).map(([name, property]) => {
-    const type = typeText({ ...property, plain: true }, sources);
+    const type = formatType({ ...property, plain: true }, sources);
     const shown = property.optional === true ? `${type}, optional` : type;
     return [code(name), shown, property.description ?? ""];
   });
   return table(["Property", "Type", "Description"], rows);
 }
 
-function defaultText(value: string | undefined, meaning: string): string {
+function formatDefault(value: string | undefined, meaning: string): string {
   if (value === undefined) return /\bunset\b/i.test(meaning) ? "see description" : "–";
   return parseDefaultLiteral(value) === undefined ? value : code(value);
 }
 
-function typeText(spec: PropertySpec, sources: Sources): string {
-  const { core, isReference } = coreType(spec, sources);
+function formatType(spec: PropertySpec, sources: Sources): string {
+  const { core, isReference } = formatBaseType(spec, sources);
   if (spec.language?.nodejs?.acceptsOutput === true) {
     return `${isReference ? core : code(core)} or Output`;
   }
@@ -178,26 +189,26 @@ function typeText(spec: PropertySpec, sources: Sources): string {
   return code(spec.plain === true || spec.items !== undefined ? core : `Input<${core}>`);
 }
 
-function coreType(spec: TypeSpec, sources: Sources): { core: string; isReference: boolean } {
+function formatBaseType(spec: TypeSpec, sources: Sources): { core: string; isReference: boolean } {
   if (spec.$ref !== undefined) {
     const name = shortName(spec.$ref);
     const core = sources.docs.has(name) ? link(code(name), anchor(name)) : `Kubernetes ${name}`;
     return { core, isReference: true };
   }
   if (spec.items !== undefined) {
-    const { core, isReference } = coreType(spec.items, sources);
+    const { core, isReference } = formatBaseType(spec.items, sources);
     if (isReference) return { core: `list of ${core}`, isReference };
     return { core: spec.items.plain === true ? `${core}[]` : `Input<${core}>[]`, isReference };
   }
   if (spec.additionalProperties !== undefined) {
-    const { core } = coreType(spec.additionalProperties, sources);
+    const { core } = formatBaseType(spec.additionalProperties, sources);
     const value = spec.additionalProperties.plain === true ? core : `Input<${core}>`;
     return { core: `Record<string, ${value}>`, isReference: false };
   }
   return { core: spec.type ?? "unknown", isReference: false };
 }
 
-function portLines(): string[] {
+function renderPorts(): string[] {
   const rows = portTable.map(({ name, number, protocol, daemon, usedBy, since }) => [
     code(name),
     String(number),
@@ -206,7 +217,8 @@ function portLines(): string[] {
     since === undefined ? usedBy : `${usedBy}; since OpenNebula ${since}`,
   ]);
   return [
-    ...["## Ports", ""],
+    "## Ports",
+    "",
     "Containers and Services use the same port names. A disabled service has no port. `monitorPort` sets both `monitord` ports.",
     "",
     ...table(["Name", "Port", "Protocol", "Container", "Clients"], rows),
@@ -214,14 +226,15 @@ function portLines(): string[] {
   ];
 }
 
-function roleLines(): string[] {
+function renderResourceRequests(): string[] {
   const rows = daemons.map(({ name, within, requests }) =>
     within === undefined
       ? [code(name), requests?.cpu ?? "", requests?.memory ?? ""]
       : [code(name), `in ${code(within)}`, ""],
   );
   return [
-    ...["## Resource requests", ""],
+    "## Resource requests",
+    "",
     "`services.<role>.resources` overrides these defaults. No container has limits.",
     "",
     ...table(["Container", "CPU", "Memory"], rows),

@@ -1,17 +1,16 @@
 import { markdownTable } from "markdown-table";
 
-/** Lines of a table in Markdown; cells are one line each. Columns aren't aligned: one long cell would change all lines. */
+/** Renders a Markdown table as lines. Columns aren't aligned, because one long cell would then change every line. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
-  const cells = [head, ...rows].map((row) => row.map(cell));
+  const cells = [head, ...rows].map((row) => row.map(escapeCell));
   return markdownTable(cells, { alignDelimiters: false }).split("\n");
 }
 
-/** Text as code, also when it holds backquotes' neighbours such as "|". */
 export function code(text: string): string {
   return `\`${text}\``;
 }
 
-/** Address of a heading in the same document. */
+/** Returns the URL fragment of a heading. */
 export function anchor(heading: string): string {
   const slug = heading.toLowerCase().replace(/[^a-z0-9 _-]/g, "");
   return `#${slug.replaceAll(" ", "-")}`;
@@ -33,6 +32,6 @@ export function escapeTags(text: string): string {
   return text.replace(/`[^`]*`|</g, (match) => (match === "<" ? "\\<" : match));
 }
 
-function cell(text: string): string {
+function escapeCell(text: string): string {
   return escapeTags(text).replace(/\s+/g, " ").replaceAll("|", "\\|").trim();
 }

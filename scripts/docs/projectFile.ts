@@ -8,41 +8,41 @@ import { type PropertySpec, readSchema, type Schema, shortName } from "./schema"
 
 const file = "Pulumi.yaml";
 
-// A declared key must have a value: an empty list of hypervisors is something else than none that are managed, no number
-// stands for the time that follows from `replicas`, and some empty groups ask for what they are called.
+// Pulumi requires a value for every declared key. These inputs have no value that means "unset": an empty `hypervisors`
+// list differs from none, the default timeout depends on `replicas`, and an empty object enables some features.
 const undeclared = ["hypervisors", "startTimeoutSeconds", ...keysEnabledWhenEmpty];
 
 const nameKey = {
-  description: "Name of the front-end; StatefulSet, Services and namespace are called so.",
+  description: "Name of the front-end, and of its StatefulSet, Services and namespace.",
   default: "opennebula",
 };
 
-/** What a new stack begins with where the component has no default. */
-const firstValues: Readonly<Record<string, unknown>> = { version: "7.4.0" };
+/** Defaults for inputs that the component requires. */
+const requiredDefaults: Readonly<Record<string, unknown>> = { version: "7.4.0" };
 
-/** Pulumi.yaml with a key for each input of the component: its first sentence and its default. */
+/** Renders Pulumi.yaml, with a description and a default for each input of the component. */
 export async function projectFile(): Promise<string> {
   const [head = ""] = readFileSync(join(packageRoot(), file), "utf8").split(/^config:$/m);
   const { inputs, types } = readSchema();
   const keys = Object.entries(inputs).filter(([key]) => !undeclared.includes(key));
   const config = [
     ["name", nameKey] as const,
-    ...keys.map(([key, spec]) => [key, declared(key, spec, types)] as const),
+    ...keys.map(([key, spec]) => [key, declareKey(key, spec, types)] as const),
   ];
   const text = dump({ config: Object.fromEntries(config) }, { lineWidth: -1 });
   const { format } = await import("oxfmt");
   return (await format(file, head + text, { printWidth: 120, proseWrap: "preserve" })).code;
 }
 
-function declared(key: string, spec: PropertySpec, types: Schema["types"]): object {
+function declareKey(key: string, spec: PropertySpec, types: Schema["types"]): object {
   const { description = "", type = "object", items, $ref } = spec;
-  // No types: Pulumi would refuse a wrong one without saying what to write, and the component says it.
+  // Omit the type: Pulumi would reject a wrong value first, with a less helpful message than the component's.
   const { meaning, value } = splitDefault(description.replace(/\s+/g, " "));
   const members = Object.keys(types.get(shortName($ref ?? items?.$ref ?? ""))?.properties ?? {});
-  const known = parseDefaultLiteral(value) ?? firstValues[key];
+  const known = parseDefaultLiteral(value) ?? requiredDefaults[key];
   return {
     description: [
-      firstSentence(meaning),
+      getFirstSentence(meaning),
       ...(members.length === 0 ? [] : [`Members: ${members.join(", ")}.`]),
       ...(value === undefined || known !== undefined ? [] : [`Empty: ${value}.`]),
     ].join(" "),
@@ -50,6 +50,6 @@ function declared(key: string, spec: PropertySpec, types: Schema["types"]): obje
   };
 }
 
-function firstSentence(text: string): string {
+function getFirstSentence(text: string): string {
   return /^.+?\.(?=\s+[A-Z"]|$)/.exec(text)?.[0] ?? text;
 }

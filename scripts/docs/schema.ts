@@ -23,7 +23,7 @@ export interface NamedType {
   readonly enum?: readonly EnumMember[];
 }
 
-/** The public component as the schema has it. */
+/** The component as schema.json describes it. */
 export interface Schema {
   readonly description: string;
   readonly inputs: Properties;
@@ -61,7 +61,7 @@ export function readSchema(): Schema {
   };
 }
 
-/** Last part of a token or reference, such as "Image" of "#/types/opennebula-kubernetes:index:Image". */
+/** Returns the last part of a token or reference, such as "Image" for "#/types/opennebula-kubernetes:index:Image". */
 export function shortName(token: string): string {
   return token.slice(token.lastIndexOf(":") + 1);
 }

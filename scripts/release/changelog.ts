@@ -4,33 +4,32 @@ import { packageRoot } from "../../components/util";
 
 const unreleased = /^## (?:\[Unreleased\]|\[[^\]]+\] - unreleased)$/m;
 
-/** The changelog with its newest part as that of a release; `date` is the day, ISO 8601. */
+/** Replaces the "Unreleased" heading with the version and its ISO 8601 date. */
 export function released(changelog: string, version: string, date: string): string {
   const heading = `## [${version}] - ${date}`;
-  // Begun and not published: the next attempt leaves it alone.
+  // An earlier, unpublished attempt has already done this.
   if (changelog.includes(`## [${version}] - `) && !unreleased.test(changelog)) return changelog;
   if (!unreleased.test(changelog)) {
     throw new Error(
-      `CHANGELOG.md has no part "## [Unreleased]", so nobody would learn what ${version} brings; write one.`,
+      `CHANGELOG.md has no "## [Unreleased]" section. Add one with the changes in ${version}.`,
     );
   }
   return changelog.replace(unreleased, heading);
 }
 
-/** The changelog with the day at the version that is published: the first one is published without a changeset. */
+/** Adds the date to the version's heading. The first version is published without a changeset, so it has none yet. */
 export function dated(changelog: string, version: string, date: string): string {
   return changelog.replace(`## [${version}] - unreleased`, `## [${version}] - ${date}`);
 }
 
-/** The part of one version, without its heading. */
+/** Returns a version's section without its heading. */
 export function notesOf(changelog: string, version: string): string {
   const [, after = ""] = changelog.split(`## [${version}]`);
   return (after.split(/^## /m)[0] ?? "").replace(/^[^\n]*\n/, "").trim();
 }
 
 /**
- * Makes the newest part of CHANGELOG.md that of the version, with the day. With --publish, writes the day alone; with
- * --notes, prints the part for the page of the release.
+ * Marks the newest section of CHANGELOG.md as released. --publish only adds the date. --notes prints the release notes.
  */
 function main(): void {
   const root = packageRoot();

@@ -29,12 +29,16 @@ export function writeExecutable(directory: string): string {
   chmodSync(file, 0o755);
   const isMac = platform === "darwin";
   if (isMac) execFileSync("codesign", ["--remove-signature", file]);
-  withTemporaryFolder((scratch) => {
+  withTemporaryFolder((tempDir) => {
     const segment = isMac ? ["--macho-segment-name", "NODE_SEA"] : [];
     runNode([
       join(root, "node_modules", "postject", "dist", "cli.js"),
-      ...[file, "NODE_SEA_BLOB", writeBlob(root, scratch)],
-      ...["--sentinel-fuse", "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2", ...segment],
+      file,
+      "NODE_SEA_BLOB",
+      writeBlob(root, tempDir),
+      "--sentinel-fuse",
+      "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",
+      ...segment,
     ]);
   });
   // macOS only runs signed executables.
@@ -43,8 +47,8 @@ export function writeExecutable(directory: string): string {
 }
 
 /** Bundles the plugin with its dependencies into a single-executable blob, and returns the blob's path. */
-function writeBlob(root: string, scratch: string): string {
-  const main = join(scratch, "host.js");
+function writeBlob(root: string, tempDir: string): string {
+  const main = join(tempDir, "host.js");
   buildSync({
     entryPoints: [join(root, "bin", "plugin.js")],
     bundle: true,
@@ -55,8 +59,8 @@ function writeBlob(root: string, scratch: string): string {
     logLevel: "error",
     outfile: main,
   });
-  const output = join(scratch, "host.blob");
-  const config = join(scratch, "host.json");
+  const output = join(tempDir, "host.blob");
+  const config = join(tempDir, "host.json");
   const settings = { main, output, disableExperimentalSEAWarning: true, useCodeCache: true };
   writeFileSync(config, JSON.stringify(settings));
   runNode(["--experimental-sea-config", config]);

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Calls `use` with an empty folder, and deletes the folder afterwards. */
-export function withTemporaryFolder(use: (folder: string) => void): void {
-  const folder = mkdtempSync(join(tmpdir(), "opennebula-release-"));
+/** Calls `use` with an empty temporary directory, and deletes the directory afterwards. */
+export function withTemporaryFolder(use: (directory: string) => void): void {
+  const directory = mkdtempSync(join(tmpdir(), "opennebula-release-"));
   try {
-    use(folder);
+    use(directory);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

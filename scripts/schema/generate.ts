@@ -5,7 +5,9 @@ import { packageRoot } from "../../components/util";
 import { OpenNebula } from "../../index";
 import { type AnalyzedSchema, forRegistry } from "./registryMetadata";
 
-/** The package's Pulumi schema, as `pulumi package add` reads it from the sources, with what the Registry shows. */
+/**
+ * Infers the package's Pulumi schema from the sources, as `pulumi package add` does, and adds the Registry metadata.
+ */
 export async function readSchemaFromSources(): Promise<string> {
   const provider = new ComponentProvider({
     name: "opennebula-kubernetes",

@@ -9,7 +9,7 @@ interface Manifest {
   readonly repository: { readonly url: string };
 }
 
-/** A schema as Pulumi reads it from the sources. */
+/** A schema as Pulumi infers it from the sources. */
 export interface AnalyzedSchema extends SchemaTypes {
   readonly name: string;
   readonly version: string;
@@ -17,7 +17,7 @@ export interface AnalyzedSchema extends SchemaTypes {
   readonly language: Readonly<Record<string, object>>;
 }
 
-/** The schema with what Pulumi's Registry shows of a package, and where its executables are. */
+/** Adds the metadata that the Pulumi Registry shows, and the plugin's download URL. */
 export function forRegistry(schema: AnalyzedSchema): object {
   const manifest = join(packageRoot(), "package.json");
   const { keywords, license, repository } = JSON.parse(readFileSync(manifest, "utf8")) as Manifest;
@@ -34,11 +34,9 @@ export function forRegistry(schema: AnalyzedSchema): object {
     meta: { supportPack: true },
     publisher: path.split("/")[0],
     keywords: [...keywords, "category/cloud", "kind/component"],
-    ...{
-      license,
-      homepage,
-      repository: homepage,
-    },
+    license,
+    homepage,
+    repository: homepage,
     logoUrl: `https://raw.githubusercontent.com/${path}/main/docs/logo.svg`,
     pluginDownloadURL: `github://api.github.com/${path}`,
     ...contents,

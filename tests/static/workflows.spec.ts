@@ -25,7 +25,7 @@ function read(path: string): string {
   return readFileSync(resolve(projectFolder, path), "utf8");
 }
 
-function step({ steps }: Job, action: string): Job["steps"][number] {
+function findStep({ steps }: Job, action: string): Job["steps"][number] {
   const found = steps.find(({ uses = "" }) => uses.startsWith(`${action}@`));
   if (found === undefined) throw new Error(`no step uses ${action}`);
   return found;
@@ -43,37 +43,37 @@ describe("GitHub workflows", () => {
   });
 });
 
-describe("the audit of the image", () => {
+describe("the image audit workflow", () => {
   const { permissions, jobs } = load(read(".github/workflows/image.yml")) as Workflow;
 
-  it("fails for what is critical and isn't explained, and keeps a list of what the image holds", () => {
-    const scan = step(jobs.audit, "aquasecurity/trivy-action");
+  it("fails on unexplained critical vulnerabilities, and creates an SBOM", () => {
+    const scan = findStep(jobs.audit, "aquasecurity/trivy-action");
     expect(scan.with).to.include({ severity: "CRITICAL", "exit-code": "1" });
     expect(scan.env).to.include({ TRIVY_IGNOREFILE: ".github/known-vulnerabilities.yaml" });
-    expect(step(jobs.audit, "anchore/sbom-action").with).to.include({ format: "spdx-json" });
+    expect(findStep(jobs.audit, "anchore/sbom-action").with).to.include({ format: "spdx-json" });
   });
 
-  it("runs a scanner that nobody can exchange, with rights that are worth nothing", () => {
-    const scan = step(jobs.audit, "aquasecurity/trivy-action");
+  it("runs a pinned scanner with read-only permissions", () => {
+    const scan = findStep(jobs.audit, "aquasecurity/trivy-action");
     expect(scan.uses).to.match(/@[0-9a-f]{40}$/);
     expect(scan.with?.["version"]).to.match(/^v\d+\.\d+\.\d+$/);
     expect(permissions).to.deep.equal({ contents: "read" });
   });
 
-  it("leaves out only vulnerabilities that are explained, for at most 180 days", () => {
+  it("ignores only explained vulnerabilities, for at most 180 days", () => {
     const { vulnerabilities } = load(read(".github/known-vulnerabilities.yaml")) as {
       vulnerabilities: readonly { id: string; statement: string; expired_at: string | Date }[];
     };
-    for (const { id, statement, expired_at: last } of vulnerabilities) {
+    for (const { id, statement, expired_at: expiry } of vulnerabilities) {
       expect(id).to.match(/^(CVE-\d{4}-\d{4,}|GHSA(-[0-9a-z]{4}){3})$/);
-      expect(statement.split(/\s+/), `why ${id} does no harm`).to.have.length.of.at.least(5);
-      const days = (new Date(last).getTime() - Date.now()) / (24 * 3600 * 1000);
-      expect(days, `days until somebody looks at ${id} again`).to.be.within(0, 180);
+      expect(statement.split(/\s+/), `statement for ${id}`).to.have.length.of.at.least(5);
+      const days = (new Date(expiry).getTime() - Date.now()) / (24 * 3600 * 1000);
+      expect(days, `days until the exception for ${id} expires`).to.be.within(0, 180);
     }
   });
 });
 
-describe("a release", () => {
+describe("the release workflow", () => {
   const { permissions, jobs } = load(read(".github/workflows/release.yml")) as Workflow;
   const { version, scripts, publishConfig } = JSON.parse(read("package.json")) as {
     version: string;
@@ -81,9 +81,9 @@ describe("a release", () => {
     publishConfig: object;
   };
   const commands = jobs.npm.steps.map(({ run = "" }) => run);
-  const release = step(jobs.npm, "changesets/action");
+  const release = findStep(jobs.npm, "changesets/action");
 
-  it("is made by the package's scripts, with an action that hears what changesets 3 publishes", () => {
+  it("runs the package's release scripts, with an action that supports changesets 3", () => {
     for (const key of ["version", "publish"]) {
       expect(release.with?.[`${key}-script`]).to.equal(`npm run release:${key}`);
       expect(scripts[`release:${key}`]).to.match(
@@ -93,28 +93,31 @@ describe("a release", () => {
     expect(read(".github/workflows/release.yml")).to.match(/changesets\/action@\w+ # v2\./);
   });
 
-  it("comes after the tests", () => {
+  it("runs the tests before it publishes", () => {
     const tests = commands.findIndex((run) => run.startsWith("npm test"));
     expect(tests).to.be.within(0, jobs.npm.steps.indexOf(release));
   });
 
-  it("proves on npm where the package comes from, and gives no job more rights than it takes", () => {
+  it("publishes with npm provenance and least privilege", () => {
     expect(publishConfig).to.deep.equal({ access: "public", provenance: true });
-    // npm exchanges this right for one to publish, unless there is a token. Before 11.5.1, which Node 24 brings, it can't.
+    // npm 11.5.1 and later, which Node.js 24 includes, uses this OIDC token for trusted publishing if no npm token is
+    // set.
     expect(jobs.npm.permissions["id-token"]).to.equal("write");
     expect(read(".github/workflows/release.yml")).not.to.match(/NPM_TOKEN|NODE_AUTH_TOKEN/);
-    expect(Number(step(jobs.npm, "actions/setup-node").with?.["node-version"])).to.be.at.least(24);
+    expect(Number(findStep(jobs.npm, "actions/setup-node").with?.["node-version"])).to.be.at.least(
+      24,
+    );
     expect(permissions).to.deep.equal({ contents: "read" });
     expect(jobs.image.permissions).to.deep.equal({ contents: "write" });
   });
 
-  it("has the changelog's newest part as its page, and a list of what is in the image", () => {
+  it("attaches the release notes and the image's SBOM to the release", () => {
     expect(commands.join("\n"))
       .to.contain('scripts/release/changelog.ts --notes > "$RUNNER_TEMP/notes.md"')
       .and.contain('gh release create "v$VERSION" --target "$GITHUB_SHA"');
     expect(jobs.image).to.include({ needs: "npm" });
     expect(jobs.image.if).to.contain("published == 'true'");
-    const file = step(jobs.image, "anchore/sbom-action").with?.["output-file"] ?? "";
+    const file = findStep(jobs.image, "anchore/sbom-action").with?.["output-file"] ?? "";
     expect(jobs.image.steps.at(-1)?.run).to.contain(`gh release upload "$TAG" ${file}`);
     const config = JSON.parse(read(".changeset/config.json")) as object;
     expect(config).to.include({ access: "public", baseBranch: "main", changelog: false });
@@ -122,20 +125,20 @@ describe("a release", () => {
 
   it("publishes the images before the package that has their digests, and signs them", () => {
     expect(jobs.npm.needs).to.equal("images");
-    const order = ["scripts/release/push-images 7", "cosign sign"].map((words) =>
-      jobs.images.steps.findIndex(({ run = "" }) => run.includes(words)),
+    const order = ["scripts/release/push-images 7", "cosign sign"].map((command) =>
+      jobs.images.steps.findIndex(({ run = "" }) => run.includes(command)),
     );
     expect(order)
       .to.deep.equal([...order].sort((a, b) => a - b))
       .and.not.to.include(-1);
-    const digests = jobs.npm.steps.indexOf(step(jobs.npm, "actions/download-artifact"));
+    const digests = jobs.npm.steps.indexOf(findStep(jobs.npm, "actions/download-artifact"));
     expect(digests).to.be.within(0, jobs.npm.steps.indexOf(release));
     expect(read("scripts/release/push-images")).to.match(
       /release\/check-licenses "\$tag"\n +docker push/,
     );
   });
 
-  it("moves the tag by which the workflow of docs/guides/pull-requests.md uses the action", () => {
+  it("moves the major version tag that docs/guides/pull-requests.md uses", () => {
     const [, major] =
       /opennebula-kubernetes@(v\d+)$/m.exec(read("docs/guides/pull-requests.md")) ?? [];
     expect(major).to.equal(`v${version.split(".")[0] ?? ""}`);

@@ -18,11 +18,11 @@ import { commandsOn, placesRun } from "../support/manual";
 import { projectFolder } from "../support/projectFiles";
 import { sampleKeys } from "../support/sampleKeys";
 
-function textOf(path: string): string {
+function readText(path: string): string {
   return readFileSync(join(projectFolder, path), "utf8");
 }
 
-function matches(text: string, pattern: RegExp): string[] {
+function listMatches(text: string, pattern: RegExp): string[] {
   return [...text.matchAll(pattern)].map((match) => match[1] ?? "");
 }
 
@@ -32,7 +32,7 @@ describe("the generated documentation", () => {
       // The CLI reference loads every command.
       this.timeout(120_000);
       const fresh = await content();
-      expect(textOf(file) === fresh, `it is stale: run \`npm run docs\``).to.equal(true);
+      expect(readText(file) === fresh, `it is stale: run \`npm run docs\``).to.equal(true);
     });
   }
 });
@@ -54,10 +54,10 @@ const others = [
   ...listPages("docker"),
 ];
 
-/** What the headings of a page are linked by. */
-function anchors(page: string): string[] {
-  const prose = textOf(page).replace(/^```[^]*?^```$/gm, "");
-  return matches(prose, /^#+ (.+)$/gm).map((heading) =>
+/** Returns the URL fragments of a page's headings. */
+function listAnchors(page: string): string[] {
+  const prose = readText(page).replace(/^```[^]*?^```$/gm, "");
+  return listMatches(prose, /^#+ (.+)$/gm).map((heading) =>
     heading
       .toLowerCase()
       .replace(/[^a-z0-9 _-]/g, "")
@@ -65,23 +65,23 @@ function anchors(page: string): string[] {
   );
 }
 
-function leadsSomewhere(page: string, link: string): boolean {
+function isLinkValid(page: string, link: string): boolean {
   const [path = "", anchor] = link.split("#");
   const target = path === "" ? page : join(dirname(page), path);
   if (!existsSync(join(projectFolder, target))) return false;
-  return anchor === undefined || anchors(target).includes(anchor);
+  return anchor === undefined || listAnchors(target).includes(anchor);
 }
 
-describe("Links in the documentation", () => {
+describe("links in the documentation", () => {
   const repository = "https://github.com/opennebula-kubernetes/opennebula-kubernetes/blob/main/";
   const isValid = (page: string, link: string): boolean =>
     link.startsWith(repository)
-      ? leadsSomewhere("README.md", link.slice(repository.length))
-      : /^https?:/.test(link) || leadsSomewhere(page, link);
+      ? isLinkValid("README.md", link.slice(repository.length))
+      : /^https?:/.test(link) || isLinkValid(page, link);
 
   it("point to files and headings that exist", () => {
     const broken = [...others, ...guides].flatMap((page) =>
-      matches(textOf(page), /\]\(([^)\s]+)\)/g)
+      listMatches(readText(page), /\]\(([^)\s]+)\)/g)
         .filter((link) => !isValid(page, link))
         .map((link) => `${page}: ${link}`),
     );
@@ -96,7 +96,7 @@ describe("Links in the documentation", () => {
   });
 
   it("redirect earlier page names to pages that exist", () => {
-    const redirects = JSON.parse(textOf("docs/site/redirects.json")) as Record<string, string>;
+    const redirects = JSON.parse(readText("docs/site/redirects.json")) as Record<string, string>;
     expect(guides).to.include.members(Object.values(redirects).map((page) => `docs/${page}.md`));
   });
 
@@ -108,70 +108,70 @@ describe("Links in the documentation", () => {
   });
 
   it("are valid where messages and comments in the code cite a page", () => {
-    const sources = ["components", "cli", "docker"].map(sourcesBelow).join();
-    const cited = matches(sources, /(?<!\w\/)\b(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g);
+    const sources = ["components", "cli", "docker"].map(readSources).join();
+    const cited = listMatches(sources, /(?<!\w\/)\b(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g);
     expect(cited).not.to.be.empty;
-    expect(cited.filter((link) => !leadsSomewhere("README.md", link))).to.deep.equal([]);
+    expect(cited.filter((link) => !isLinkValid("README.md", link))).to.deep.equal([]);
   });
 });
 
-it("The metrics reference lists every metric that an alert uses", () => {
+it("the metrics reference lists every metric that an alert uses", () => {
   const expressions = listAllAlertRules().map(({ expr }) => expr);
-  const used = matches(expressions.join(), /\b(opennebula_\w+)/g);
+  const used = listMatches(expressions.join(), /\b(opennebula_\w+)/g);
   expect(used).not.to.be.empty;
   expect(readMetrics().map(([name]) => name)).to.include.members(used);
 });
 
-describe("The handwritten pages", () => {
-  const ownHand = guides.filter((page) => !(page in generated));
-  const all = ["README.md", ...ownHand].map(textOf).join("\n");
+describe("the handwritten pages", () => {
+  const handwritten = guides.filter((page) => !(page in generated));
+  const all = ["README.md", ...handwritten].map(readText).join("\n");
 
   it("name scripts that exist", () => {
-    const { scripts } = JSON.parse(textOf("package.json")) as { scripts: Record<string, string> };
-    const named = matches(all, /npm run ([a-z][a-z-]*)/g);
+    const { scripts } = JSON.parse(readText("package.json")) as { scripts: Record<string, string> };
+    const named = listMatches(all, /npm run ([a-z][a-z-]*)/g);
     expect(named).not.to.be.empty;
     expect(Object.keys(scripts)).to.include.members([...named, "start", "test"]);
   });
 
   it("show the program of examples/transforms", () => {
-    const [snippet] = matches(
-      textOf("docs/configuration/customization.md"),
+    const [snippet] = listMatches(
+      readText("docs/configuration/customization.md"),
       /```ts\n([\s\S]*?)```/g,
     );
-    expect(snippet).to.equal(textOf("examples/transforms/index.ts"));
+    expect(snippet).to.equal(readText("examples/transforms/index.ts"));
   });
 
   it("name CLI commands that exist", () => {
-    const named = matches(all, /npx opennebula-kubernetes ([a-z][a-z-]*)/g);
+    const named = listMatches(all, /npx opennebula-kubernetes ([a-z][a-z-]*)/g);
     expect(named).not.to.be.empty;
     expect(Object.keys(commandRegistry)).to.include.members(named);
   });
 
   it("name inputs that exist", () => {
-    const inputs = inputPaths();
+    const inputs = listInputPaths();
     const groups = new Set(inputs.map((path) => path.split(".")[0] ?? ""));
-    const named = matches(all, /`([a-z][A-Za-z]*(?:\.[A-Za-z]+)+)[:`]/g);
+    const named = listMatches(all, /`([a-z][A-Za-z]*(?:\.[A-Za-z]+)+)[:`]/g);
     const ours = named.filter((path) => groups.has(path.split(".")[0] ?? ""));
     expect(ours).not.to.be.empty;
     expect(ours.filter((path) => !inputs.includes(path))).to.deep.equal([]);
   });
 
   it("quote messages as the sources have them", () => {
-    const ours = textOf("docs/reference/error-messages.md");
-    const quoted = matches(ours, /"([^"\n]{4,}?)"/g).flatMap((words) => words.split(/ *… */));
-    const sources = ["components", "cli", "docker"].map(sourcesBelow).join();
-    expect(quoted.filter((words) => !sources.includes(words))).to.deep.equal([]);
+    const ours = readText("docs/reference/error-messages.md");
+    const quoted = listMatches(ours, /"([^"\n]{4,}?)"/g).flatMap((phrase) => phrase.split(/ *… */));
+    const sources = ["components", "cli", "docker"].map(readSources).join();
+    expect(quoted.filter((phrase) => !sources.includes(phrase))).to.deep.equal([]);
   });
 
   it("contain only stack configurations that the component accepts", () => {
-    const blocks = matches(all, /```yaml\n( *config:\n[\s\S]*?)```/g);
+    const blocks = listMatches(all, /```yaml\n( *config:\n[\s\S]*?)```/g);
     expect(blocks).not.to.be.empty;
     for (const block of blocks) resolveStack(block);
   });
 });
 
-describe("The pages that people open in an emergency", () => {
-  const links = matches(textOf("docs/operations/runbook.md"), /\]\(([a-z./-]+\.md)/g);
+describe("the emergency pages", () => {
+  const links = listMatches(readText("docs/operations/runbook.md"), /\]\(([a-z./-]+\.md)/g);
   const pages = links.map((link) => posix.join("operations", link));
   const others = [
     "operations/runbook.md",
@@ -185,26 +185,26 @@ describe("The pages that people open in an emergency", () => {
   const places = [...new Set([...others, ...pages])]
     .flatMap(commandsOn)
     .map(({ page, place }) => `${page}: ${place}`);
-  const list = load(textOf("tests/unrun.yaml")) as Record<string, Record<string, string>>;
-  const excused = Object.entries(list).flatMap(([page, reasons]) =>
+  const list = load(readText("tests/unrun.yaml")) as Record<string, Record<string, string>>;
+  const exempt = Object.entries(list).flatMap(([page, reasons]) =>
     Object.keys(reasons).map((place) => `${page}: ${place}`),
   );
 
-  it("have their commands run by a test, or the reason why not in tests/unrun.yaml", () => {
+  it("have a test for each command, or an exemption in tests/unrun.yaml", () => {
     const run = placesRun();
-    const open = places.filter((place) => !run.has(place));
+    const untested = places.filter((place) => !run.has(place));
     expect({
-      "without a test or a reason": open.filter((place) => !excused.includes(place)),
-      "with a reason for nothing": excused.filter((place) => !open.includes(place)),
-    }).to.deep.equal({ "without a test or a reason": [], "with a reason for nothing": [] });
+      missing: untested.filter((place) => !exempt.includes(place)),
+      obsoleteExemptions: exempt.filter((place) => !untested.includes(place)),
+    }).to.deep.equal({ missing: [], obsoleteExemptions: [] });
   });
 });
 
-describe("The README", () => {
-  const readme = textOf("README.md");
+describe("the README", () => {
+  const readme = readText("README.md");
 
   it("shows a component whose inputs are valid", () => {
-    const [literal = ""] = matches(readme, /new OpenNebula\("one", (\{[^]*?^\})\);/gm);
+    const [literal = ""] = listMatches(readme, /new OpenNebula\("one", (\{[^]*?^\})\);/gm);
     const args = JSON.parse(
       String(runInNewContext(`JSON.stringify(${literal})`)),
     ) as OpenNebulaArgs;
@@ -213,28 +213,28 @@ describe("The README", () => {
   });
 
   it("starts with the two commands that CI runs in a fresh clone", () => {
-    const [block = ""] = matches(readme, /```sh\n([^]*?)```/g);
+    const [block = ""] = listMatches(readme, /```sh\n([^]*?)```/g);
     const commands = block.trim().split("\n");
-    const script = textOf(".ci/new-machine").replace(/ --no-audit --no-fund| "\$@"/g, "");
+    const script = readText(".ci/new-machine").replace(/ --no-audit --no-fund| "\$@"/g, "");
     expect(commands)
       .to.have.length(2)
-      .and.deep.equal(matches(script, /^(npm .+)$/gm));
+      .and.deep.equal(listMatches(script, /^(npm .+)$/gm));
   });
 });
 
-describe("The deployment guide", () => {
+describe("the deployment guide", () => {
   it("lists the same main inputs as the reference", () => {
-    const page = textOf("docs/getting-started/deploy.md");
-    const [sentence = ""] = matches(page, /only ten inputs: (.*?)\. /g);
-    expect(matches(sentence, /`(\w+)`/g))
+    const page = readText("docs/getting-started/deploy.md");
+    const [sentence = ""] = listMatches(page, /only ten inputs: (.*?)\. /g);
+    expect(listMatches(sentence, /`(\w+)`/g))
       .to.deep.equal(firstInputs)
       .and.have.length(10);
   });
 });
 
-describe("The production sample", () => {
+describe("the production sample", () => {
   it("is valid and follows the production checklist", () => {
-    const args = resolveStack(textOf("Pulumi.cloud.yaml"));
+    const args = resolveStack(readText("Pulumi.cloud.yaml"));
     expect(args)
       .to.include.keys("hostname", "tls", "database", "metrics")
       .and.include({ replicas: 3 });
@@ -252,10 +252,10 @@ describe("The production sample", () => {
 });
 
 describe("the pages for Pulumi's Registry", () => {
-  const overview = textOf("docs/_index.md");
-  const installation = textOf("docs/installation-configuration.md");
+  const overview = readText("docs/_index.md");
+  const installation = readText("docs/installation-configuration.md");
 
-  it("begin with what the Registry reads", () => {
+  it("start with the front matter that the Registry requires", () => {
     for (const page of [overview, installation]) {
       expect(page).to.match(/^---\ntitle: .+\nmeta_desc: .{50,160}\nlayout: package\n---\n/);
     }
@@ -271,14 +271,14 @@ describe("the pages for Pulumi's Registry", () => {
   ] as const) {
     it(`show the example in ${language}`, () => {
       const [, shown] = new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(overview) ?? [];
-      // Where the package is added from differs.
-      const program = textOf(`examples/${example}`).replace(/^#.*\npackages:\n( .*\n)*/m, "");
+      // The example adds the package from a local path, unlike the page.
+      const program = readText(`examples/${example}`).replace(/^#.*\npackages:\n( .*\n)*/m, "");
       expect(shown).to.equal(program);
     });
   }
 
-  it("name the version that is released, and the tag of its major version", () => {
-    const { version } = JSON.parse(textOf("package.json")) as { version: string };
+  it("reference the released version and its major version tag", () => {
+    const { version } = JSON.parse(readText("package.json")) as { version: string };
     const tags = [...installation.matchAll(/opennebula-kubernetes(?:@|\/tree\/)(v[\d.]+)/g)];
     expect(tags.map(([, tag]) => tag)).to.deep.equal([
       `v${version}`,
@@ -294,21 +294,21 @@ function resolveStack(yaml: string): object {
     Object.entries(config).map(([key, value]) => [key.replace(`${packageName}:`, ""), value]),
   );
   const image = { reference: "registry.example.net/opennebula:7.4.0" };
-  resolveSettings("one", { version: "7.4.0", image, ...withLogin(args) });
+  resolveSettings("one", { version: "7.4.0", image, ...addLoginKey(args) });
   return args;
 }
 
-/** The arguments with the private key that a command of the page sets. */
-function withLogin(args: Pick<OpenNebulaArgs, "enrolment">): typeof args {
+/** Adds the private key that the page sets with `pulumi config set`. */
+function addLoginKey(args: Pick<OpenNebulaArgs, "enrolment">): typeof args {
   const { enrolment } = args;
   if (enrolment?.login === undefined) return args;
   const login = { ...enrolment.login, privateKey: sampleKeys.openssh.privateKey };
   return { ...args, enrolment: { ...enrolment, login } };
 }
 
-/** The files of a folder as one text, in which a message that goes on in the next line is whole. */
-function sourcesBelow(folder: string): string {
-  return readdirSync(join(projectFolder, folder), { recursive: true, withFileTypes: true })
+/** Concatenates the files below a directory, and joins string literals that continue on the next line. */
+function readSources(directory: string): string {
+  return readdirSync(join(projectFolder, directory), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"))
     .join("\n")
@@ -316,15 +316,15 @@ function sourcesBelow(folder: string): string {
     .replace(/\\(?=["'`$])/g, "");
 }
 
-/** Every input as users write it, such as "image.build.registry". */
-function inputPaths(): string[] {
+/** Lists the property paths of all inputs, such as "image.build.registry". */
+function listInputPaths(): string[] {
   const { inputs, types } = readSchema();
   const ours = exportedDocstrings();
-  const below = (prefix: string, properties: Properties): string[] =>
+  const listPaths = (prefix: string, properties: Properties): string[] =>
     Object.entries(properties).flatMap(([name, { $ref = "" }]) => {
       const type = shortName($ref);
       const nested = ours.has(type) ? (types.get(type)?.properties ?? {}) : {};
-      return [`${prefix}${name}`, ...below(`${prefix}${name}.`, nested)];
+      return [`${prefix}${name}`, ...listPaths(`${prefix}${name}.`, nested)];
     });
-  return below("", inputs);
+  return listPaths("", inputs);
 }

@@ -5,16 +5,16 @@ import { expect } from "chai";
 import { packageRoot } from "../../components/util";
 import { readSchemaFromSources } from "../../scripts/schema/generate";
 
-describe("schema for the other languages", () => {
+describe("schema.json", () => {
   const before = process.cwd();
 
   afterEach(() => {
     process.chdir(before);
   });
 
-  it("is what the sources say; `npm run schema` writes it anew", async function () {
+  it("is up to date; `npm run schema` regenerates it", async function () {
     this.timeout(120_000);
-    // Beside Pulumi.yaml the analyzer takes the package for a program.
+    // Next to Pulumi.yaml, the analyzer would treat the package as a program.
     process.chdir(tmpdir());
     const committed = readFileSync(join(packageRoot(), "schema.json"), "utf8");
     expect(JSON.parse(await readSchemaFromSources())).to.deep.equal(JSON.parse(committed));

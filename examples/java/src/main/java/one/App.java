@@ -19,7 +19,7 @@ public class App {
                 .expose(ExposeArgs.builder().type(ServiceType.LoadBalancer).build())
                 .build());
 
-            // Pulumi's SDK for Java exports texts, numbers, lists and maps, and none of a package's own types.
+            // Pulumi's SDK for Java exports only strings, numbers, lists and maps, not a package's types.
             ctx.export("xmlrpc", frontEnd.endpoints().applyValue(Endpoints::xmlrpc));
             ctx.export("sshPublicKey", frontEnd.sshPublicKey());
             ctx.export("oneadminPassword", frontEnd.oneadminPassword());
