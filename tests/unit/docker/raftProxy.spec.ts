@@ -65,6 +65,15 @@ describe("Calls from other pods", () => {
       "refused\nunchanged",
     ],
     [
+      "request votes at once if the leader rejects connections, but not if it is only slow",
+      `PROXY.note(HEARTBEAT, GOOD)
+      passed(VOTE)
+      Status.define_singleton_method(:of) { |_| sleep 0.5; nil }
+      PROXY.note(HEARTBEAT, GOOD)
+      passed(VOTE)`,
+      "unchanged\nrefused",
+    ],
+    [
       "pass if the leader sends a record, and it is asked once",
       `statuses('one-0' => [3, 4, 8, 7, 4])
       passed(call(0, 7, 4, 8, 4, 7, 3, sql: 'x' * 9999), call(0, 8, 4, 9, 4, 8, 4, sql: 'x'))
