@@ -71,7 +71,7 @@ export function createBackups(
   }
   const { repository } = backup;
   const resource = `${scope.name}-backup`;
-  const claim = repository.volume && createRepositoryClaim(scope, repository.volume);
+  const claim = repository.volume && createRepositoryClaim(scope, runtime, repository.volume);
   const host = getSnapshotHost(scope, backup);
   const repositoryAccess = { repository, passwords: backupPasswords, claim, host };
   const access = createRepositoryAccess(scope, resource, component, repositoryAccess);

@@ -1,8 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
 import { resolveBackupTarget, getTargetStore } from "../backupReplication";
-import { buildObjectMetadata, type Scope } from "../kubernetes";
+import { buildFrontEndAffinity, buildJobSpec, type Runtime } from "../image";
+import {
+  buildAutonamedMetadata,
+  buildObjectMetadata,
+  buildClaimVolume,
+  type Scope,
+} from "../kubernetes";
 import type { S3Bucket, EgressServer, SftpFolder } from "../network";
-import { type AccessMode, createClaim, resolveVolume, type VolumeSettings } from "../storage";
+import {
+  type AccessMode,
+  bindingTimeoutSeconds,
+  createClaim,
+  resolveVolume,
+  type VolumeSettings,
+} from "../storage";
 import type { Problems, Rule } from "../validation";
 
 /** Location of a restic repository. Set exactly one property. Several front-ends can share a repository. */
@@ -73,9 +85,43 @@ export function getRepositoryClaimName(name: string): string {
 }
 
 /** Creates the backup PVC unless the user supplies one, and returns its name. The PVC survives `destroy`. */
-export function createRepositoryClaim(scope: Scope, volume: VolumeSettings): pulumi.Output<string> {
+export function createRepositoryClaim(
+  scope: Scope,
+  runtime: Runtime,
+  volume: VolumeSettings,
+): pulumi.Output<string> {
   const resource = getRepositoryClaimName(scope.name);
   const property = "backup.repository.volume.size";
-  const claim = { volume, property, retain: true };
+  const claim = {
+    volume,
+    property,
+    retain: true,
+    consumer: buildBindingJob(scope, runtime, resource),
+  };
   return createClaim(scope, resource, buildObjectMetadata(resource, scope), claim);
+}
+
+/** Builds a Job that only gets the PVC bound, on a node that a backup would run on. Kubernetes deletes it afterward. */
+function buildBindingJob(scope: Scope, runtime: Runtime, claim: string): object {
+  const spec = buildJobSpec(scope, runtime, {
+    role: "bind-volume",
+    component: "bind-volume",
+    command: ["true"],
+    deadline: bindingTimeoutSeconds,
+    affinity: buildFrontEndAffinity(scope, runtime),
+    env: [],
+    requests: { cpu: "10m", memory: "32Mi" },
+    volumes: [buildClaimVolume("repository", claim)],
+    volumeMounts: [],
+  });
+  const metadata = {
+    ...buildAutonamedMetadata(scope, "bind-volume"),
+    generateName: `${claim}-bind-`,
+  };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata,
+    spec: { ...spec, ttlSecondsAfterFinished: 0 },
+  };
 }

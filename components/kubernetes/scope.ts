@@ -14,6 +14,8 @@ export interface DeclaredClaim {
   readonly id: pulumi.Output<string>;
   /** True if the PVC outlives `destroy`. */
   readonly retain: boolean;
+  /** Manifest of a Job that gets the PVC bound, if no pod uses it during the update. */
+  readonly consumer?: object | undefined;
 }
 
 /** Metadata and resource options that all objects of a front-end share. */

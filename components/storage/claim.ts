@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { Scope } from "../kubernetes";
+import type { DeclaredClaim, Scope } from "../kubernetes";
 import { GuardError } from "../util";
 import {
   parseQuantity,
@@ -37,13 +37,11 @@ export function buildClaimSpec({ size, accessMode, storageClass }: VolumeSetting
 const waitForCluster = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 
 /** Options of `createClaim`. */
-export interface ClaimArgs {
+export interface ClaimArgs extends Pick<DeclaredClaim, "retain" | "consumer"> {
   /** Volume settings. An `existingClaim` is used unchanged. */
   readonly volume: VolumeSettings;
   /** Path of the size input, for error messages. */
   readonly property: string;
-  /** True if the PVC outlives `destroy`. */
-  readonly retain: boolean;
 }
 
 /** Creates a PVC unless `existingClaim` is set, and returns its name. */
@@ -51,7 +49,7 @@ export function createClaim(
   scope: Scope,
   resource: string,
   metadata: ObjectMeta,
-  { volume, property, retain }: ClaimArgs,
+  { volume, property, retain, consumer }: ClaimArgs,
 ): pulumi.Output<string> {
   if (volume.existingClaim !== undefined) return pulumi.output(volume.existingClaim);
   const hooks = mergeHooks(
@@ -69,7 +67,7 @@ export function createClaim(
   const claim = create(resource, { metadata, spec: buildClaimSpec(volume) }, opts);
   const { name } = claim.metadata;
   const uid = claim.metadata.apply((live: { uid?: string }) => live.uid ?? "");
-  scope.claims.push({ name, uid, id: claim.id, retain });
+  scope.claims.push({ name, uid, id: claim.id, retain, consumer });
   return name;
 }
 

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Cluster, getObjectPath, type Scope } from "../kubernetes";
 import { packageName, shell } from "../util";
 import { awaitKnownString, stringAt, valueAt } from "../validation";
+import { type LiveClaim, readBoundClaim } from "./binding";
 
 /** Annotation on a PersistentVolume with the reclaim policy that it had before the component set `Retain`. */
 const previousPolicy = `${packageName}/previous-reclaim-policy`;
@@ -22,12 +23,10 @@ export async function retainVolumes(scope: RetentionScope): Promise<string[]> {
   const results = scope.claims.map(async (declared) => {
     const name = await awaitKnownString(declared.name);
     if (name === undefined) return [];
-    const { object } = await cluster.find("PersistentVolumeClaim", name, namespace);
-    const volume = stringAt(object, ["spec", "volumeName"]);
-    const claim = { name, volume, storageClass: stringAt(object, ["spec", "storageClassName"]) };
+    const claim = await readBoundClaim(cluster, { name, namespace }, declared.consumer);
     const warning = await (declared.retain ? retain : release)(cluster, claim);
     if (warning !== undefined) void pulumi.log.warn(warning, scope.opts.parent);
-    return declared.retain && volume !== undefined ? [volume] : [];
+    return declared.retain && claim.volume !== undefined ? [claim.volume] : [];
   });
   return (await Promise.all(results)).flat().sort();
 }
@@ -54,13 +53,6 @@ export function findReleasedVolume(
   return isReleased ? stringAt(newest, ["metadata", "name"]) : undefined;
 }
 
-interface LiveClaim {
-  readonly name: string;
-  /** Undefined until the PVC exists and is bound. */
-  readonly volume: string | undefined;
-  readonly storageClass: string | undefined;
-}
-
 /** Retains the volume of a PVC. Returns a warning if its data would be lost with the namespace. */
 async function retain(cluster: Cluster, claim: LiveClaim): Promise<string | undefined> {
   const { name, volume, storageClass } = claim;
@@ -74,9 +66,8 @@ async function retain(cluster: Cluster, claim: LiveClaim): Promise<string | unde
     );
   }
   if (volume === undefined) {
-    // The data volume binds during this update, but a backup volume may wait for the first backup.
     if (storageClass === undefined || pulumi.runtime.isDryRun()) return undefined;
-    return `${risk}, because it has no volume yet that could be retained. Run the update again once the PVC is bound, or use a \`storageClass\` with \`reclaimPolicy: Retain\`.`;
+    return `${risk}, because it has no volume yet that could be retained. Check the PVC's events and run the update again, or use a \`storageClass\` with \`reclaimPolicy: Retain\`.`;
   }
   const failure = await setPolicy(cluster, volume, "Retain", policy ?? null);
   return failure && `${risk}: ${failure}`;

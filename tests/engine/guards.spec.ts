@@ -18,10 +18,8 @@ describe("the component's guards under the real engine", () => {
       {
         urn: `urn:pulumi:test::routes::${componentType}::one`,
         type: componentType,
-        ...{
-          custom: false,
-          parent: root,
-        },
+        custom: false,
+        parent: root,
         inputs: {
           ...args,
           version: "7.4.0",
@@ -37,7 +35,7 @@ describe("the component's guards under the real engine", () => {
     it(`reject a downgrade in the preview: ${route}`, async () => {
       stack.declare({ name: "one", args });
       const { code, output } = await stack.run(route, ["preview"]);
-      expect(output).to.contain('"7.2.0" is older than the "7.4.0" of the last deployment');
+      expect(output).to.contain('"7.2.0" is older than the deployed "7.4.0"');
       expect(code).not.to.equal(0);
     });
   }

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { componentType, packageName } from "../../components/util";
 import { type CommandResult, outputOf, runCommand } from "./command";
@@ -21,6 +21,10 @@ export interface Program {
   readonly declaredNamespace?: string;
   /** Gives the component an explicit provider, whose kubeconfig is a secret or is unknown in the preview. */
   readonly kubeconfig?: "secret" | "unknown";
+}
+
+interface Deployment {
+  readonly resources?: object[];
 }
 
 /** Returns the statements of a Node program, which creates the component with this expression. */
@@ -155,16 +159,23 @@ export class RoutedStack {
     return output;
   }
 
-  /** Replaces the state with these resources. */
+  /** Returns the resources in the state. */
+  async exportState(): Promise<object[]> {
+    return (await this.readDeployment()).resources ?? [];
+  }
+
+  /** Replaces the resources in the state. */
   async importState(resources: readonly object[]): Promise<void> {
     const manifest = { time: new Date().toISOString(), magic: "", version: "" };
-    const state = JSON.stringify({ version: 3, deployment: { manifest, resources } });
-    await this.succeed("typescript", [
-      "stack",
-      "import",
-      "--file",
-      this.scratch.write("state.json", state),
-    ]);
+    const deployment = { ...(await this.readDeployment()), manifest, resources };
+    const file = this.scratch.write("state.json", JSON.stringify({ version: 3, deployment }));
+    await this.succeed("typescript", ["stack", "import", "--file", file]);
+  }
+
+  private async readDeployment(): Promise<Deployment> {
+    const file = this.scratch.at("state.json");
+    await this.succeed("typescript", ["stack", "export", "--file", file]);
+    return (JSON.parse(readFileSync(file, "utf8")) as { deployment: Deployment }).deployment;
   }
 
   private writeProjects(): void {

@@ -38,6 +38,7 @@ export interface LiveFrontEnd extends ClusterAccess {
 
 const collections = {
   ConfigMap: ["/api/v1", "configmaps"],
+  Job: ["/apis/batch/v1", "jobs"],
   Namespace: ["/api/v1", "namespaces"],
   PersistentVolume: ["/api/v1", "persistentvolumes"],
   PersistentVolumeClaim: ["/api/v1", "persistentvolumeclaims"],

@@ -14,6 +14,7 @@ const routes: readonly Route[] = ["wrapper", "typescript", "python"];
 /** A compiled checkout of the previous release, with which the front-end is deployed first. */
 const previousRelease = process.env["OPENNEBULA_TEST_PREVIOUS_RELEASE"];
 const up = ["up", "--yes"];
+const destroy = ["destroy", "--yes", "--skip-preview"];
 const inNamespace = (...args: string[]) => kubectl(["-n", name, ...args]);
 const inPod = (...command: string[]) =>
   inNamespace("exec", `${name}-0`, "-c", "sshd", "--", ...command);
@@ -31,7 +32,7 @@ const rejections: Readonly<Record<string, Rejection>> = {
   "another access mode": {
     args: { storage: { size: "2Gi", accessMode: "ReadWriteMany" } },
     command: [...up, "--skip-preview"],
-    message: /storage.accessMode: can't change/,
+    message: /storage.accessMode: can't be changed/,
   },
   "a move to another parent without an alias": {
     change: { isMoved: true },
@@ -41,15 +42,15 @@ const rejections: Readonly<Record<string, Rejection>> = {
   "removing the protected component": {
     change: { name: undefined },
     command: [...up, "--skip-preview"],
-    message: /protect|deletes no front-end that runs/,
+    message: /protect|doesn't delete a running front-end/,
   },
   "renaming the protected component": {
     change: { name: `${name}-2` },
     command: up,
-    message: /protect|deletes no front-end that runs/,
+    message: /protect|doesn't delete a running front-end/,
   },
   "destroying the protected component": {
-    command: ["destroy", "--yes", "--skip-preview"],
+    command: destroy,
     message: /protect/,
   },
 };
@@ -98,9 +99,6 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     firstObjects = await listObjects();
     await inPod("sh", "-c", "head -c 32 /dev/urandom >/var/lib/one/canary");
     data = await readData();
-    await backUp("first");
-    // The backup volume has only now been bound.
-    await stack.succeed("typescript", [...up, "--skip-preview"]);
   });
 
   beforeEach(() => {
@@ -158,12 +156,14 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     for (const command of commands) await outputOf("sh", ["-c", command], { seconds: 600 });
   }
 
-  it("replace nothing in the first update, and retain the volumes", async () => {
+  it("replace nothing in the first update, and retain the volumes before the first backup", async () => {
+    await stack.succeed("typescript", [...up, "--skip-preview"]);
     expect(await listObjects()).to.equal(firstObjects);
     const volumes = await read("{.items[*].spec.volumeName}", "-n", name, "pvc");
     const policies = await read("{..persistentVolumeReclaimPolicy}", "pv", ...volumes.split(" "));
     expect(policies).to.equal("Retain Retain");
     await stack.succeed("typescript", ["preview", "--expect-no-changes"]);
+    await backUp("first");
   });
 
   for (const [scenario, { change, args, command, message }] of Object.entries(rejections)) {
@@ -198,6 +198,34 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
       const { items } = await other.get<{ items: unknown[] }>("/apis/apps/v1/statefulsets");
       expect(items).to.deep.equal([]);
     });
+
+    forEachRoute("reject destroying the protected component", async (route) => {
+      const state = await stack.exportState();
+      await expectRejection(route, destroy, /protect|deployed to another cluster/, {
+        KUBECONFIG: other.kubeconfigFile,
+      });
+      expect(await stack.exportState()).to.have.lengthOf(state.length);
+    });
+
+    // A delete hook would make every `destroy` without `--run-program` fail, so only the wrapper can reject this.
+    forEachRoute("keep the data when `destroy` runs without `protect`", async (route) => {
+      const [state, objects] = [await stack.exportState(), await listObjects()];
+      await stack.importState(state.map((resource) => ({ ...resource, protect: false })));
+      try {
+        const variables = { KUBECONFIG: other.kubeconfigFile };
+        if (route === "wrapper") {
+          await expectRejection(route, destroy, /deployed to another cluster/, variables);
+        } else {
+          await stack.run(route, destroy, variables);
+          expect(await stack.exportState()).to.deep.equal([]);
+          await expectRejection(route, up, /already exists/);
+        }
+        expect(await listObjects()).to.equal(objects);
+        expect(await readData()).to.equal(data);
+      } finally {
+        await stack.importState(state);
+      }
+    });
   });
 
   describe("after the data PVC was deleted", () => {
@@ -205,7 +233,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
     before(() => inNamespace("delete", "pvc", claim, "--wait=false"));
 
     forEachRoute("reject an update while the PVC is terminating", async (route) => {
-      await expectRejection(route, up, /as soon as its pod stops|is terminating/);
+      await expectRejection(route, up, /is terminating/);
       expect(await readData()).to.equal(data);
     });
 
@@ -253,7 +281,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
         await backUp("before");
         const passwords = await readPasswords();
         const backups = await read("{.spec.volumeName}", "-n", name, "pvc", `${name}-backup`);
-        await stack.succeed(route, ["destroy", "--yes", "--skip-preview"]);
+        await stack.succeed(route, destroy);
         expect(await kubectl(["get", "namespace", name, "--ignore-not-found"])).to.equal("");
 
         await followAdvice(await stack.succeed(route, ["preview"]));
@@ -261,7 +289,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
         expect(await readData()).to.equal(data);
         // The new stack has another password, and opens the repository with the one from the data volume.
         expect(await readPasswords()).not.to.equal(passwords);
-        expect(await backUp("after")).to.contain("the repository's password is new");
+        expect(await backUp("after")).to.contain("adding the new password to the repository");
         expect(await read("{.spec.volumeName}", "-n", name, "pvc", `${name}-backup`)).to.equal(
           backups,
         );

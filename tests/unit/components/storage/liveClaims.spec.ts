@@ -81,12 +81,12 @@ describe("the reclaim policy of a volume", () => {
   const stub = clusterForEach();
   const annotation = "opennebula-kubernetes/previous-reclaim-policy";
   const bound = buildClaim("20Gi", { volumeName: "pv-1" });
-  const apply = async (retain: boolean, preview = false) => {
+  const apply = async (retain: boolean, preview = false, consumer?: object) => {
     const name = pulumi.output("data-one-0");
     const scope = {
       ...frontEndIn(stub),
       opts: {},
-      claims: [{ name, uid: name, id: name, retain }],
+      claims: [{ name, uid: name, id: name, retain, consumer }],
     };
     const result = await runGuard(() => retainVolumes(scope), { preview });
     const patches = stub.bodies.filter((_, index) => stub.requests[index]?.startsWith("PATCH"));
@@ -127,5 +127,40 @@ describe("the reclaim policy of a volume", () => {
     expect((await apply(true)).warnings.join()).to.contain(
       "failed (denied). Run: kubectl patch pv",
     );
+  });
+
+  describe("of a PVC that waits for its first consumer", () => {
+    const consumer = { kind: "Job", metadata: { generateName: pulumi.secret("bind-") } };
+    const listJobs = () => stub.objects.filter(({ kind }) => kind === "Job");
+
+    beforeEach(() => {
+      stub.objects.push(buildClaim(), buildVolume({ persistentVolumeReclaimPolicy: "Delete" }));
+      stub.grows = (job) => {
+        stub.objects[0] = bound;
+        return job;
+      };
+    });
+
+    it("becomes Retain in the same update, after a Job that runs only once", async () => {
+      const patches = [patchTo("Retain", "Delete")];
+      expect(await apply(true, false, consumer)).to.deep.equal({
+        error: "",
+        warnings: [],
+        patches,
+      });
+      await apply(true, false, consumer);
+      expect(listJobs()).to.deep.equal([{ kind: "Job", metadata: { generateName: "bind-" } }]);
+    });
+
+    it("is left unchanged in a preview, which starts no Job", async () => {
+      expect((await apply(true, true, consumer)).warnings).to.deep.equal([]);
+      expect(listJobs()).to.deep.equal([]);
+    });
+
+    it("causes a warning at once if the cluster rejects the Job", async () => {
+      stub.refuses = (request) =>
+        request.endsWith("/jobs") ? { code: 403, message: "denied" } : undefined;
+      expect((await apply(true, false, consumer)).warnings.join()).to.contain("has no volume yet");
+    });
   });
 });
