@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { listOptInDaemons, type DaemonSettings } from "../daemons";
-import { CodedError } from "../util";
+import { CodedError, tryParseJson } from "../util";
 import {
   formatSecretViolation,
   isDeferred,
@@ -225,12 +225,4 @@ function formatValue(file: string, value: string): string {
   if (parsed !== undefined && typeof parsed !== "string") return JSON.stringify(parsed);
   const text = parsed ?? value;
   return JSON.stringify(quotedFiles.test(file) ? `"${text}"` : text);
-}
-
-function tryParseJson(value: string): unknown {
-  try {
-    return JSON.parse(value);
-  } catch {
-    return undefined;
-  }
 }

@@ -22,3 +22,9 @@ export class GuardError extends CodedError {}
 export function hasErrorCode(error: unknown, code: ErrorCode): error is CodedError {
   return error instanceof CodedError && error.code === code;
 }
+
+/** Returns the message of an error or of a WebSocket error event. */
+export function getErrorMessage(error: unknown): string {
+  const hasMessage = typeof error === "object" && error !== null && "message" in error;
+  return String(hasMessage ? error.message : error);
+}

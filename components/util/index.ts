@@ -3,7 +3,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-export { CodedError, type ErrorCode, GuardError, hasErrorCode } from "./errors";
+export { CodedError, type ErrorCode, getErrorMessage, GuardError, hasErrorCode } from "./errors";
+export { getUserHomeDir } from "./homeDir";
+export * from "./json";
 export { containsUnknowns, isOutput } from "./outputChecks";
 export { shell } from "./shellQuote";
 export { repairStackTrace } from "./stackTraceWorkaround";

@@ -33,7 +33,7 @@ const externals: Plugin = {
     );
     // Relative to bin/cli/run.js, the only bundle that uses the client.
     bundler.onResolve({ filter: /\/clientNode\.mjs$/ }, () => ({
-      path: "./lib/kubernetes/clientNode.mjs",
+      path: "../components/kubeClient/clientNode.mjs",
       external: true,
     }));
   },
@@ -42,12 +42,12 @@ const externals: Plugin = {
 /** Bundles the 2 MB of the Kubernetes client's 50 MB that the CLI uses, which load in 0.1 s instead of 1 s. */
 async function bundleKubernetesClient(): Promise<void> {
   // The compiler's own output is a small file of re-exports.
-  const output = statSync(join(root, "bin/cli/lib/kubernetes/clientNode.mjs"));
+  const output = statSync(join(root, "bin/components/kubeClient/clientNode.mjs"));
   const library = statSync(join(root, "node_modules/@kubernetes/client-node/package.json"));
   if (output.size > 100_000 && output.mtimeMs > library.mtimeMs) return;
   await build({
     ...common,
-    entryPoints: ["./cli/lib/kubernetes/clientNode.mts"],
+    entryPoints: ["./components/kubeClient/clientNode.mts"],
     outExtension: { ".js": ".mjs" },
     format: "esm",
     minify: true,
@@ -59,7 +59,11 @@ async function bundleKubernetesClient(): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const entryPoints = ["./cli/run.ts", "./cli/lib/evaluate/runtime/nodeRunner.ts"];
+  const entryPoints = [
+    "./cli/run.ts",
+    "./cli/lib/evaluate/runtime/nodeRunner.ts",
+    "./components/yaml/index.ts",
+  ];
   await build({ ...common, entryPoints, format: "cjs", plugins: [externals] });
   await bundleKubernetesClient();
   writeFileSync(join(root, "bin", ".bundled"), "");

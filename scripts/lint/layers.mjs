@@ -7,6 +7,8 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
 /** Shared modules of components/, lowest first. Every other directory is a feature. */
 const componentLayers = [
   "util",
+  "yaml",
+  "kubeClient",
   "validation",
   "daemons",
   "kubernetes",

@@ -41,7 +41,7 @@ describe("npm package", () => {
         "cli/main.js",
         "cli/run.js",
         "cli/lib/util/compileCache.js",
-        "cli/lib/kubernetes/clientNode.mjs",
+        "components/kubeClient/clientNode.mjs",
         "cli/lib/evaluate/runtime/nodeRunner.js",
         "cli/lib/evaluate/runtime/stackTracePreload.js",
         "cli/lib/simulation/program.js",

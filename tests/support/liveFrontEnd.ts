@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { openRestClient } from "../../cli/lib/kubernetes/restClient";
+import { openRestClient } from "../../components/kubeClient/restClient";
 import { Cluster, type LiveFrontEnd } from "../../components/kubernetes";
 import type { ApiStub } from "./apiStub";
 import { kubeconfigOf } from "./operation";

@@ -1,7 +1,7 @@
 import type { ImageRelease, UpgradeTarget } from "../../cli/commands/twin/upgradeTargets";
-import { resolveKubeContext } from "../../cli/lib/kubernetes/auth/kubeconfig";
 import { KubeApi } from "../../cli/lib/kubernetes/client";
 import { type Json, type JsonObject, getObject } from "../../cli/lib/util/json";
+import { resolveKubeContext } from "../../components/kubeClient/kubeconfig";
 import type { FrontEnd } from "./frontEnd";
 import { find, runJob } from "./kubectl";
 

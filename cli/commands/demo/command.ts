@@ -1,5 +1,11 @@
 import { once } from "node:events";
 import { versionRule } from "../../../components/image";
+import {
+  resolveKubeContext,
+  type KubeContext,
+  formatKubeContext,
+  NoClusterError,
+} from "../../../components/kubeClient";
 import { shell } from "../../../components/util";
 import { flag, imageOption, option } from "../../lib/args/commandSpec";
 import { formatHelp } from "../../lib/args/help";
@@ -7,12 +13,6 @@ import { commandName, parseCommandArguments } from "../../lib/args/parse";
 import { listWorkloadNamespaces } from "../../lib/frontend/foreignWorkloads";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
 import { findDockerProblem } from "../../lib/images/dockerAccess";
-import {
-  resolveKubeContext,
-  type KubeContext,
-  formatKubeContext,
-  NoClusterError,
-} from "../../lib/kubernetes/auth/kubeconfig";
 import { KubeApi } from "../../lib/kubernetes/client";
 import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";

@@ -6,7 +6,7 @@ import {
   type KubeContext,
   formatKubeContext,
   NoClusterError,
-} from "../../lib/kubernetes/auth/kubeconfig";
+} from "../../../components/kubeClient";
 import { KubeApi } from "../../lib/kubernetes/client";
 import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";

@@ -1,8 +1,8 @@
 import { machine } from "node:os";
 import { officialPackages, findPublishedImage } from "../../../components/image";
+import { formatKubeContext } from "../../../components/kubeClient";
 import { readProxy } from "../../lib/images/buildProxy";
 import { findDockerProblem } from "../../lib/images/dockerAccess";
-import { formatKubeContext } from "../../lib/kubernetes/auth/kubeconfig";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import type { CommandContext } from "../../lib/pulumi/commandContext";

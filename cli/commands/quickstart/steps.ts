@@ -1,9 +1,9 @@
 import { createReadStream, statSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { getProxyUrl } from "../../../components/kubeClient";
 import { commandName } from "../../lib/args/parse";
 import { readProxy } from "../../lib/images/buildProxy";
-import { getProxyUrl } from "../../lib/kubernetes/auth/proxy";
 import { TextSink } from "../../lib/kubernetes/execStreams";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";

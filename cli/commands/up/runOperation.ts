@@ -1,8 +1,8 @@
+import { loadClientNode, withAbsoluteKubeconfig } from "../../../components/kubeClient";
 import { getVolumeRecordName } from "../../../components/updateGuards";
 import { shell } from "../../../components/util";
 import { reconcileStateWithCluster } from "../../lib/adopt/adopt";
 import { checkNewStack, checkStackFile } from "../../lib/evaluate/config/stackConfig";
-import { withAbsoluteKubeconfig } from "../../lib/kubernetes/auth/kubeconfig";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import type { ClusterConnection } from "../../lib/pulumi/openStack";
@@ -38,7 +38,7 @@ export async function runOperation(
 ): Promise<CommandResult> {
   const { execOptions, pulumi, log } = context;
   // Preload the Kubernetes client, which takes about as long as Pulumi's first response.
-  void import("../../lib/kubernetes/clientNode.mjs");
+  void loadClientNode();
   const stack = upOptions.stack ?? (await getSelectedStack(pulumi, execOptions));
   // The provider runs in the program's directory, where a relative KUBECONFIG would resolve differently.
   const absolute = {

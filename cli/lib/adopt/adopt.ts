@@ -1,6 +1,6 @@
+import type { ProviderSettings } from "../../../components/kubeClient";
 import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
-import type { ProviderSettings } from "../kubernetes/auth/kubeconfig";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";

@@ -1,6 +1,6 @@
+import { type KubeContext, formatKubeContext } from "../../../components/kubeClient";
 import { shell } from "../../../components/util";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
-import { type KubeContext, formatKubeContext } from "../kubernetes/auth/kubeconfig";
 import type { KubeApi } from "../kubernetes/client";
 import { findLocalNode } from "../kubernetes/hostIdentity";
 import { getName } from "../kubernetes/objectMeta";

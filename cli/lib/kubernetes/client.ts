@@ -1,9 +1,13 @@
+import {
+  type Authenticator,
+  type ClientNode as kubernetes,
+  impersonate,
+  type KubeContext,
+  loadClientNode,
+  loadKubeconfigInto,
+} from "../../../components/kubeClient";
 import { limits } from "../util/inputLimits";
 import { type JsonObject, getString, getValue } from "../util/json";
-import { impersonate, loadKubeconfigInto } from "./auth/connection";
-import type { Authenticator } from "./auth/execCredential";
-import type { KubeContext } from "./auth/kubeconfig";
-import type * as kubernetes from "./clientNode.mjs" with { "resolution-mode": "import" };
 import { applyBackpressure, type ExecSocket, type ExecStreams, TextSink } from "./execStreams";
 import { getName, getNamespace } from "./objectMeta";
 import {
@@ -68,7 +72,7 @@ export class KubeApi {
   }
 
   static async open({ kubeconfig }: KubeContext): Promise<KubeApi> {
-    const client = await import("./clientNode.mjs");
+    const client = await loadClientNode();
     const config = new client.KubeConfig();
     if (kubeconfig !== undefined) {
       return new KubeApi(client, config, await loadKubeconfigInto(config, kubeconfig));

@@ -1,6 +1,6 @@
+import { type KubeContext, formatKubeContext } from "../../../components/kubeClient";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { getLoadCommand } from "../images/loadIntoCluster";
-import { type KubeContext, formatKubeContext } from "../kubernetes/auth/kubeconfig";
 import type { KubeApi } from "../kubernetes/client";
 import { pass, warn, type PreflightFinding } from "./result";
 

@@ -1,10 +1,10 @@
+import { type ProviderSettings, collectProviderSettings } from "../../../components/kubeClient";
 import { componentType } from "../../../components/util";
 import { type Evaluation, evaluateProgram } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { hasPlaceholder } from "../evaluate/resources/placeholders";
 import type { Registration } from "../evaluate/resources/resource";
 import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
-import { type ProviderSettings, collectProviderSettings } from "../kubernetes/auth/kubeconfig";
 import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getKind, getName } from "../kubernetes/objectMeta";
 import { asObject, type JsonObject, mapObject, getString } from "../util/json";

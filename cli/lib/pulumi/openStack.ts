@@ -1,10 +1,10 @@
-import { resolveEntryPoint } from "../evaluate/runtime/languages";
 import {
   resolveKubeContext,
   type KubeContext,
   formatKubeContext,
   type ProviderSettings,
-} from "../kubernetes/auth/kubeconfig";
+} from "../../../components/kubeClient";
+import { resolveEntryPoint } from "../evaluate/runtime/languages";
 import { KubeApi } from "../kubernetes/client";
 import { getErrorMessage } from "../util/errors";
 import { readProject } from "../yaml/projectFile";

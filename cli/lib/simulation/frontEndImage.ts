@@ -1,11 +1,11 @@
 import { findPublishedImage } from "../../../components/image";
+import { type KubeContext, formatKubeContext } from "../../../components/kubeClient";
 import type { OpenNebulaArgs } from "../../../index";
 import type { ProgramRunner } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { normalizeProxyVariables, readProxy } from "../images/buildProxy";
 import { findDockerProblem } from "../images/dockerAccess";
 import { type Delivery, planDelivery, provideImage } from "../images/loadIntoCluster";
-import { type KubeContext, formatKubeContext } from "../kubernetes/auth/kubeconfig";
 import { listArchitectures } from "../preflight/cluster/nodes";
 import { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";

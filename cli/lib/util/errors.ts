@@ -1,14 +1,10 @@
-import { CodedError } from "../../../components/util";
+import { CodedError, getErrorMessage } from "../../../components/util";
+
+export { getErrorMessage };
 
 /** An invalid command line, configuration or precondition. The CLI prints the message and exits with 2. */
 export class UsageError extends CodedError {
   override readonly name = "UsageError";
-}
-
-/** Returns the message of an error or of a WebSocket error event. */
-export function getErrorMessage(error: unknown): string {
-  const hasMessage = typeof error === "object" && error !== null && "message" in error;
-  return String(hasMessage ? error.message : error);
 }
 
 /** Returns the reason why a request failed, which `fetch` hides in the error's `cause`. */

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, sep } from "node:path";
-import { getUserHomeDir } from "./homeDir";
+import { getUserHomeDir } from "../../../components/util";
 
 /**
  * Finds a Pulumi executable on PATH, next to the Pulumi CLI, in Pulumi's home directory, or among the downloads of the

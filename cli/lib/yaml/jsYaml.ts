@@ -1,2 +1,2 @@
-// The only import of js-yaml, a development dependency that the build bundles into the CLI.
+// The CLI's only import of js-yaml, a development dependency that the build bundles.
 export * from "js-yaml";

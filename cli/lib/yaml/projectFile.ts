@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { decodeTextFile, parseConfigYaml } from "../../../components/yaml";
 import { UsageError } from "../util/errors";
 import { checkAliasExpansion, readSettingsFile } from "../util/inputLimits";
 import { isObject, getObject, getString, type JsonObject } from "../util/json";
 import { checkYamlText, getYamlHint, formatYamlError } from "./errorHints";
 import { checkGoYamlCompatibility } from "./goCompatibility";
-import { decodeTextFile, parseConfigYaml } from "./load";
 
 const projectFiles = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 

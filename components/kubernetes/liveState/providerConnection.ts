@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { getErrorMessage } from "../../util";
 import { isEngineAttached, stringAt, valueAt } from "../../validation";
 import { Cluster } from "./clusterClient";
 
@@ -21,7 +22,7 @@ export async function connectToCluster(component: pulumi.Resource): Promise<Conn
     if (settings === undefined || settings.renderYamlToDirectory) return { isDeployment: true };
     return { isDeployment: true, cluster: await openCluster(settings) };
   } catch (error) {
-    const reason = (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
+    const reason = getErrorMessage(error).replace(/\.$/, "");
     // Not attached to the component, whose registration waits for this connection.
     void pulumi.log.warn(
       `The checks that read the cluster are skipped, and volumes aren't protected against the deletion of their namespace: ${reason}.`,
@@ -69,10 +70,8 @@ async function openCluster({ kubeconfig, context, cluster }: ProviderSettings): 
       "an inline program can't tell which kubeconfig the provider uses. Set `kubernetes:kubeconfig`, or pass a provider with `kubeconfig`",
     );
   }
-  // The CLI resolves a kubeconfig and authenticates exactly as the provider does, so its client is reused. It is large,
-  // and only needed in a deployment.
-  // oxlint-disable-next-line project/layers
-  const { openRestClient } = await import("../../../cli/lib/kubernetes/restClient.js");
+  // Imported lazily, because only a deployment needs it.
+  const { openRestClient } = await import("../../kubeClient/index.js");
   const settings = {
     kubeconfig: kubeconfig || undefined,
     context: context || undefined,

@@ -3,9 +3,9 @@ import { buildVerificationReader } from "../../../cli/commands/twin/backup/reade
 import type { ImageRelease } from "../../../cli/commands/twin/upgradeTargets";
 import { testUpgrade } from "../../../cli/commands/twin/upgradeTest";
 import { monitorDowntime } from "../../../cli/lib/frontend/downtimeMonitor";
-import { resolveKubeContext } from "../../../cli/lib/kubernetes/auth/kubeconfig";
 import { KubeApi } from "../../../cli/lib/kubernetes/client";
 import type { JsonObject } from "../../../cli/lib/util/json";
+import { resolveKubeContext } from "../../../components/kubeClient/kubeconfig";
 import { answerOf, type RpcValue } from "../../image/xmlRpc";
 import { chances } from "../../support/chances";
 import { FrontEnd } from "../../support/frontEnd";

@@ -1,7 +1,7 @@
+import { formatKubeContext } from "../../../../components/kubeClient";
 import { shell } from "../../../../components/util";
 import { commandName } from "../../../lib/args/parse";
 import { listWorkloadNamespaces } from "../../../lib/frontend/foreignWorkloads";
-import { formatKubeContext } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { KubeApi } from "../../../lib/kubernetes/client";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
 import { getName } from "../../../lib/kubernetes/objectMeta";

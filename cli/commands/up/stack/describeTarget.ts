@@ -1,11 +1,11 @@
-import { componentType } from "../../../../components/util";
 import {
   resolveKubeContext,
   type KubeContext,
   formatKubeContext,
   type ProviderEnvironment,
   type ProviderSettings,
-} from "../../../lib/kubernetes/auth/kubeconfig";
+} from "../../../../components/kubeClient";
+import { componentType } from "../../../../components/util";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import type { StateProvider, StackState } from "../../../lib/pulumi/state/checkpoint";
 import { getErrorMessage } from "../../../lib/util/errors";

@@ -1,6 +1,6 @@
+import type { ProviderSettings } from "../../../../components/kubeClient";
 import { commandName } from "../../../lib/args/parse";
 import { resolveEntryPoint } from "../../../lib/evaluate/runtime/languages";
-import type { ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
 import { type ClusterConnection, connectCluster } from "../../../lib/pulumi/openStack";
 import { type Backend, readProviderSettings } from "../../../lib/pulumi/state/backend";

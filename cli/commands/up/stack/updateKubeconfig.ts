@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { findClusterEntry, type ProviderSettings } from "../../../../components/kubeClient";
+import { loadKubeconfig } from "../../../../components/yaml";
 import { toStateSecret } from "../../../lib/adopt/providerState/stateSecrets";
-import { findClusterEntry, type ProviderSettings } from "../../../lib/kubernetes/auth/kubeconfig";
 import type { Backend } from "../../../lib/pulumi/state/backend";
 import { UsageError } from "../../../lib/util/errors";
 import {
@@ -11,7 +12,6 @@ import {
   getObjects,
   getString,
 } from "../../../lib/util/json";
-import { loadKubeconfig } from "../../../lib/yaml/load";
 import type { UpOptions } from "../options";
 import type { OperationTarget } from "./resolveTarget";
 

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
+import type { ProviderSettings } from "../../../../components/kubeClient";
 import { packageName } from "../../../../components/util";
-import type { ProviderSettings } from "../../kubernetes/auth/kubeconfig";
 import { kubernetesProviderType } from "../../kubernetes/providerCluster";
 import type { Backend } from "../../pulumi/state/backend";
 import { UsageError } from "../../util/errors";

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { withAbsoluteKubeconfig } from "../../../../components/kubeClient";
 import { importsEnvironment } from "../../evaluate/config/stackConfig";
 import { resolveEntryPoint } from "../../evaluate/runtime/languages";
-import { withAbsoluteKubeconfig } from "../../kubernetes/auth/kubeconfig";
 import { readProject } from "../../yaml/projectFile";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "./runner";
 

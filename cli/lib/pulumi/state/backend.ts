@@ -1,4 +1,4 @@
-import type { ProviderSettings } from "../../kubernetes/auth/kubeconfig";
+import type { ProviderSettings } from "../../../../components/kubeClient";
 import { asObject, type JsonObject, getObject, getObjects, getString } from "../../util/json";
 import { readProject } from "../../yaml/projectFile";
 import { readEscVariables, secretPlaceholder } from "../cli/escEnvironment";

@@ -1,4 +1,4 @@
-import { type ProviderSettings, collectProviderSettings } from "../../kubernetes/auth/kubeconfig";
+import { type ProviderSettings, collectProviderSettings } from "../../../../components/kubeClient";
 import { type Json, type JsonObject, getObjects, getString, getValue } from "../../util/json";
 import type { Backend } from "./backend";
 

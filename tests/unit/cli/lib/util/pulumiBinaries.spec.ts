@@ -1,8 +1,8 @@
 import { symlinkSync } from "node:fs";
 import { userInfo } from "node:os";
 import { expect } from "chai";
-import { getUserHomeDir } from "../../../../../cli/lib/util/homeDir";
 import { findExecutable, findPlugin } from "../../../../../cli/lib/util/pulumiBinaries";
+import { getUserHomeDir } from "../../../../../components/util/homeDir";
 import { scratchForEach } from "../../../../support/scratch";
 
 describe("lookup of Pulumi executables", () => {

@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { isatty } from "node:tty";
-import { CodedError } from "../../../../components/util";
-import { getErrorMessage } from "../../util/errors";
 import {
-  tryParseJson,
-  type JsonObject,
+  CodedError,
+  getErrorMessage,
   getObject,
   getObjects,
   getString,
   getStrings,
-} from "../../util/json";
+  type JsonObject,
+  tryParseJson,
+} from "../util";
 
 /** The credential returned by an exec plugin. */
 interface Credential {

@@ -1,4 +1,5 @@
-import { CORE_SCHEMA, defineScalarTag, loadAll, mergeTag, NOT_RESOLVED } from "./jsYaml";
+// Parses YAML as Pulumi and kubectl do. js-yaml is a development dependency, which the build bundles into this file.
+import { CORE_SCHEMA, defineScalarTag, loadAll, mergeTag, NOT_RESOLVED } from "js-yaml";
 
 /** Parses numbers as Go's YAML parser does, which Pulumi and kubectl use: 04124 is octal, and 1_000 is 1000. */
 const numberTag = defineScalarTag<number | string>("tag:yaml.org,2002:int", {

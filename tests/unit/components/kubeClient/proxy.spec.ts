@@ -1,12 +1,12 @@
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect } from "chai";
-import { getProxyUrl } from "../../../../../../cli/lib/kubernetes/auth/proxy";
-import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
-import type { JsonObject } from "../../../../../../cli/lib/util/json";
-import { clusterForEach } from "../../../../../support/apiStub";
-import { listen, shut } from "../../../../../support/listen";
-import { kubeconfigOf } from "../../../../../support/operation";
+import { KubeApi } from "../../../../cli/lib/kubernetes/client";
+import type { JsonObject } from "../../../../cli/lib/util/json";
+import { getProxyUrl } from "../../../../components/kubeClient/proxy";
+import { clusterForEach } from "../../../support/apiStub";
+import { listen, shut } from "../../../support/listen";
+import { kubeconfigOf } from "../../../support/operation";
 
 const server = "https://api.cloud.example:6443";
 const proxyAddress = "http://proxy.example:3128";

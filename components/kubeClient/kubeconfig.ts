@@ -1,21 +1,22 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
-import { CodedError, shell } from "../../../../components/util";
-import { getErrorMessage } from "../../util/errors";
-import { getUserHomeDir } from "../../util/homeDir";
 import {
   asObject,
+  CodedError,
+  getErrorMessage,
+  getObject,
+  getObjects,
+  getString,
+  getUserHomeDir,
+  getValue,
   isObject,
   type Json,
   type JsonObject,
-  getObject,
-  getObjects,
   replaceDeep,
-  getString,
-  getValue,
-} from "../../util/json";
-import { decodeTextFile, loadKubeconfig } from "../../yaml/load";
+  shell,
+} from "../util";
+import { decodeTextFile, loadKubeconfig } from "../yaml";
 
 /** The settings that select the cluster of a Kubernetes provider. */
 export interface ProviderSettings {

@@ -1,5 +1,5 @@
-import { type Json, type JsonObject, getObject, getObjects, getString } from "../../util/json";
-import type { KubeConfig } from "../clientNode.mjs" with { "resolution-mode": "import" };
+import { type Json, type JsonObject, getObject, getObjects, getString } from "../util";
+import type { KubeConfig } from "./clientNode.mjs" with { "resolution-mode": "import" };
 import { type AuthRequestOptions, type Authenticator, getAuthenticator } from "./execCredential";
 import { getProxyUrl } from "./proxy";
 

@@ -2,23 +2,21 @@ import { once } from "node:events";
 import { type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { text } from "node:stream/consumers";
-import { tryParseJson } from "../util/json";
-import { loadKubeconfigInto } from "./auth/connection";
-import {
-  resolveKubeContext,
-  type ProviderEnvironment,
-  type ProviderSettings,
-} from "./auth/kubeconfig";
+import { tryParseJson } from "../util";
+import { loadKubeconfigInto } from "./connection";
+import { resolveKubeContext, type ProviderEnvironment, type ProviderSettings } from "./kubeconfig";
 
 const timeoutMilliseconds = 20_000;
 
-/**
- * Returns a function that sends JSON requests to the cluster of a Kubernetes provider. The component's guards use it,
- * so this module must not import more of the component than `components/util`.
- */
+/** Loads @kubernetes/client-node, which is too large to load at start-up. */
+export function loadClientNode() {
+  return import("./clientNode.mjs");
+}
+
+/** Returns a function that sends JSON requests to the cluster of a Kubernetes provider. */
 export async function openRestClient(settings: ProviderSettings, environment: ProviderEnvironment) {
   const { kubeconfig } = resolveKubeContext(settings, environment);
-  const { KubeConfig } = await import("./clientNode.mjs");
+  const { KubeConfig } = await loadClientNode();
   const config = new KubeConfig();
   if (kubeconfig === undefined) config.loadFromCluster();
   else await loadKubeconfigInto(config, kubeconfig);

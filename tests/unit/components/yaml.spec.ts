@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { readYaml } from "../../../../../cli/lib/yaml/projectFile";
-import { expectError } from "../../../../support/errors";
-import { scratchForEach } from "../../../../support/scratch";
+import { readYaml } from "../../../cli/lib/yaml/projectFile";
+import { expectError } from "../../support/errors";
+import { scratchForEach } from "../../support/scratch";
 
 describe("parsing of a stack configuration file", () => {
   const folder = scratchForEach();

@@ -1,4 +1,4 @@
-// The parts of @kubernetes/client-node that the CLI uses. The npm package bundles them into one small file, which
+// The parts of @kubernetes/client-node that this package uses. The npm package bundles them into one small file, which
 // avoids the client's other 50 MB.
 export {
   ApiException,

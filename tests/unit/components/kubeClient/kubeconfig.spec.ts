@@ -5,9 +5,9 @@ import {
   resolveKubeContext,
   formatKubeContext,
   type ProviderSettings,
-} from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
-import { expectError } from "../../../../../support/errors";
-import { kubeconfigOf, Operation } from "../../../../../support/operation";
+} from "../../../../components/kubeClient/kubeconfig";
+import { expectError } from "../../../support/errors";
+import { kubeconfigOf, Operation } from "../../../support/operation";
 
 const secondConfig = kubeconfigOf("https://two", "two");
 

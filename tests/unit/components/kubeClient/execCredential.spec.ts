@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect } from "chai";
-import { resolveKubeContext } from "../../../../../../cli/lib/kubernetes/auth/kubeconfig";
-import { KubeApi } from "../../../../../../cli/lib/kubernetes/client";
-import { type JsonObject, getObject, getValue } from "../../../../../../cli/lib/util/json";
-import { ApiStub } from "../../../../../support/apiStub";
-import { expectRejection } from "../../../../../support/errors";
-import { scratchForEach } from "../../../../../support/scratch";
+import { KubeApi } from "../../../../cli/lib/kubernetes/client";
+import { type JsonObject, getObject, getValue } from "../../../../cli/lib/util/json";
+import { resolveKubeContext } from "../../../../components/kubeClient/kubeconfig";
+import { ApiStub } from "../../../support/apiStub";
+import { expectRejection } from "../../../support/errors";
+import { scratchForEach } from "../../../support/scratch";
 
 /** An API server stub that accepts only one token. */
 class AuthenticatingApiStub extends ApiStub {
