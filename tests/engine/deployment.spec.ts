@@ -7,8 +7,8 @@ import { answers, declaredOutput } from "../support/reachability";
 const namespace = "engine-test";
 const password = "A-canary-of-the-engine-test";
 
-// One front-end for all of them: each test goes on where the one before has ended.
-describe("a front-end under the real engine", () => {
+// The tests share one deployment and run in order.
+describe("front-end deployed by the Pulumi engine", () => {
   const engine = engineForChapter(namespace, rolesOfTestImage);
   let project: EngineProject;
 
@@ -17,7 +17,7 @@ describe("a front-end under the real engine", () => {
     await project.configureSecret("credentials.oneadminPassword", password);
   });
 
-  it("answers on every port of the load balancer's address after one `up`, and tells no secret", async () => {
+  it("listens on every port of the load balancer after one `up`, and leaks no secret", async () => {
     const { outputs, stdout } = await project.stack.up();
     const address = declaredOutput(outputs, "hostname");
     expect(declaredOutput(outputs, "monitorAddress")).to.equal(address);
@@ -31,9 +31,9 @@ describe("a front-end under the real engine", () => {
     expect(state).not.to.contain("PRIVATE KEY-----");
   });
 
-  it("updates a changed hostname in place, and has it told to hypervisors", async () => {
+  it("updates the hostname in place and propagates it to the hypervisors", async () => {
     await project.configure({ hostname: "one.example.net" });
-    expect(await changesOf((to) => project.stack.up(to))).to.deep.equal([
+    expect(await changesOf((options) => project.stack.up(options))).to.deep.equal([
       `replace ConfigMap ${namespace}-hypervisors`,
       `replace Job ${namespace}-hypervisors`,
       `replace Job ${namespace}-start`,
@@ -42,10 +42,10 @@ describe("a front-end under the real engine", () => {
     ]);
   });
 
-  it("leaves the volume behind at `destroy`", async () => {
-    const claim = ["pvc", `data-${namespace}-0`, "-n", namespace];
-    const before = await read("{.metadata.uid}", ...claim);
+  it("retains the data volume on `destroy`", async () => {
+    const pvc = ["pvc", `data-${namespace}-0`, "-n", namespace];
+    const before = await read("{.metadata.uid}", ...pvc);
     await project.stack.destroy();
-    expect(await read("{.metadata.uid}", ...claim)).to.equal(before);
+    expect(await read("{.metadata.uid}", ...pvc)).to.equal(before);
   });
 });

@@ -15,48 +15,59 @@ import { changesOf } from "../support/changes";
 import { kubectl, listOf } from "../support/kubectl";
 import { claimClass, PlannedStack } from "../support/plannedStack";
 import { builtImage } from "../support/project";
+import { projectFolder } from "../support/projectFiles";
 
-// The state that the last release left behind, of the front-end that typical changes begin with. Before the first
-// release it is that of the commit which recorded it. UPDATE_RECORDED_STATE=1 records it anew: when there is a release.
-const file = join(__dirname, "..", "recorded-state.json");
+// The state of the base front-end of the typical changes, as the last release deployed it (before the first release: as
+// the recording commit did). Record it again for each release with UPDATE_RECORDED_STATE=1.
+const file = join(projectFolder, "tests", "recorded-state.json");
 const name = "recorded-test";
-// Each run has a class of its own.
+// Each run uses a unique StorageClass name, which the recording replaces with this name.
 const recordedClass = "outcome-grows";
-const kept = /^(replace|delete|create) (StatefulSet|PersistentVolumeClaim(Patch)?|Secret) /;
+const destructiveChange =
+  /^(replace|delete|create) (StatefulSet|PersistentVolumeClaim(Patch)?|Secret) /;
 
 const secretSignature = "1b47061264138c4ac30d75fd1eb44270";
-// Of a password, a key or a hash; a word, a name or an address looks otherwise.
-const randomText = /[A-Za-z0-9+/=$.]{16,}/g;
-// What changes with each deployment, and nothing compares.
-const passing = ["managedFields", "created", "modified", "sourcePosition", "stackTrace", "time"];
+// Matches passwords, keys and hashes, but not words, names or addresses.
+const randomString = /[A-Za-z0-9+/=$.]{16,}/g;
+// Keys that differ in every deployment and don't affect a diff.
+const volatileKeys = [
+  "managedFields",
+  "created",
+  "modified",
+  "sourcePosition",
+  "stackTrace",
+  "time",
+];
 
-/** A state as text, with a fake in the place of each secret, the same one wherever the same secret is. */
-function withFakes(state: unknown): string {
-  const secrets = [...new Set(secretTexts(state))];
-  const plain = secrets.filter((secret) => decoded(secret) === undefined);
-  const fakes = new Map(randomTexts(plain).map((text, index) => [text, fakeOf(index)]));
-  const whole = replaced(fakes);
-  // Kubernetes' Secrets hold the same in base64, whose fakes have to be those of what is in it.
+/** Serializes a state with a fake in place of each secret. Equal secrets get equal fakes. */
+function redactSecrets(state: unknown): string {
+  const secrets = [...new Set(findSecrets(state))];
+  const plain = secrets.filter((secret) => decodeBase64(secret) === undefined);
+  const fakes = new Map(findRandomStrings(plain).map((text, index) => [text, buildFake(index)]));
+  const redact = createReplacer(fakes);
+  // Kubernetes Secrets contain the same values in base64, so their fakes must be the encoded fakes.
   for (const secret of secrets) {
-    const text = decoded(secret);
-    if (text !== undefined) fakes.set(secret, Buffer.from(whole(text)).toString("base64"));
+    const text = decodeBase64(secret);
+    if (text !== undefined) fakes.set(secret, Buffer.from(redact(text)).toString("base64"));
   }
-  const kept = (key: string, value: unknown): unknown =>
-    passing.includes(key) ? undefined : value;
-  return replaced(fakes)(JSON.stringify(state, kept));
+  const omitVolatile = (key: string, value: unknown): unknown =>
+    volatileKeys.includes(key) ? undefined : value;
+  return createReplacer(fakes)(JSON.stringify(state, omitVolatile));
 }
 
-function fakeOf(index: number): string {
+function buildFake(index: number): string {
   return `Fake${String(index).padStart(4, "0")}`.padEnd(16, "0");
 }
 
-function randomTexts(secrets: readonly string[]): string[] {
-  const found = new Set(secrets.flatMap((secret) => secret.match(randomText) ?? []));
-  return [...found].filter((text) => [/[a-z]/, /[A-Z]/, /\d/].every((kind) => kind.test(text)));
+function findRandomStrings(secrets: readonly string[]): string[] {
+  const found = new Set(secrets.flatMap((secret) => secret.match(randomString) ?? []));
+  return [...found].filter((text) =>
+    [/[a-z]/, /[A-Z]/, /\d/].every((pattern) => pattern.test(text)),
+  );
 }
 
-function replaced(fakes: ReadonlyMap<string, string>): (text: string) => string {
-  // The longest first: one may be a part of another.
+function createReplacer(fakes: ReadonlyMap<string, string>): (text: string) => string {
+  // Replace the longest secrets first, because one can contain another.
   const ordered = [...fakes].sort(([a], [b]) => b.length - a.length || (a < b ? -1 : 1));
   return (text) =>
     ordered
@@ -64,30 +75,32 @@ function replaced(fakes: ReadonlyMap<string, string>): (text: string) => string 
       .replaceAll("PRIVATE KEY-----", "FAKE KEY-----");
 }
 
-/** What a text in base64 says, if that can be read. */
-function decoded(text: string): string | undefined {
+/** Decodes base64, or returns undefined unless the result is printable text. */
+function decodeBase64(text: string): string | undefined {
   if (!/^[A-Za-z0-9+/]{8,}={0,2}$/.test(text) || text.length % 4 !== 0) return undefined;
-  const read = Buffer.from(text, "base64").toString("latin1");
-  return /^[\t\n\r -~]+$/.test(read) ? read : undefined;
+  const decoded = Buffer.from(text, "base64").toString("latin1");
+  return /^[\t\n\r -~]+$/.test(decoded) ? decoded : undefined;
 }
 
-/** Texts that a state keeps as secrets, in the clear. */
-function secretTexts(value: unknown): string[] {
-  if (Array.isArray(value)) return value.flatMap(secretTexts);
+/** Returns the plaintext of all secret values in a state. */
+function findSecrets(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(findSecrets);
   if (!isObject(value)) return [];
   const { plaintext } = value;
   if (typeof plaintext === "string" && Object.values(value).includes(secretSignature)) {
-    return leaves(JSON.parse(plaintext));
+    return listStrings(JSON.parse(plaintext));
   }
-  return Object.values(value).flatMap(secretTexts);
+  return Object.values(value).flatMap(findSecrets);
 }
 
-function leaves(value: unknown): string[] {
+function listStrings(value: unknown): string[] {
   if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(leaves) : [];
+  return typeof value === "object" && value !== null
+    ? Object.values(value).flatMap(listStrings)
+    : [];
 }
 
-describe("the recorded state of the last release", function () {
+describe("upgrade from the recorded state of the last release", function () {
   this.timeout(900_000);
   let stack: PlannedStack;
 
@@ -100,51 +113,56 @@ describe("the recorded state of the last release", function () {
 
   async function record(): Promise<void> {
     const deployed = await PlannedStack.deploy(name);
-    const text = withFakes(await deployed.project.stack.exportStack());
+    const text = redactSecrets(await deployed.project.stack.exportStack());
     const inOneLine = JSON.stringify(JSON.parse(text));
     writeFileSync(file, `${inOneLine.replaceAll(claimClass, recordedClass)}\n`);
     await deployed.end();
   }
 
-  it("keeps its StatefulSet, its claim and its Secrets under the new code", async () => {
+  it("doesn't replace the StatefulSet, the PVC or the Secrets", async () => {
     expect(existsSync(file)).to.equal(true);
     const text = readFileSync(file, "utf8").replaceAll(recordedClass, claimClass);
-    const state = JSON.parse(withFewManagers(text)) as Deployment;
-    const all = objectsOf(state);
-    for (const manager of new Set(all.map((one) => one.manager))) {
-      const objects = all.filter((one) => one.manager === manager).map(({ object }) => object);
+    const state = JSON.parse(mergeFieldManagers(text)) as Deployment;
+    const all = listManagedObjects(state);
+    for (const manager of new Set(all.map((resource) => resource.manager))) {
+      const objects = all
+        .filter((resource) => resource.manager === manager)
+        .map(({ object }) => object);
       const args = ["apply", "--server-side", `--field-manager=${manager}`, "-f", "-"];
       await kubectl(args, { input: listOf(objects) });
     }
     await stack.project.stack.importStack(state);
-    const changes = await changesOf((to) => stack.project.stack.preview(to));
+    const changes = await changesOf((options) => stack.project.stack.preview(options));
     expect(changes).to.include(`update StatefulSet ${name}`);
-    expect(changes.filter((change) => kept.test(change))).to.deep.equal([]);
+    expect(changes.filter((change) => destructiveChange.test(change))).to.deep.equal([]);
   });
 });
 
-/** One manager for all objects but those that others have made, so that one command applies them. */
-function withFewManagers(text: string): string {
+/** Gives all objects except Patch resources the same field manager, so that one `kubectl apply` creates them. */
+function mergeFieldManagers(text: string): string {
   const shared = getObjects(JSON.parse(text) as Json, "deployment", "resources")
-    .filter((one) => getString(one, "type")?.endsWith("Patch"))
-    .map((one) => getString(one, "outputs", "__fieldManager"));
+    .filter((resource) => getString(resource, "type")?.endsWith("Patch"))
+    .map((resource) => getString(resource, "outputs", "__fieldManager"));
   return text.replaceAll(/pulumi-kubernetes-[0-9a-f]{8}/g, (manager) =>
     shared.includes(manager) ? manager : "pulumi-kubernetes-recorded",
   );
 }
 
-/** The objects that a state declares, and who has to apply them: Pulumi changes fields of its own only. Its Jobs have ended. */
-function objectsOf({ deployment }: Deployment): { manager: string; object: JsonObject }[] {
+/**
+ * Returns a state's Kubernetes objects with their field managers, because Pulumi changes only fields that it manages.
+ * Omits Jobs, which have finished.
+ */
+function listManagedObjects({ deployment }: Deployment): { manager: string; object: JsonObject }[] {
   return getObjects(deployment as Json, "resources")
-    .filter((one) => /^kubernetes:(?!batch)/.test(getString(one, "type") ?? ""))
+    .filter((resource) => /^kubernetes:(?!batch)/.test(getString(resource, "type") ?? ""))
     .filter(({ external }) => external !== true)
-    .map((one) => ({
-      manager: getString(one, "outputs", "__fieldManager") ?? "pulumi",
-      object: asObject(replaceDeep(one["inputs"] ?? null, clearText)),
+    .map((resource) => ({
+      manager: getString(resource, "outputs", "__fieldManager") ?? "pulumi",
+      object: asObject(replaceDeep(resource["inputs"] ?? null, unwrapSecret)),
     }));
 }
 
-function clearText(part: Json): Json | undefined {
+function unwrapSecret(part: Json): Json | undefined {
   const secret = getString(part, "plaintext");
   return secret === undefined ? undefined : (JSON.parse(secret) as Json);
 }

@@ -2,7 +2,7 @@ import { docker, eventually, tryDocker } from "../support/docker";
 import { fixture } from "../support/projectFiles";
 import type { Pod } from "./pod";
 
-const certificate = `
+const createServiceAccountFiles = `
 cd /pod/account
 printf 'a-token' >token
 printf 'clouds' >namespace
@@ -11,14 +11,14 @@ openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=api -addext subjectA
 chmod 0444 ca.crt token namespace
 `;
 
-/** The cluster's API server as the pod sees it: one that writes down what it is asked. */
+/** A fake Kubernetes API server in the pod's network that logs every request. */
 export class ApiServer {
   private constructor(private readonly container: string) {}
 
   static async start(pod: Pod): Promise<ApiServer> {
-    await pod.asRoot(certificate);
-    const name = "echo 127.0.0.1 kubernetes.default.svc >>/etc/hosts";
-    await docker(["exec", "--user", "0", pod.name, "sh", "-c", name]);
+    await pod.asRoot(createServiceAccountFiles);
+    const addHostsEntry = "echo 127.0.0.1 kubernetes.default.svc >>/etc/hosts";
+    await docker(["exec", "--user", "0", pod.name, "sh", "-c", addHostsEntry]);
     const options = ["-d", "--user", "0", "--label", pod.name, "-v", `${pod.name}:/pod`];
     const ruby = ["--entrypoint", "/usr/bin/ruby", pod.image, "-e", fixture("api-server.rb")];
     const network = ["--network", `container:${pod.name}`];

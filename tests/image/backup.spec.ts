@@ -8,37 +8,36 @@ import { backupEnvironment, makeRepository, withRestic } from "./repositoryPlace
 
 const password = "a-password-of-the-repository";
 
-// 1 is of images; 0 is of running machines' disks, and of the rest OpenNebula knows nothing.
-const images = `
+// Datastore 1 holds images and datastore 0 the disks of running VMs. OpenNebula doesn't know the other directories.
+const createImages = `
 cd /pod/data/home/datastores && mkdir -p 0/7 1 lost+found
 head -c 3000000 /dev/urandom >1/0a1b && echo disk >0/7/disk.0 && chown -R 9869:9869 0 1
 `;
 
-describe("A backup of the front-end", () => {
+describe("front-end backup", () => {
   const cloud = Cloud.forChapter();
   const { pod } = cloud;
 
   before(async () => {
     await pod.write("repository-secrets/password", password);
     await makeRepository(pod, password);
-    await pod.asRoot(images);
+    await pod.asRoot(createImages);
   });
 
-  /** Runs a role that must end well, and returns what it says of its result. */
-  async function result(role: string, more: Environment = {}): Promise<string> {
-    const { code, stdout, stderr } = await pod.run(role, { ...backupEnvironment, ...more });
+  /** Runs an entrypoint command, expects exit code 0, and returns the JSON of its `result:` line. */
+  async function runForResult(command: string, overrides: Environment = {}): Promise<string> {
+    const { code, stdout, stderr } = await pod.run(command, { ...backupEnvironment, ...overrides });
     expect(code, stdout + stderr).to.equal(0);
     return /^result: (.*)$/m.exec(stdout)?.[1] ?? "";
   }
-  const restic = (command: string): Promise<string> =>
-    withRestic(pod, password, `restic ${command}`);
+  const restic = (args: string): Promise<string> => withRestic(pod, password, `restic ${args}`);
 
-  it("holds database, keys and configuration, with what was written a moment ago", async () => {
+  it("contains the database with its latest writes, the keys and the configuration", async () => {
     await cloud.call("user.allocate", "latecomer", "a-password", "");
-    // OneForm makes its work folders again from the database.
+    // OneForm recreates its working directories from the database.
     await pod.asRoot(`cd /pod/data/home && mkdir -p oneform/{drivers/own,provisions/1}
       touch oneform/{drivers/own,provisions/1}/main.tf && chown -R 9869:9869 oneform`);
-    expect(await result("backup")).to.contain('"version":"7.');
+    expect(await runForResult("backup")).to.contain('"version":"7.');
     const files = (await restic("ls latest")).split("\n");
     const keys = ["one_key", "one_auth", "sunstone_auth", "oneflow_auth", "onegate_auth"];
     expect(files).to.include.members([
@@ -59,74 +58,79 @@ describe("A backup of the front-end", () => {
     expect(await pod.asRoot("ls /pod/tmp/backup-set")).to.equal("lock\n");
   });
 
-  it("fails with the reason when the front-end can't be reached", async () => {
-    const away = { OPENNEBULA_FRONT_END: "nowhere.invalid", OPENNEBULA_WAIT_SECONDS: "1" };
-    const { code, stderr } = await pod.run("backup", { ...backupEnvironment, ...away });
+  it("fails with the reason if the front-end is unreachable", async () => {
+    const unreachable = { OPENNEBULA_FRONT_END: "nowhere.invalid", OPENNEBULA_WAIT_SECONDS: "1" };
+    const { code, stderr } = await pod.run("backup", { ...backupEnvironment, ...unreachable });
     expect(code).to.equal(1);
-    expect(stderr).to.contain("oneadmin can't log in to nowhere.invalid by SSH");
+    expect(stderr).to.contain("oneadmin can't log in to nowhere.invalid over SSH");
   });
 
-  it("has images by the front-end's own restic, which reads nothing again that hasn't changed", async () => {
-    expect(await result("backup-datastores")).to.match(/"size":3000000,"added":\d{7}/);
+  it("backs up images incrementally with the restic in the front-end's pod", async () => {
+    expect(await runForResult("backup-datastores")).to.match(/"size":3000000,"added":\d{7}/);
     const files = (await restic("ls latest --tag datastores")).split("\n");
     expect(files).to.include("/1/0a1b").and.not.to.include("/0/7/disk.0");
-    expect(await result("backup-datastores")).to.match(/"size":3000000,"added":\d{1,5}}/);
+    expect(await runForResult("backup-datastores")).to.match(/"size":3000000,"added":\d{1,5}}/);
     expect(await pod.asRoot("ls /pod/run/one | grep put- || true")).to.equal(
       "put-datastores.lock\n",
     );
     expect(await pod.asRoot(`grep -rl ${password} /pod/tmp || true`)).to.equal("");
   });
 
-  it("goes to another machine by SFTP, whose host key must be the given one", async () => {
+  it("writes to an SFTP repository only if its host key matches", async () => {
     const { address, hostKey } = cloud.hypervisor;
-    const place = { OPENNEBULA_BACKUP_REPOSITORY: `sftp:oneadmin@${address}:/var/tmp/backups` };
+    const sftp = { OPENNEBULA_BACKUP_REPOSITORY: `sftp:oneadmin@${address}:/var/tmp/backups` };
     const key = await pod.read("credentials/ssh-private-key");
     await pod.write("repository-secrets/sftp-private-key", key);
     await pod.write("repository-secrets/sftp-host-key", await pod.read("hostkey/ssh_host_key.pub"));
-    const wrong = await pod.run("backup", { ...backupEnvironment, ...place });
+    const wrong = await pod.run("backup", { ...backupEnvironment, ...sftp });
     expect(wrong.code).to.equal(1);
     expect(wrong.stderr).to.contain("can't be opened: Host key verification failed.");
     await pod.write("repository-secrets/sftp-host-key", hostKey);
-    await result("backup", place);
-    expect(await result("backup-datastores", place)).to.contain('"size":3000000');
+    await runForResult("backup", sftp);
+    expect(await runForResult("backup-datastores", sftp)).to.contain('"size":3000000');
     await pod.asRoot("rm /pod/repository-secrets/sftp-*");
   });
 
-  /** What the verification says of a backup of a database that was changed so. */
-  async function verified(change: string): Promise<CommandResult> {
+  /** Backs up a database that the SQL in `change` has modified, and runs `backup-verify` on the backup. */
+  async function verifyModifiedDatabase(change: string): Promise<CommandResult> {
     const database = "/pod/data/home/one.db";
     await pod.asRoot(`cp -a ${database} /pod/one.db && sqlite3 ${database} "${change}"`);
-    await result("backup");
+    await runForResult("backup");
     await pod.asRoot(`cp -a /pod/one.db ${database}`);
     return pod.run("backup-verify", backupEnvironment);
   }
 
-  const user = (name: string): string =>
+  const buildUserInsert = (name: string): string =>
     `INSERT INTO user_pool SELECT 9, '${name}', body FROM user_pool WHERE oid = 0`;
 
-  for (const [what, change, code, told] of [
-    ["is whole", "SELECT 1", 0, /^result: \{"verified":"[^"]+"\}$/m],
-    ["has no oneadmin", "DELETE FROM user_pool", 1, /"verifyError":"the database of .* no oneadm/],
+  for (const [condition, change, code, expected] of [
+    ["is intact", "SELECT 1", 0, /^result: \{"verified":"[^"]+"\}$/m],
     [
-      "has what onedb can repair",
-      user("stray"),
-      0,
-      /"verifyWarning":"onedb fsck would repair something: User 9 is missing from Group 0\. The/,
+      "has no oneadmin",
+      "DELETE FROM user_pool",
+      1,
+      /"verifyError":"the database in .* no oneadmin/,
     ],
     [
-      "has what onedb can't repair",
-      user("lost"),
+      "has errors that onedb can repair",
+      buildUserInsert("stray"),
+      0,
+      /"verifyWarning":"onedb fsck found repairable errors: User 9 is missing from Group 0\. The/,
+    ],
+    [
+      "has errors that onedb can't repair",
+      buildUserInsert("lost"),
       1,
       /"verifyError":".* can't repair .*: \[UNREPAIRED\] User 9 has no body\."/,
     ],
   ] as const) {
-    it(`is verified, and says so when the database ${what}`, async function () {
+    it(`reports in the verification that the database ${condition}`, async function () {
       if (!(await testImage()).standin && change.startsWith("INSERT")) {
-        skipBecause(this, "only the stand-in takes a name for a fault");
+        skipBecause(this, "only the stand-in simulates a fault based on the user name");
       }
-      const verification = await verified(change);
+      const verification = await verifyModifiedDatabase(change);
       expect(verification.code, verification.stderr).to.equal(code);
-      expect(verification.stdout).to.match(told);
+      expect(verification.stdout).to.match(expected);
     });
   }
 });

@@ -5,15 +5,16 @@ import { imageForChapter } from "./testPod";
 const tools =
   "awk curl file genisoimage jq mysql mysqldump nc oned onecfg onedb oneuser qemu-img rsync " +
   "ruby ssh ssh-add sshd sqlite3 tar wget xmllint xorriso";
-const places = "/usr/local/bin /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d";
+const protectedDirectories =
+  "/usr/local/bin /usr/local/lib/opennebula-kubernetes /etc/ssh/ssh_config.d";
 
-describe("The image", () => {
+describe("container image", () => {
   const image = imageForChapter();
 
-  it("exposes its ports, and runs as oneadmin, 9869, under an init", async () => {
-    const told = await docker(["inspect", "-f", "{{json .Config}}", image.reference]);
-    const configured = JSON.parse(told) as Record<"ExposedPorts" | "User" | "Entrypoint", unknown>;
-    expect(configured.ExposedPorts).to.have.all.keys(
+  it("exposes its ports and runs as oneadmin (9869) under tini", async () => {
+    const json = await docker(["inspect", "-f", "{{json .Config}}", image.reference]);
+    const config = JSON.parse(json) as Record<"ExposedPorts" | "User" | "Entrypoint", unknown>;
+    expect(config.ExposedPorts).to.have.all.keys(
       "2633/tcp",
       "2634/tcp",
       "2616/tcp",
@@ -28,17 +29,13 @@ describe("The image", () => {
       "12474/tcp",
       "15030/tcp",
     );
-    expect(configured.User).to.equal("9869:9869");
-    expect(configured.Entrypoint).to.deep.equal([
-      "/usr/bin/tini",
-      "--",
-      "/usr/local/bin/entrypoint",
-    ]);
+    expect(config.User).to.equal("9869:9869");
+    expect(config.Entrypoint).to.deep.equal(["/usr/bin/tini", "--", "/usr/local/bin/entrypoint"]);
   });
 
-  it("has what the drivers call, and nothing that somebody else than root may change", async () => {
+  it("includes the tools that the drivers call, and scripts that only root can modify", async () => {
     const script = `getent passwd oneadmin; ruby -e 'puts Encoding.default_external'
-      find ${places} ! -type l -perm /022
+      find ${protectedDirectories} ! -type l -perm /022
       for t in ${tools}; do command -v $t >/dev/null || echo $t; done`;
     const bash = ["--user", "0", "--entrypoint", "/bin/bash", image.reference, "-c", script];
     expect(await docker(["run", "--rm", "--network", "none", ...bash])).to.match(
@@ -46,19 +43,19 @@ describe("The image", () => {
     );
   });
 
-  it("was verified during its build, without warnings", async () => {
+  it("passed the build-time verification without warnings", async () => {
     const report = "/usr/share/opennebula-kubernetes/verification";
     const text = await docker(["run", "--rm", "--entrypoint", "cat", image.reference, report]);
     expect(text).to.contain("Python modules").and.contain("oned and FireEdge work");
     expect(text).not.to.contain("WARNING");
   });
 
-  it("knows its roles and nothing else", async () => {
+  it("rejects an unknown entrypoint command and lists the available ones", async () => {
     const { code, stderr } = await tryDocker(["run", "--rm", image.reference, "dance"]);
     expect(code).to.equal(64);
     expect(stderr).to.contain("'dance' isn't a role");
-    for (const role of ["prepare", "database", "oned", "fireedge", "sshd"]) {
-      expect(stderr).to.contain(role);
+    for (const command of ["prepare", "database", "oned", "fireedge", "sshd"]) {
+      expect(stderr).to.contain(command);
     }
   });
 });

@@ -6,43 +6,43 @@ import { type Environment, Pod } from "./pod";
 import { backupEnvironment, repositoryPlace } from "./repositoryPlace";
 import type { Running } from "./running";
 
-const backup: Environment = {
+const busyBackupEnvironment: Environment = {
   ...backupEnvironment,
   OPENNEBULA_BACKUP_RETENTION: "--keep-last 3",
 };
 
-/** SQL after which a database looks as one of the version before. */
+/** SQL that makes a database look like that of the previous OpenNebula version. */
 export const older =
   "UPDATE local_db_versioning SET version = '7.2.0'; DROP TABLE IF EXISTS migrated";
 
-/** A server that the front-end has its database on. */
+/** An external database server for the front-end. */
 export interface DatabaseServer {
   readonly start: (pod: Pod) => Promise<Running>;
   readonly environment: Environment;
 }
 
 export interface FrontEndOptions {
-  /** Size of the volumes, in memory then; else they are on the machine's disk. */
+  /** Size of the volumes, which are then in memory. Default: unlimited, on disk. */
   readonly megabytes?: number;
-  /** Without one it is a file. */
+  /** Default: SQLite. */
   readonly database?: DatabaseServer;
-  /** Whether a client makes users all the time. Default: true. */
+  /** Whether clients continuously create users. Default: true. */
   readonly write?: boolean;
-  /** Image to begin with. Default: that of all tests. */
+  /** Initial image. Default: the shared test image. */
   readonly image?: string;
-  /** Variables of its roles. Default: none. */
+  /** Environment variables of the entrypoint commands. Default: none. */
   readonly environment?: Environment;
 }
 
-/** What the role backup says of the one that it made. */
+/** The result that the `backup` command reports. */
 export interface Made {
-  /** Bytes of the set. */
+  /** Size of the backed-up files, in bytes. */
   readonly size: number;
-  /** Bytes that it added to the repository. */
+  /** Bytes added to the repository. */
   readonly added: number;
 }
 
-/** A front-end whose client goes on writing while it is disturbed. */
+/** A front-end whose clients keep writing while faults are injected. */
 export class BusyFrontEnd {
   private oned: Running | undefined;
   private sshd: Running | undefined;
@@ -51,13 +51,13 @@ export class BusyFrontEnd {
   private constructor(
     readonly pod: Pod,
     private readonly image: TestImage,
-    /** A MariaDB, if the database isn't a file. */
+    /** The MariaDB container, unless the front-end uses SQLite. */
     readonly server: Running | undefined,
     readonly history: Writers,
     private readonly environment: Environment,
   ) {}
 
-  /** Starts it on empty volumes, and has a client write unless told otherwise. */
+  /** Starts a front-end on empty volumes, and its writers unless `write` is false. */
   static async begin(options: FrontEndOptions = {}): Promise<BusyFrontEnd> {
     const { megabytes, database, write = true } = options;
     const image = await testImage();
@@ -65,25 +65,25 @@ export class BusyFrontEnd {
     await pod.make(options.image ?? image.reference, megabytes);
     await pod.write("repository-secrets/password", "a-password-of-the-repository");
     const server = await database?.start(pod);
-    // So that one is under way whenever something happens.
-    const history = new Writers(
+    // The interval is short so that every fault interrupts a write.
+    const writers = new Writers(
       { address: await pod.address(), password: pod.password },
       "user",
       50,
     );
     const environment = { ...options.environment, ...database?.environment };
-    const frontEnd = new BusyFrontEnd(pod, image, server, history, environment);
+    const frontEnd = new BusyFrontEnd(pod, image, server, writers, environment);
     try {
       await frontEnd.up();
     } catch (error) {
       await pod.remove();
       throw error;
     }
-    if (write) await history.start();
+    if (write) await writers.start();
     return frontEnd;
   }
 
-  /** Whether stand-ins are in the image. */
+  /** Whether the image contains stand-ins instead of OpenNebula's packages. */
   get standin(): boolean {
     return this.image.standin;
   }
@@ -97,7 +97,7 @@ export class BusyFrontEnd {
     await this.pod.remove();
   }
 
-  /** Starts what a new pod would run, and waits until it answers; a kubelet starts it again where it ends. */
+  /** Starts the containers of a new pod and waits for oned. Like a kubelet, restarts oned if it exits. */
   async up(): Promise<void> {
     await this.pod.complete("prepare", this.environment);
     if (this.sshd === undefined) {
@@ -114,55 +114,58 @@ export class BusyFrontEnd {
     const oned = await this.pod.start("oned", this.environment, "no");
     this.oned = oned;
     await eventually(
-      "oned answers or has ended",
+      "oned responds or has exited",
       async () => (await oned.isHealthy("oned")) || (await oned.state("Running")) === "false",
       180,
     );
     return this.isUp();
   }
 
-  /** Ends oned in good order, or by kill -9. */
+  /** Stops oned gracefully ("ends") or with SIGKILL ("killed"). */
   async down(how: "ends" | "killed"): Promise<void> {
     if (how === "ends") await this.oned?.end();
     else await tryDocker(["kill", this.oned?.container ?? ""]);
   }
 
-  /** Puts an empty volume in the place of the one that the front-end has. */
+  /** Replaces the data volume with an empty volume. */
   async loseVolume(): Promise<void> {
     await this.sshd?.kill();
     this.sshd = undefined;
     await this.pod.asRoot("find /pod/data -mindepth 1 -delete");
   }
 
-  /** Whether oned still runs, whatever it answers. */
+  /** Returns whether oned's container is running, regardless of its health. */
   async isUp(): Promise<boolean> {
     return (await this.oned?.state("Running")) === "true";
   }
 
-  /** Begins a role and kills it at this time, in milliseconds, unless it has ended. */
-  async cut(role: string, after: number): Promise<void> {
-    const environment = role === "backup" ? backup : this.environment;
-    const running = await this.pod.start(role, environment, "no");
-    await new Promise((resolve) => setTimeout(resolve, after));
+  /** Starts an entrypoint command and kills it after `delayMs`, unless it has already exited. */
+  async cut(command: string, delayMs: number): Promise<void> {
+    const environment = command === "backup" ? busyBackupEnvironment : this.environment;
+    const running = await this.pod.start(command, environment, "no");
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
     await tryDocker(["kill", running.container]);
     await docker(["rm", "-f", running.container]);
   }
 
   async backUp(): Promise<Made> {
-    const { code, stdout, stderr } = await this.pod.run("backup", backup);
-    if (code !== 0) throw new Error(`backup ended with ${stderr}`);
+    const { code, stdout, stderr } = await this.pod.run("backup", busyBackupEnvironment);
+    if (code !== 0) throw new Error(`The backup failed: ${stderr}`);
     return JSON.parse(/^result: (.*)$/m.exec(stdout)?.[1] ?? "{}") as Made;
   }
 
-  /** Has the database, a file, look as one of the version before, for the stand-in's migrator. */
+  /** Makes the SQLite database look like that of the previous version, for the stand-in's migrator. */
   async makeOlder(): Promise<void> {
     await this.pod.asRoot(`sqlite3 /pod/data/home/one.db "${older}" && {
       sqlite3 /pod/data/home/one.db "ALTER TABLE user_pool DROP COLUMN migrated" 2>/dev/null || true; }`);
   }
 
-  /** Restores the newest backup for proof; a user without a group is what a real oned that is killed leaves behind. */
+  /**
+   * Verifies the latest backup. Repairable errors are accepted, because killing a real oned can leave a user without a
+   * group.
+   */
   async verifyBackup(): Promise<void> {
-    const { code, stderr } = await this.pod.run("backup-verify", backup);
+    const { code, stderr } = await this.pod.run("backup-verify", busyBackupEnvironment);
     if (code !== 0 && !stderr.includes("Total unrepairable errors: 0")) throw new Error(stderr);
   }
 

@@ -5,25 +5,25 @@ import type { Running } from "./running";
 import { podForChapter } from "./testPod";
 import { answerOf, type RpcValue } from "./xmlRpc";
 
-/** A front-end with what an enrolment needs, and a machine that it reaches, if one is wanted. */
+/** A running front-end with sshd, and optionally a hypervisor that it can reach. */
 export class Cloud {
   private oned: Running | undefined;
   private machine: Hypervisor | undefined;
-  /** Address of the front-end. */
+  /** IP address of the front-end. */
   address = "";
 
   private constructor(readonly pod: Pod) {}
 
-  /** Sets it up for all tests of a chapter. */
-  static forChapter(hasMachine = true): Cloud {
+  /** Registers the hooks that run a front-end for the current suite. */
+  static forChapter(withHypervisor = true): Cloud {
     const pod = podForChapter();
     const cloud = new Cloud(pod);
     before(async () => {
       await pod.complete("prepare");
       const sshd = await pod.start("sshd");
-      for (const role of ["sshd", "ssh-agent"]) await sshd.waitUntilHealthy(role);
+      for (const service of ["sshd", "ssh-agent"]) await sshd.waitUntilHealthy(service);
       cloud.oned = await pod.boot();
-      if (hasMachine) cloud.machine = await Hypervisor.add(pod);
+      if (withHypervisor) cloud.machine = await Hypervisor.add(pod);
       cloud.address = await pod.address();
     });
     return cloud;
@@ -33,22 +33,22 @@ export class Cloud {
     return made(this.machine);
   }
 
-  /** The machine as it is declared. */
+  /** The hypervisor as an entry of the `hypervisors` input. */
   get declared(): { name: string; address: string } {
     return { name: "kvm1", address: this.hypervisor.address };
   }
 
-  /** What oned answers to a call of its API. */
+  /** Calls an XML-RPC method as oneadmin and returns the result. */
   call(method: string, ...params: readonly RpcValue[]): Promise<string> {
     return answerOf({ address: this.address, password: this.pod.password }, method, ...params);
   }
 
-  /** Ends oned in good order. */
+  /** Stops oned gracefully. */
   async stop(): Promise<void> {
     await made(this.oned).end();
   }
 
-  /** Starts the front-end again, with another environment. */
+  /** Restarts the front-end with the given environment variables. */
   async restart(environment: Environment = {}): Promise<void> {
     await this.stop();
     await this.pod.complete("prepare", environment);

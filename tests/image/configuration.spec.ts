@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { podForChapter } from "./testPod";
 
-const everything = "cd /pod/etc && find . /pod/remotes -type f | sort | xargs sha256sum";
+const checksumAllFiles = "cd /pod/etc && find . /pod/remotes -type f | sort | xargs sha256sum";
 
 const tproxy = [
   { service_port: 5030, remote_addr: "gate.example.net", remote_port: 5030, networks: [] },
@@ -19,7 +19,7 @@ const environment = {
   OPENNEBULA_DB_NAME: "one",
 };
 
-describe("The role prepare", () => {
+describe("entrypoint command prepare", () => {
   const pod = podForChapter();
 
   before(async () => {
@@ -37,7 +37,7 @@ describe("The role prepare", () => {
     await pod.complete("prepare", environment);
   });
 
-  it("has the user's settings win, and secret ones too", async () => {
+  it("gives precedence to the user's settings, secret settings and remotes", async () => {
     const oned = await pod.read("etc/oned.conf");
     expect(oned).to.match(/^HOSTNAME\s*=\s*"mine\.example\.net"$/m);
     expect(oned).to.match(/^\s*DEBUG_LEVEL\s*=\s*5/m);
@@ -48,9 +48,9 @@ describe("The role prepare", () => {
     expect(await pod.read("remotes/hooks/ft/fence_host.sh")).to.contain("# mine");
   });
 
-  it("writes where to listen and log, what hypervisors are told, and the database", async () => {
+  it("configures listen addresses, logging, the endpoints for hypervisors, and the database", async () => {
     const oned = (await pod.read("etc/oned.conf")).replaceAll(/\s+/g, " ");
-    for (const part of [
+    for (const line of [
       'SYSTEM = "std"',
       'ONEGATE_ENDPOINT = "http://169.254.16.9:5030"',
       'BACKEND = "mysql"',
@@ -62,7 +62,7 @@ describe("The role prepare", () => {
       'VM_RESTRICTED_ATTR = "RECOVERY"',
       'ENCRYPTED_ATTR = "RESTIC_S3_SECRET_ACCESS_KEY"',
     ]) {
-      expect(oned).to.contain(part);
+      expect(oned).to.contain(line);
     }
     expect(await pod.read("etc/oneflow-server.conf")).to.match(/^:host: 0\.0\.0\.0$/m);
     const monitord = await pod.read("etc/monitord.conf");
@@ -74,14 +74,14 @@ describe("The role prepare", () => {
     );
   });
 
-  it("gives the same bytes at each start, and changes none for a setting that onecfg refuses", async () => {
-    const first = await pod.asRoot(everything);
+  it("writes identical files on every start, and changes none if onecfg rejects a setting", async () => {
+    const first = await pod.asRoot(checksumAllFiles);
     await pod.complete("prepare", environment);
-    expect(await pod.asRoot(everything)).to.equal(first);
+    expect(await pod.asRoot(checksumAllFiles)).to.equal(first);
     await pod.write("settings/settings", '/etc/one/oned.conf rm "NO SUCH/KEY"\n');
-    const told = await pod.refusal("prepare", environment);
-    expect(told).to.contain("Modifications not saved");
-    expect(told).to.contain('settings, line 1 (/etc/one/oned.conf rm "NO SUCH/KEY"): onecfg');
-    expect(await pod.asRoot(everything)).to.equal(first);
+    const output = await pod.refusal("prepare", environment);
+    expect(output).to.contain("Modifications not saved");
+    expect(output).to.contain('settings, line 1 (/etc/one/oned.conf rm "NO SUCH/KEY"): onecfg');
+    expect(await pod.asRoot(checksumAllFiles)).to.equal(first);
   });
 });

@@ -3,27 +3,27 @@ import { databaseImage } from "../support/otherImages";
 import type { Environment, Pod } from "./pod";
 import type { Running } from "./running";
 
-/** What leads a role to the server of `startServer`. */
+/** Environment variables that point an entrypoint command at the server of `startMariaDb`. */
 export const serverEnvironment = {
   OPENNEBULA_DB_BACKEND: "mysql",
   OPENNEBULA_DB_HOST: "127.0.0.1",
   OPENNEBULA_DB_NAME: "opennebula",
 };
 
-// Each statement that changes a table waits for the disk.
-const dataInMemory = "/var/lib/mysql:uid=999,gid=999";
-const nothingInMemory = "/var/tmp";
+// On disk, every schema change would wait for fsync.
+const dataTmpfs = "/var/lib/mysql:uid=999,gid=999";
+const unusedTmpfs = "/var/tmp";
 
-/** The same, with a database that outlives its server. */
+/** Starts MariaDB with a data directory that survives restarts of the container. */
 export function startLastingServer(pod: Pod): Promise<Running> {
-  return startServer(pod, "Database-1", nothingInMemory);
+  return startServer(pod, "Database-1", unusedTmpfs);
 }
 
-/** Starts MariaDB beside a pod, with an empty database and its user oneadmin. */
+/** Starts MariaDB in the pod's network, with an empty database and the user oneadmin. */
 export async function startServer(
   pod: Pod,
   password = "Database-1",
-  inMemory = dataInMemory,
+  tmpfs = dataTmpfs,
 ): Promise<Running> {
   await pod.write("database/username", "oneadmin");
   await pod.write("database/password", password);
@@ -32,20 +32,20 @@ export async function startServer(
     MARIADB_USER: "oneadmin",
     MARIADB_PASSWORD_FILE: "/secrets/password",
   };
-  const server = await pod.companion(await databaseImage(), environment, inMemory);
-  await eventually("the server takes connections", async () => {
+  const server = await pod.companion(await databaseImage(), environment, tmpfs);
+  await eventually("MariaDB accepts connections", async () => {
     return (await server.run("healthcheck.sh")).code === 0;
   });
   return server;
 }
 
-/** The rows of statements that the server's administrator runs. */
+/** Runs SQL as the server's root user and returns the rows. */
 export async function administer(server: Running, statements: string): Promise<string> {
   const command = ["mariadb", "-N", "-e", statements];
   return (await docker(["exec", "--user", "0", server.container, ...command])).trim();
 }
 
-/** An environment as lines of a script. */
+/** Formats environment variables as shell `export` lines. */
 export function exported(environment: Environment): string {
   return Object.entries(environment)
     .map(([key, value]) => `export ${key}=${value}`)

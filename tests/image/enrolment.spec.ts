@@ -5,27 +5,27 @@ import { Cloud } from "./cloud";
 import { enrol } from "./plan";
 import type { Environment } from "./pod";
 
-describe("The enrolment of hypervisors", () => {
+describe("hypervisor enrollment", () => {
   const cloud = Cloud.forChapter();
   const { pod } = cloud;
 
-  it("creates a declared host, and waits until it is monitored", async () => {
+  it("creates a declared host and waits until it is monitored", async () => {
     const { code, stdout, stderr, hosts } = await enrol(pod, { hosts: [cloud.declared] });
     expect(code, stdout + stderr).to.equal(0);
-    expect(stdout).to.contain("kvm1: created, it is host 0");
+    expect(stdout).to.contain("kvm1: created (host ID 0)");
     expect(hosts).to.have.length(1);
     expect(hosts[0]).to.include({ name: "kvm1", id: 0, error: null });
-    await eventually("it is on", async () => {
+    await eventually("the host is in the MONITORED state", async () => {
       return (await cloud.call("host.info", 0)).includes("<STATE>2<");
     });
     expect(hosts[0]?.lastMonitored).to.match(/^\d{4}-\d\d-\d\dT[\d:]{8}Z$/);
   });
 
-  it("takes a host over that is there already, and tells with OpenNebula's reason what is wrong", async () => {
+  it("adopts an existing host and reports OpenNebula's error for it", async () => {
     await cloud.call("cluster.allocate", "rack");
     await cloud.call("host.allocate", "kvm2", "qemu", "qemu", -1);
-    const lost = { name: "kvm2", cluster: "rack" };
-    const plan = { hosts: [cloud.declared, lost], timeoutSeconds: 3 };
+    const unreachable = { name: "kvm2", cluster: "rack" };
+    const plan = { hosts: [cloud.declared, unreachable], timeoutSeconds: 3 };
     const { code, stdout, hosts } = await enrol(pod, { ...plan, onFailure: "warn" });
     expect(code, stdout).to.equal(0);
     expect(stdout).to.match(/^kvm2: MANAGED_BY, IM_MAD, VM_MAD, CLUSTER of host 1 changed$/m);
@@ -34,18 +34,18 @@ describe("The enrolment of hypervisors", () => {
     expect(await cloud.call("host.info", 1)).to.contain("<CLUSTER>rack<");
   });
 
-  it("removes no host that has virtual machines, and no other one either", async () => {
+  it("removes no host if one of the hosts to remove has VMs", async () => {
     await cloud.call("vm.allocate", "NAME=guest\nCPU=1\nMEMORY=64");
     await cloud.call("vm.deploy", 0, 0, false, -1, "");
     const { code, stdout } = await enrol(pod, { hosts: [] });
     expect(code).to.equal(1);
-    expect(stdout).to.contain("kvm1 (virtual machines 0) can't be removed");
+    expect(stdout).to.contain("kvm1 (VMs 0) can't be removed");
     const pool = await cloud.call("hostpool.info");
     expect(pool).to.contain("<NAME>kvm1<").and.to.contain("<NAME>kvm2<");
     await cloud.call("vm.recover", 0, 3);
   });
 
-  it("removes what is no longer declared, but no host that was made by hand", async () => {
+  it("removes hosts that are no longer declared, but keeps manually created hosts", async () => {
     const id = await cloud.call("host.allocate", "by-hand", "kvm", "kvm", -1);
     const { code, stdout } = await enrol(pod, { hosts: [cloud.declared] });
     expect(code, stdout).to.equal(0);
@@ -55,20 +55,20 @@ describe("The enrolment of hypervisors", () => {
     await cloud.call("host.delete", Number(id));
   });
 
-  it("knows a host by its pinned key, and by no other", async () => {
-    const other = {
+  it("accepts only the pinned SSH host key of a host", async () => {
+    const wrongKey = {
       ...cloud.declared,
       sshHostKey: (await pod.read("hostkey/ssh_host_key.pub")).trim(),
     };
     const pinned = { ...cloud.declared, sshHostKey: cloud.hypervisor.hostKey };
-    const refusal = await enrol(pod, { hosts: [other], preflight: true });
-    expect(refusal.code).to.equal(1);
-    expect(refusal.stdout).to.match(/its SSH host key has changed to .*set its `sshHostKey`/);
-    const monitored = await enrol(pod, { hosts: [other] });
+    const preflight = await enrol(pod, { hosts: [wrongKey], preflight: true });
+    expect(preflight.code).to.equal(1);
+    expect(preflight.stdout).to.match(/the SSH host key has changed to .*set its `sshHostKey`/);
+    const monitored = await enrol(pod, { hosts: [wrongKey] });
     expect(monitored.code, monitored.stdout).to.equal(1);
-    expect(monitored.stdout).to.contain("its SSH host key has changed to");
+    expect(monitored.stdout).to.contain("the SSH host key has changed to");
     expect((await enrol(pod, { hosts: [pinned] })).code).to.equal(0);
-    // prepare has run twice.
+    // `prepare` has run twice by now, and must not have added the line twice.
     const configuration = await pod.read("data/home/.ssh/config");
     expect(configuration.match(/^Include hypervisors\.conf$/gm)).to.have.length(1);
     expect(await pod.read("data/home/.ssh/hypervisors.keys")).to.contain(
@@ -76,26 +76,26 @@ describe("The enrolment of hypervisors", () => {
     );
   });
 
-  it("gives up on a front-end that shows another host key", async () => {
+  it("fails if the front-end presents a different SSH host key", async () => {
     const key = await pod.read("hostkey/ssh_host_key.pub");
     await pod.write("hostkey/ssh_host_key.pub", cloud.hypervisor.hostKey);
     const { code, stderr } = await enrol(pod, { hosts: [] }, { OPENNEBULA_WAIT_SECONDS: "1" });
     await pod.write("hostkey/ssh_host_key.pub", key);
     expect(code).to.equal(1);
-    expect(stderr).to.contain("by SSH: Host key verification failed.");
+    expect(stderr).to.contain("over SSH: Host key verification failed.");
   });
 
-  const fence = async (): Promise<string> =>
+  const readFenceHook = async (): Promise<string> =>
     (await cloud.hypervisor.run("cat /var/tmp/one/hooks/ft/fence_host.sh")).stdout;
-  const proxied = (address: string): Environment => {
+  const buildTproxyEnvironment = (address: string): Environment => {
     const entry = { service_port: 5030, remote_addr: address, remote_port: 5030 };
     return { OPENNEBULA_TPROXY: JSON.stringify([entry]) };
   };
 
-  it("brings the transparent proxy's list and own hooks when they have changed, and not otherwise", async () => {
+  it("synchronizes the tproxy configuration and custom hooks only when they have changed", async () => {
     await pod.asRoot("mkdir -p /pod/own-remotes/hooks/ft");
     await pod.write("own-remotes/hooks/ft/fence_host.sh", "#!/bin/bash\nexit 0 # mine\n");
-    await cloud.restart(proxied("192.0.2.1"));
+    await cloud.restart(buildTproxyEnvironment("192.0.2.1"));
     expect(await pod.read("run/one/hosts")).to.contain(`${cloud.hypervisor.address} kvm1\n`);
     const first = await enrol(pod, {});
     expect(first.stdout).to.match(/^kvm1: synchronized$/m);
@@ -103,66 +103,78 @@ describe("The enrolment of hypervisors", () => {
       "cat /var/tmp/one/etc/vnm/OpenNebulaNetwork.conf",
     );
     expect(stdout).to.contain("192.0.2.1");
-    expect(await fence()).to.contain("# mine");
+    expect(await readFenceHook()).to.contain("# mine");
     expect((await enrol(pod, {})).stdout).to.equal("result: []\n");
   });
 
-  it("takes own hooks back, and restarts monitoring when the monitor daemon's address has changed", async () => {
+  it("reverts removed custom hooks, and restarts monitoring when the monitor address changes", async () => {
     await pod.asRoot("rm -r /pod/own-remotes/*");
     await cloud.restart({ OPENNEBULA_MONITOR_ADDRESS: cloud.address });
     const { code, stdout } = await enrol(pod, { hosts: [cloud.declared] });
     expect(code, stdout).to.equal(0);
     expect(stdout).to.match(/^kvm1: synchronized, monitoring restarted$/m);
-    expect(await fence()).to.contain("exit 1");
+    expect(await readFenceHook()).to.contain("exit 1");
   });
 
-  it("makes the name of a host with an address known to guacd, which runs on", async () => {
+  it("lets guacd resolve the names of hosts with an address, without a restart", async () => {
     const guacd = await pod.start("guacd");
-    const known = async (name: string): Promise<string> =>
+    const resolve = async (name: string): Promise<string> =>
       (await guacd.run("getent", "hosts", name)).stdout.split(" ")[0] ?? "";
-    expect(await known("kvm1")).to.equal(cloud.hypervisor.address);
+    expect(await resolve("kvm1")).to.equal(cloud.hypervisor.address);
     await enrol(pod, { hosts: [cloud.declared, { ...cloud.declared, name: "kvm2" }] });
-    expect(await known("kvm2")).to.equal(cloud.hypervisor.address);
+    expect(await resolve("kvm2")).to.equal(cloud.hypervisor.address);
     await enrol(pod, { hosts: [cloud.declared] });
-    expect(await known("kvm2")).to.equal("");
-    expect(await known("localhost")).to.match(/^(127\.0\.0\.1|::1)$/);
+    expect(await resolve("kvm2")).to.equal("");
+    expect(await resolve("localhost")).to.match(/^(127\.0\.0\.1|::1)$/);
     await guacd.end();
   });
 
-  it("lets hosts know every valid key, and takes away what is valid no longer", async () => {
+  it("authorizes every valid SSH key on the hosts, and removes retired keys", async () => {
     const file = "~/.ssh/authorized_keys";
     await cloud.hypervisor.run(`printf 'ssh-ed25519 AAAAadmin admin' >>${file}`);
-    const own = (await pod.read("credentials/ssh-public-key")).trim();
-    const next = "ssh-ed25519 AAAAnext";
-    const keys = async () => (await cloud.hypervisor.run(`cat ${file}`)).stdout.split("\n");
-    const step = { hosts: [cloud.declared], hostname: "one.example.net" };
-    const first = await enrol(pod, { ...step, furtherKeys: [next] });
+    const currentKey = (await pod.read("credentials/ssh-public-key")).trim();
+    const nextKey = "ssh-ed25519 AAAAnext";
+    const readAuthorizedKeys = async () =>
+      (await cloud.hypervisor.run(`cat ${file}`)).stdout.split("\n");
+    const plan = { hosts: [cloud.declared], hostname: "one.example.net" };
+    const first = await enrol(pod, { ...plan, furtherKeys: [nextKey] });
     expect(first.code, first.stdout + first.stderr).to.equal(0);
     expect(first.stdout).to.match(/^kvm1: its SSH keys are up to date$/m);
-    expect(await keys()).to.include.members([own, next, "ssh-ed25519 AAAAadmin admin"]);
-    const known = await cloud.hypervisor.run("ssh-keygen -F one.example.net -f ~/.ssh/known_hosts");
-    expect(known.stdout).to.contain((await pod.read("hostkey/ssh_host_key.pub")).split(" ")[1]);
-    const second = await enrol(pod, step);
+    expect(await readAuthorizedKeys()).to.include.members([
+      currentKey,
+      nextKey,
+      "ssh-ed25519 AAAAadmin admin",
+    ]);
+    const knownHost = await cloud.hypervisor.run(
+      "ssh-keygen -F one.example.net -f ~/.ssh/known_hosts",
+    );
+    expect(knownHost.stdout).to.contain((await pod.read("hostkey/ssh_host_key.pub")).split(" ")[1]);
+    const second = await enrol(pod, plan);
     expect(second.stdout).to.match(/^kvm1: its SSH keys are up to date$/m);
-    expect(await keys()).to.include.members([own, "ssh-ed25519 AAAAadmin admin"]);
-    expect(await keys()).not.to.include(next);
-    expect((await enrol(pod, step)).stdout).to.match(/^result: .*\n$/);
+    expect(await readAuthorizedKeys()).to.include.members([
+      currentKey,
+      "ssh-ed25519 AAAAadmin admin",
+    ]);
+    expect(await readAuthorizedKeys()).not.to.include(nextKey);
+    expect((await enrol(pod, plan)).stdout).to.match(/^result: .*\n$/);
   });
 
-  it("tells of a host that is offline and falls behind", async () => {
-    const step = { hosts: [cloud.declared], hostname: "two.example.net" };
+  it("warns about an offline host that misses changes, and updates it later", async () => {
+    const plan = { hosts: [cloud.declared], hostname: "two.example.net" };
     await cloud.call("host.status", 0, 2);
-    const first = await enrol(pod, step);
+    const first = await enrol(pod, plan);
     expect(first.code, first.stdout).to.equal(0);
-    expect(first.stdout).to.match(/^warning: kvm1: is offline, and lacks the latest changes/m);
+    expect(first.stdout).to.match(
+      /^warning: kvm1: is offline and doesn't have the latest changes/m,
+    );
     await cloud.call("host.status", 0, 0);
-    const second = await enrol(pod, step);
+    const second = await enrol(pod, plan);
     expect(second.code, second.stdout).to.equal(0);
     expect(second.stdout).to.match(/^kvm1: its SSH keys are up to date$/m);
   });
 
-  it("writes result and events where users and the component read them", async () => {
-    await cloud.restart(proxied("192.0.2.2"));
+  it("publishes its result in a ConfigMap and as Kubernetes events", async () => {
+    await cloud.restart(buildTproxyEnvironment("192.0.2.2"));
     const server = await ApiServer.start(pod);
     const environment = {
       OPENNEBULA_RESULT_CONFIGMAP: "result",
@@ -171,16 +183,16 @@ describe("The enrolment of hypervisors", () => {
     };
     const { code, stdout, stderr } = await enrol(pod, { hosts: [cloud.declared] }, environment);
     expect(code, stdout + stderr).to.equal(0);
-    const asked = await server.asked();
+    const requests = await server.asked();
     const path = "/api/v1/namespaces/clouds/configmaps/result";
-    expect(asked).to.contain(`PATCH ${path}?fieldManager=opennebula-enrolment&force=true`);
-    expect(asked).to.match(/^Authorization: Bearer a-token\r?$/im);
-    expect(asked).to.match(/^Content-Type: application\/apply-patch\+yaml\r?$/im);
-    expect(asked).to.contain('"data":{"hypervisors":"[{\\"name\\":\\"kvm1\\"');
+    expect(requests).to.contain(`PATCH ${path}?fieldManager=opennebula-enrolment&force=true`);
+    expect(requests).to.match(/^Authorization: Bearer a-token\r?$/im);
+    expect(requests).to.match(/^Content-Type: application\/apply-patch\+yaml\r?$/im);
+    expect(requests).to.contain('"data":{"hypervisors":"[{\\"name\\":\\"kvm1\\"');
     expect(stdout + stderr).not.to.contain("a-token");
-    expect(asked).to.contain("GET /apis/apps/v1/namespaces/clouds/statefulsets/one ");
-    expect(asked).to.contain("POST /api/v1/namespaces/clouds/events ");
-    const event = /^\{.*"kind":"Event".*\}$/m.exec(asked)?.[0] ?? "{}";
+    expect(requests).to.contain("GET /apis/apps/v1/namespaces/clouds/statefulsets/one ");
+    expect(requests).to.contain("POST /api/v1/namespaces/clouds/events ");
+    const event = /^\{.*"kind":"Event".*\}$/m.exec(requests)?.[0] ?? "{}";
     expect(JSON.parse(event)).to.deep.include({
       type: "Normal",
       reason: "HypervisorSynchronized",

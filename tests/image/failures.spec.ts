@@ -5,8 +5,11 @@ import { podForChapter } from "./testPod";
 
 const library = "/usr/local/lib/opennebula-kubernetes/mysql/failures.so";
 
-/** Asks a server as oned does, by its library: what is told of each statement, which is repeated after a lost connection. */
-const ask = `
+/**
+ * Runs statements through the MySQL client library, as oned does, and prints the error code of each. Retries a
+ * statement once after a lost connection.
+ */
+const clientScript = `
   NUMBER, POINTER = Fiddle::TYPE_INT, Fiddle::TYPE_VOIDP
   def mysql(name, takes, gives = NUMBER) = Fiddle::Function.new(Fiddle::Handle::DEFAULT["mysql_#{name}"], takes, gives)
   def login = %w[username password].map { |name| File.read("/etc/opennebula/database/#{name}") }
@@ -25,7 +28,7 @@ const ask = `
     end
   end`;
 
-describe("The oned of a member whose database server fails", () => {
+describe("oned's handling of MySQL server failures (failures.so)", () => {
   const pod = podForChapter();
   let server: Running;
 
@@ -33,38 +36,46 @@ describe("The oned of a member whose database server fails", () => {
     server = await startServer(pod);
   });
 
-  /** What oned hears before it ends, and how it ended. */
-  async function heard(...statements: string[]): Promise<string> {
+  /** Returns the error codes that the client sees, followed by its exit code and log if it was killed. */
+  async function runStatements(...statements: string[]): Promise<string> {
     const client = `$(ldconfig -p | grep -oE '/[^ ]*lib(mariadb|mysqlclient)\\.so\\.[0-9]+' | head -n 1)`;
     const { stdout, stderr } = await pod.script(
       `${exported(serverEnvironment)}
-      LD_PRELOAD="${library} ${client}" ruby -r fiddle - ${statements.map((each) => `"${each}"`).join(" ")} <<'RUBY' || echo "ended with $?"${ask}\nRUBY`,
+      LD_PRELOAD="${library} ${client}" ruby -r fiddle - ${statements.map((statement) => `"${statement}"`).join(" ")} <<'RUBY' || echo "ended with $?"${clientScript}\nRUBY`,
     );
     return stdout.trim().replaceAll("\n", " ") + stderr.replace(/^(?!oned:).*\n/gm, "");
   }
 
-  // Whatever number a server can give, it gives when it is asked to.
-  const refusal = (number: number): string =>
-    `SIGNAL SQLSTATE '45000' SET MYSQL_ERRNO = ${number}, MESSAGE_TEXT = 'told'`;
+  // SIGNAL makes the server return any error code.
+  const buildSignal = (errorCode: number): string =>
+    `SIGNAL SQLSTATE '45000' SET MYSQL_ERRNO = ${errorCode}, MESSAGE_TEXT = 'told'`;
 
-  it("goes on where a statement is wrong", async () => {
-    expect(await heard("DO 1", "DO nothing(", refusal(1062), "DO 1")).to.equal("0 1064 1062 0");
+  it("continues after an invalid statement", async () => {
+    expect(await runStatements("DO 1", "DO nothing(", buildSignal(1062), "DO 1")).to.equal(
+      "0 1064 1062 0",
+    );
   });
 
-  for (const number of [1021, 1047, 1053, 1213, 1927, 3100, 3101, 9001]) {
-    it(`ends where the server can't carry it out now: error ${number}`, async () => {
-      expect(await heard("DO 1", refusal(number), "DO 1")).to.match(
-        new RegExp(`^0 ended with 137oned: the database has failed, .* error ${number}: told\n$`),
+  for (const errorCode of [1021, 1047, 1053, 1213, 1927, 3100, 3101, 9001]) {
+    it(`kills oned after the transient server error ${errorCode}`, async () => {
+      expect(await runStatements("DO 1", buildSignal(errorCode), "DO 1")).to.match(
+        new RegExp(
+          `^0 ended with 137oned: the database has failed, .* error ${errorCode}: told\n$`,
+        ),
       );
     });
   }
 
-  it("connects again where its connection was idle for too long", async () => {
-    expect(await heard("SET SESSION wait_timeout = 1", "idle", "DO 1")).to.match(/^0 20(06|13) 0$/);
+  it("reconnects after an idle timeout", async () => {
+    expect(await runStatements("SET SESSION wait_timeout = 1", "idle", "DO 1")).to.match(
+      /^0 20(06|13) 0$/,
+    );
   });
 
-  it("ends where the server is away", async () => {
+  it("kills oned if the server is unreachable", async () => {
     await server.kill();
-    expect(await heard("DO 1")).to.match(/^ended with 137oned: the database has failed, .* 2002/);
+    expect(await runStatements("DO 1")).to.match(
+      /^ended with 137oned: the database has failed, .* 2002/,
+    );
   });
 });

@@ -3,19 +3,22 @@ import { exported, serverEnvironment, startServer } from "./databaseServer";
 import type { Environment, Pod } from "./pod";
 import type { Running } from "./running";
 
-/** A home for the role database, as the beginning of a script; in each of them `old` puts back what there was before. */
-const home = (name: string, environment: Environment = {}): string =>
+/**
+ * Builds a script prefix that sets up a home directory for the `database` command. Its shell function `old` resets that
+ * state.
+ */
+const buildScenario = (name: string, environment: Environment = {}): string =>
   [exported(environment), fixture("homes/role.sh"), fixture(`homes/${name}.sh`)].join("\n");
 
-/** Leads the role from a file to a server. */
+/** Environment variables that make the `database` command migrate from SQLite to MariaDB. */
 export const moving = { ...serverEnvironment, OPENNEBULA_DB_MIGRATE_FROM: "sqlite" };
 
-export const upgradedFile = home("upgraded-file");
-export const upgradedServer = home("upgraded-server", serverEnvironment);
-export const movedFile = home("moved-file", moving);
-export const changedPassword = home("changed-password");
+export const upgradedFile = buildScenario("upgraded-file");
+export const upgradedServer = buildScenario("upgraded-server", serverEnvironment);
+export const movedFile = buildScenario("moved-file", moving);
+export const changedPassword = buildScenario("changed-password");
 
-/** Starts the server of `upgradedServer`, for a pod with logins on its volume. */
+/** Starts MariaDB for `mysqlUpgradeScript`, and writes the credential files of an initialized front-end. */
 export async function startOldServer(pod: Pod): Promise<Running> {
   const server = await startServer(pod);
   await pod.complete("prepare", serverEnvironment);
@@ -25,11 +28,11 @@ export async function startOldServer(pod: Pod): Promise<Running> {
   return server;
 }
 
-/** Kills the role at its steps, one after the other, lets it start again, and prints what there is then. */
-export const killed = (last: number, stride: number, found: string): string => `
-for ((point = 1; point < ${last}; point += ${stride})); do
+/** Builds a loop that kills the `database` command at every `stride`-th step, reruns it, and prints `report`. */
+export const killed = (lastStep: number, stride: number, report: string): string => `
+for ((point = 1; point < ${lastStep}; point += ${stride})); do
   old; echo $point >/tmp/point; code=0
   BASH_ENV=/tmp/fault role || code=$?
   ((code != 0)) || break
-  role || cat /tmp/log >&2; echo "${found}"
+  role || cat /tmp/log >&2; echo "${report}"
 done`;

@@ -4,17 +4,17 @@ import type { Pod } from "./pod";
 import type { Running } from "./running";
 import { podForChapter } from "./testPod";
 
-// A running oned writes these two from time to time.
-const others = "! -name given ! -name reserve";
-const contents = `cd /pod/data && find . ${others} | sort && find . -type f ${others} | sort | xargs sha256sum`;
+// A running oned rewrites these two files periodically.
+const skipVolatileFiles = "! -name given ! -name reserve";
+const checksumVolume = `cd /pod/data && find . ${skipVolatileFiles} | sort && find . -type f ${skipVolatileFiles} | sort | xargs sha256sum`;
 
-describe("Two front-ends on one volume", () => {
+describe("data volume lock", () => {
   const pod = podForChapter();
   let other: Pod;
   let oned: Running;
 
   before(async () => {
-    await nameIt();
+    await addPodDnsName();
     await pod.complete("prepare");
     oned = await pod.start("oned", { OPENNEBULA_POD: "one-0" }, "no");
     await oned.waitUntilHealthy("oned");
@@ -23,44 +23,44 @@ describe("Two front-ends on one volume", () => {
 
   after(() => other.remove());
 
-  // As a kubelet writes it for a pod of a StatefulSet.
-  async function nameIt(): Promise<void> {
+  // Writes the /etc/hosts entry that a kubelet writes for a StatefulSet pod.
+  async function addPodDnsName(): Promise<void> {
     const line = `$(awk 'END { print $1 }' /etc/hosts) one-0.one-headless.clouds.svc.cluster.local $HOSTNAME`;
     const script = `sed '$d' /etc/hosts >/tmp/hosts; echo "${line}" >>/tmp/hosts; cat /tmp/hosts >/etc/hosts`;
     await docker(["exec", "--user", "0", pod.name, "bash", "-c", script]);
   }
 
-  const writers = ["prepare", "database", "oned"];
+  const writingCommands = ["prepare", "database", "oned"];
 
-  it("don't both run: the second says who holds the volume, and neither changes nor upgrades anything", async () => {
-    const version = (sql: string) => pod.asRoot(`sqlite3 /pod/data/home/one.db "${sql}"`);
-    await version("UPDATE local_db_versioning SET version = '7.2.0'");
-    const before = await pod.asRoot(contents);
-    // Each of them waits first, because the other one may be leaving just now.
-    const results = await Promise.all(writers.map((role) => other.run(role)));
-    expect(await pod.asRoot(contents)).to.equal(before);
-    await version("UPDATE local_db_versioning SET version = '7.4.0'");
+  it("stops a second front-end before it changes anything, and reports the lock holder", async () => {
+    const runSql = (sql: string) => pod.asRoot(`sqlite3 /pod/data/home/one.db "${sql}"`);
+    await runSql("UPDATE local_db_versioning SET version = '7.2.0'");
+    const before = await pod.asRoot(checksumVolume);
+    // Run in parallel, because each command first waits in case the lock holder is terminating.
+    const results = await Promise.all(writingCommands.map((command) => other.run(command)));
+    expect(await pod.asRoot(checksumVolume)).to.equal(before);
+    await runSql("UPDATE local_db_versioning SET version = '7.4.0'");
     for (const [index, { code, stderr }] of results.entries()) {
       expect(code).to.equal(75);
       expect(stderr).to.match(
         new RegExp(
-          `^${writers[index] ?? ""}: the data volume is in use by pod one-0 in namespace clouds \\(role oned, since [-\\dT:]+Z\\), ` +
-            "and two front-ends on one volume destroy its database: .*\n$",
+          `^${writingCommands[index] ?? ""}: the data volume is in use by pod one-0 in namespace clouds \\(role oned, since [-\\dT:]+Z\\), ` +
+            "and sharing it would corrupt the database\\. .*\n$",
         ),
       );
     }
   });
 
-  it("take turns: a second one waits a moment, and starts as soon as oned was killed", async () => {
+  it("passes to a waiting front-end as soon as oned is killed", async () => {
     const waiting = await other.start("prepare", {}, "no");
-    await eventually("it waits for the volume", async () => {
+    await eventually("the second front-end waits for the lock", async () => {
       return (await waiting.run("pgrep", "-x", "flock")).code === 0;
     });
     await oned.run("bash", "-c", "kill -9 $(pgrep -o -x 'oned|ruby')");
-    await eventually("the container ends with oned", async () => {
+    await eventually("the container exits with oned", async () => {
       return (await oned.state("Running")) === "false";
     });
-    await eventually("the second one is prepared", async () => {
+    await eventually("prepare has finished in the second pod", async () => {
       return (await waiting.state("Running")) === "false";
     });
     expect(await waiting.state("ExitCode")).to.equal("0");
@@ -73,17 +73,17 @@ describe("Two front-ends on one volume", () => {
     await next.end();
   });
 
-  it("are refused as replicas of one StatefulSet", async () => {
-    const before = await pod.asRoot(contents);
+  it("rejects a second replica of a single-replica StatefulSet", async () => {
+    const before = await pod.asRoot(checksumVolume);
     const second = { OPENNEBULA_POD: "one-1" };
     for (const { code, stderr } of await Promise.all(
-      writers.map((role) => pod.run(role, second)),
+      writingCommands.map((command) => pod.run(command, second)),
     )) {
       expect(code).to.equal(1);
       expect(stderr).to.match(
-        /: one-1 is a second replica of the front-end.*scale the StatefulSet back to 1 replica\.\n$/,
+        /: one-1 is a second replica of a front-end.*scale the StatefulSet back to 1 replica\.\n$/,
       );
     }
-    expect(await pod.asRoot(contents)).to.equal(before);
+    expect(await pod.asRoot(checksumVolume)).to.equal(before);
   });
 });

@@ -2,65 +2,68 @@ import { expect } from "chai";
 import { eventually } from "../support/docker";
 import { memberOf, podForChapter } from "./testPod";
 
-const [first, member] = [memberOf(0), memberOf(1)];
+const [first, second] = [memberOf(0), memberOf(1)];
 
-describe("A pod that is one of several", () => {
+describe("replica of a highly available front-end", () => {
   const pod = podForChapter();
 
-  before(() => pod.complete("prepare", member));
+  before(() => pod.complete("prepare", second));
 
-  it("has the number of its ordinal in the zone, and waits the longer for a leader", async () => {
+  it("derives its Raft server ID and timeouts from its ordinal", async () => {
     const configuration = await pod.read("etc/oned.conf");
     expect(configuration).to.match(/SERVER_ID\s*=\s*"?1"?,?$/m);
     expect(configuration).to.match(/ELECTION_TIMEOUT_MS\s*=\s*"?3100"?\b/);
     expect(configuration).to.match(/XMLRPC_TIMEOUT_MS\s*=\s*"?300"?\b/);
-    expect(configuration, "clients whose calls wait keep no member out").to.match(
-      /^MAX_CONN\s*=\s*"?100"?$/m,
-    );
+    expect(
+      configuration,
+      "blocked client calls can't use up the connections that replicas need",
+    ).to.match(/^MAX_CONN\s*=\s*"?100"?$/m);
     await pod.complete("prepare", memberOf(2));
-    const neighbour = await pod.read("etc/oned.conf");
-    expect(neighbour, "the second one may wait for the first").to.match(
-      /ELECTION_TIMEOUT_MS\s*=\s*"?4000"?\b/,
-    );
-    expect(neighbour, "two of equal patience outdate each other").to.match(
-      /XMLRPC_TIMEOUT_MS\s*=\s*"?600"?\b/,
-    );
+    const thirdConfiguration = await pod.read("etc/oned.conf");
+    expect(
+      thirdConfiguration,
+      "the third replica allows for the second replica's election",
+    ).to.match(/ELECTION_TIMEOUT_MS\s*=\s*"?4000"?\b/);
+    expect(
+      thirdConfiguration,
+      "candidates with equal timeouts keep invalidating each other's terms",
+    ).to.match(/XMLRPC_TIMEOUT_MS\s*=\s*"?600"?\b/);
     await pod.complete("prepare");
     expect(await pod.read("etc/oned.conf")).not.to.match(/SERVER_ID\s*=\s*"?1"?,?$/m);
-    await pod.complete("prepare", member);
+    await pod.complete("prepare", second);
   });
 
-  it("makes no zone of its own: it waits for what the others say", async () => {
-    const oned = await pod.start("oned", member, "no");
-    await eventually("it waits for the cluster", async () =>
+  it("waits for the other replicas instead of initializing a separate zone", async () => {
+    const oned = await pod.start("oned", second, "no");
+    await eventually("oned waits for the ConfigMap", async () =>
       (await oned.log()).includes("waiting for the role raft to read the ConfigMap"),
     );
     await pod.asRoot("install -d -o 9869 /pod/run/one/raft && : >/pod/run/one/raft/epoch");
-    await eventually("it waits for the first pod", async () =>
+    await eventually("oned waits for the first pod", async () =>
       (await oned.log()).includes("standing by until one-0 has started"),
     );
     expect(await pod.asRoot("ls /pod/data/home/one.db 2>&1 || true")).to.contain("No such file");
     await oned.kill();
   });
 
-  it("runs a side role while it leads, and only then", async () => {
-    const healthy = async (): Promise<boolean> => role.isHealthy("guacd");
-    const role = await pod.start("guacd", member, "no");
-    expect(await healthy(), "it has nothing to do elsewhere").to.equal(true);
-    expect((await role.run("nc", "-z", "127.0.0.1", "4822")).code).not.to.equal(0);
+  it("runs an auxiliary service only while it is the leader", async () => {
+    const isHealthy = async (): Promise<boolean> => guacd.isHealthy("guacd");
+    const guacd = await pod.start("guacd", second, "no");
+    expect(await isHealthy(), "an idle service on a follower is healthy").to.equal(true);
+    expect((await guacd.run("nc", "-z", "127.0.0.1", "4822")).code).not.to.equal(0);
     await pod.asRoot(": >/pod/run/one/leader");
-    await eventually("it runs", async () => {
-      return (await role.run("nc", "-z", "127.0.0.1", "4822")).code === 0;
+    await eventually("guacd listens", async () => {
+      return (await guacd.run("nc", "-z", "127.0.0.1", "4822")).code === 0;
     });
     await pod.asRoot("rm /pod/run/one/leader");
-    await eventually("it has ended", async () => {
-      return (await role.run("nc", "-z", "127.0.0.1", "4822")).code !== 0;
+    await eventually("guacd has stopped", async () => {
+      return (await guacd.run("nc", "-z", "127.0.0.1", "4822")).code !== 0;
     });
-    expect(await role.end()).to.equal(0);
+    expect(await guacd.end()).to.equal(0);
   });
 });
 
-describe("A pod that was one of several", () => {
+describe("front-end that was scaled down to one replica", () => {
   const pod = podForChapter();
 
   before(async () => {
@@ -70,70 +73,77 @@ describe("A pod that was one of several", () => {
     await pod.asRoot("echo 'joined 12ab' >/pod/data/home/.opennebula-kubernetes/raft");
   });
 
-  it("doesn't start alone without the word that it has everything", async () => {
+  it("doesn't start unless its database is marked as complete", async () => {
     await pod.complete("prepare");
     expect(await pod.refusal("oned")).to.match(
       /this database is one of several, .* set replicas back/,
     );
   });
 
-  it("does with it, and forgets that it was one", async () => {
-    const kept = "/pod/data/home/.opennebula-kubernetes";
-    await pod.asRoot(`echo 12ab >${kept}/raft-complete && chown 9869 ${kept}/raft*`);
+  it("starts if its database is marked as complete, and removes the Raft marker files", async () => {
+    const stateDirectory = "/pod/data/home/.opennebula-kubernetes";
+    await pod.asRoot(
+      `echo 12ab >${stateDirectory}/raft-complete && chown 9869 ${stateDirectory}/raft*`,
+    );
     const oned = await pod.boot();
-    expect(await pod.asRoot(`ls ${kept}`)).not.to.match(/^raft(-complete)?$/m);
+    expect(await pod.asRoot(`ls ${stateDirectory}`)).not.to.match(/^raft(-complete)?$/m);
     await oned.end();
   });
 });
 
-describe("A member whose database has to change with all the others'", () => {
+describe("database upgrade with several replicas", () => {
   const pod = podForChapter();
-  const run = "/pod/run/one/raft";
-  const kept = "/pod/data/home/.opennebula-kubernetes";
+  const runDirectory = "/pod/run/one/raft";
+  const stateDirectory = "/pod/data/home/.opennebula-kubernetes";
 
   before(async () => {
     await (await pod.boot()).end();
-    await pod.asRoot(`echo 'joined 12ab' >${kept}/raft && chown 9869 ${kept}/raft`);
-    await pod.complete("prepare", member);
-    const old = "UPDATE local_db_versioning SET version = '7.2.0'";
-    await pod.asRoot(`sqlite3 /pod/data/home/one.db "${old}"`);
-    await pod.asRoot(`install -d -o 9869 ${run} && echo 12ab >${run}/epoch`);
+    await pod.asRoot(
+      `echo 'joined 12ab' >${stateDirectory}/raft && chown 9869 ${stateDirectory}/raft`,
+    );
+    await pod.complete("prepare", second);
+    const downgrade = "UPDATE local_db_versioning SET version = '7.2.0'";
+    await pod.asRoot(`sqlite3 /pod/data/home/one.db "${downgrade}"`);
+    await pod.asRoot(`install -d -o 9869 ${runDirectory} && echo 12ab >${runDirectory}/epoch`);
   });
 
-  const version = "sqlite3 /pod/data/home/one.db 'SELECT MAX(version) FROM local_db_versioning'";
+  const queryVersion =
+    "sqlite3 /pod/data/home/one.db 'SELECT MAX(version) FROM local_db_versioning'";
 
-  it("stands by, ready, until the first pod has changed it", async () => {
-    const oned = await pod.start("oned", member, "no");
-    await eventually("it stands by", async () =>
+  it("keeps other replicas ready and on standby until the first pod has upgraded", async () => {
+    const oned = await pod.start("oned", second, "no");
+    await eventually("oned stands by", async () =>
       (await oned.log()).includes("standing by: one-0 changes the database of all pods"),
     );
-    for (const word of ["member-started", "member", "member-lives"]) {
-      expect(await oned.isHealthy(word), word).to.equal(true);
+    for (const check of ["member-started", "member", "member-lives"]) {
+      expect(await oned.isHealthy(check), check).to.equal(true);
     }
-    expect(await pod.asRoot(`cat ${run}/anew-wanted`)).to.equal("12ab\n");
-    expect(await pod.asRoot(version)).to.equal("7.2.0\n");
+    expect(await pod.asRoot(`cat ${runDirectory}/anew-wanted`)).to.equal("12ab\n");
+    expect(await pod.asRoot(queryVersion)).to.equal("7.2.0\n");
     await oned.kill();
   });
 
-  it("isn't changed by the first pod before enough of them stand by", async () => {
+  it("doesn't start in the first pod until enough replicas stand by", async () => {
     const oned = await pod.start("oned", first, "no");
-    await eventually("it waits", async () =>
+    await eventually("oned waits for the other pods", async () =>
       (await oned.log()).includes("waiting until enough of the pods stand by"),
     );
     expect(await oned.isHealthy("member")).to.equal(false);
-    expect(await pod.asRoot(version)).to.equal("7.2.0\n");
+    expect(await pod.asRoot(queryVersion)).to.equal("7.2.0\n");
     await oned.kill();
   });
 
-  it("is changed by the first pod even if a start of it was cut", async () => {
-    await pod.asRoot(`echo 12ab >${kept}/raft-anew && chown 9869 ${kept}/raft-anew`);
-    const oned = await pod.start("oned", first, "no");
-    await eventually("it asks for another epoch", async () =>
-      / 12ab$/m.test(await pod.asRoot(`cat ${run}/record 2>/dev/null || true`)),
+  it("resumes in the first pod after an interrupted start", async () => {
+    await pod.asRoot(
+      `echo 12ab >${stateDirectory}/raft-anew && chown 9869 ${stateDirectory}/raft-anew`,
     );
-    expect(await pod.asRoot(version)).to.equal("7.4.0\n");
-    const [epoch = ""] = (await pod.asRoot(`cat ${run}/record`)).split(" ");
-    expect(await pod.asRoot(`cat ${kept}/raft`)).to.equal(`seed ${epoch}\n`);
+    const oned = await pod.start("oned", first, "no");
+    await eventually("oned requests a new epoch", async () =>
+      / 12ab$/m.test(await pod.asRoot(`cat ${runDirectory}/record 2>/dev/null || true`)),
+    );
+    expect(await pod.asRoot(queryVersion)).to.equal("7.4.0\n");
+    const [epoch = ""] = (await pod.asRoot(`cat ${runDirectory}/record`)).split(" ");
+    expect(await pod.asRoot(`cat ${stateDirectory}/raft`)).to.equal(`seed ${epoch}\n`);
     await oned.kill();
   });
 });

@@ -3,18 +3,20 @@ import { eventually } from "../support/docker";
 import { podForChapter } from "./testPod";
 import { answerOf } from "./xmlRpc";
 
-describe("The exporter beside oned", () => {
+describe("metrics exporter", () => {
   const pod = podForChapter();
 
-  it("understands what oned itself answers", async () => {
+  it("exports metrics from a running oned, and serves no other path", async () => {
     await pod.boot();
     const access = { address: await pod.address(), password: pod.password };
     await answerOf(access, "host.allocate", "lost.example.net", "kvm", "kvm", -1);
     const exporter = await pod.start("metrics", { OPENNEBULA_FRONT_END: "cloud/one" });
-    const scraped = async (): Promise<string> =>
+    const scrape = async (): Promise<string> =>
       (await exporter.run("curl", "-s", "http://127.0.0.1:9925/metrics")).stdout;
-    await eventually("it is asked", async () => (await scraped()).includes("oned_up"));
-    const text = await scraped();
+    await eventually("the exporter serves metrics", async () =>
+      (await scrape()).includes("oned_up"),
+    );
+    const text = await scrape();
     expect(text)
       .to.contain('opennebula_oned_up{front_end="cloud/one"} 1')
       .and.contain('opennebula_host_total{front_end="cloud/one"} 1')
@@ -26,9 +28,9 @@ describe("The exporter beside oned", () => {
         `opennebula_api_seconds{front_end="cloud/one",method="one.${method}"}`,
       );
     }
-    const elsewhere = ["-s", "--path-as-is", "http://127.0.0.1:9925/metrics/../etc/passwd"];
+    const traversal = ["-s", "--path-as-is", "http://127.0.0.1:9925/metrics/../etc/passwd"];
     const status = ["-o", "/dev/null", "-w", "%{http_code}"];
-    expect((await exporter.run("curl", ...status, ...elsewhere)).stdout).to.equal("404");
-    expect(await exporter.log()).not.to.contain("a measurement is missing");
+    expect((await exporter.run("curl", ...status, ...traversal)).stdout).to.equal("404");
+    expect(await exporter.log()).not.to.contain("metrics are missing");
   });
 });

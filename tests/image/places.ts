@@ -1,7 +1,7 @@
-/** Folders of the pod, and where a container has them. */
+/** Maps directories of the test pod to mount paths in a container. */
 export type Places = Readonly<Record<string, string>>;
 
-/** Makes them as a kubelet does: an emptyDir and a fresh volume belong to root, with the fsGroup. */
+/** Shell script that creates the volumes as a kubelet does: owned by root, with the fsGroup as their group. */
 export const layOut = `
 cd /pod
 mkdir data remotes etc run tmp vartmp credentials hostkey settings secret-settings database hypervisors monitor-key account own-remotes repository repository-secrets tls
@@ -14,29 +14,29 @@ mv credentials/key credentials/ssh-private-key && mv credentials/key.pub credent
 chown root:9869 credentials/* hostkey/* && chmod 0440 credentials/* hostkey/*
 `;
 
-/** Where the folders are that a role finds. */
-export function mountsOf(role: string): Places {
-  const job = jobMounts[role];
+/** Returns the mounts of an entrypoint command's container. */
+export function mountsOf(command: string): Places {
+  const job = jobMounts[command];
   if (job !== undefined) return job;
-  const data = makesHome(role) ? { data: "/data" } : dataMounts;
-  if (role === "tls") return { tmp: "/tmp", tls: "/etc/opennebula/tls:ro" };
-  const own: Places = role === "guacd" ? { "run/one/hosts": "/etc/hosts:ro" } : {};
-  return { ...data, ...commonMounts, ...own };
+  const data = makesHome(command) ? { data: "/data" } : dataMounts;
+  if (command === "tls") return { tmp: "/tmp", tls: "/etc/opennebula/tls:ro" };
+  const extra: Places = command === "guacd" ? { "run/one/hosts": "/etc/hosts:ro" } : {};
+  return { ...data, ...commonMounts, ...extra };
 }
 
-/** Whether a role finds the volumes whole, since it makes the home in them. */
-export function makesHome(role: string): boolean {
-  return ["prepare", "restore"].includes(role);
+/** Returns whether a command mounts the volume roots, because it creates the home directory in them. */
+export function makesHome(command: string): boolean {
+  return ["prepare", "restore"].includes(command);
 }
 
-/** Whether a role is a Job beside the front-end, with a pod of its own. */
-export function isJob(role: string): boolean {
-  return jobMounts[role] !== undefined;
+/** Returns whether a command runs in a separate Job pod. */
+export function isJob(command: string): boolean {
+  return jobMounts[command] !== undefined;
 }
 
 const dataMounts = { "data/home": "/var/lib/one", "data/log": "/var/log/one" };
 
-/** Mounts of every role of the front-end. */
+/** Mounts that all containers of the front-end's pod share. */
 export const commonMounts = {
   remotes: "/var/lib/one/remotes",
   etc: "/etc/one",
@@ -56,7 +56,7 @@ export const commonMounts = {
   account: "/var/run/secrets/kubernetes.io/serviceaccount:ro",
 };
 
-// Jobs have a pod of their own, with nothing of the front-end's volumes.
+// Jobs run in separate pods, without the front-end's volumes.
 const backupMounts = {
   "job/run": "/run",
   "job/tmp": "/tmp",

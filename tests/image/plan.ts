@@ -5,11 +5,11 @@ import type { Environment, Pod } from "./pod";
 export interface Plan extends Enrolment {
   readonly hosts?: readonly Hypervisor[];
   readonly hostname?: string;
-  /** Public keys of oneadmin that are valid beside the one in use. */
+  /** Public keys of oneadmin that are valid in addition to the active key. */
   readonly furtherKeys?: readonly string[];
 }
 
-/** What the role `hypervisors` says of a host at the end. */
+/** The result that the `hypervisors` command reports for a host. */
 export interface HostResult {
   readonly name: string;
   readonly id: number | null;
@@ -24,13 +24,13 @@ export interface Enrolled extends CommandResult {
 
 const defaults = { imDriver: "kvm", vmDriver: "kvm", cluster: "default" };
 
-/** Has the front-end enrol what is planned, as the Job does; without hosts they aren't managed. */
+/** Runs the `hypervisors` command as the enrollment Job does. If `hosts` is omitted, hosts aren't managed. */
 export async function enrol(
   pod: Pod,
   { hosts, furtherKeys = [], ...plan }: Plan,
   environment: Environment = {},
 ): Promise<Enrolled> {
-  const written = {
+  const document = {
     manage: hosts !== undefined,
     onFailure: "fail",
     timeoutSeconds: 60,
@@ -42,9 +42,9 @@ export async function enrol(
     monitor: { port: 4124 },
     onegate: { port: 5030 },
   };
-  await pod.write("hypervisors/hypervisors.json", JSON.stringify(written));
-  const front = { OPENNEBULA_FRONT_END: "127.0.0.1", OPENNEBULA_WAIT_SECONDS: "60" };
-  const result = await pod.run("hypervisors", { ...front, ...environment });
+  await pod.write("hypervisors/hypervisors.json", JSON.stringify(document));
+  const connection = { OPENNEBULA_FRONT_END: "127.0.0.1", OPENNEBULA_WAIT_SECONDS: "60" };
+  const result = await pod.run("hypervisors", { ...connection, ...environment });
   const line = /^result: (.*)$/m.exec(result.stdout)?.[1] ?? "[]";
   return { ...result, hosts: JSON.parse(line) as HostResult[] };
 }

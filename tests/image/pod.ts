@@ -6,70 +6,74 @@ import { Running } from "./running";
 
 export type Environment = Readonly<Record<string, string>>;
 
-/** The volumes and the network of a pod, with which roles run under the restrictions that a cluster enforces. */
+/**
+ * Simulates a pod with Docker: shared volumes and network, and the restrictions of the "restricted" Pod Security level.
+ */
 export class Pod {
   readonly name = `front-end-test-${randomBytes(4).toString("hex")}`;
-  /** Image of its roles. */
+  /** Image that the entrypoint commands run in. */
   image = "";
-  // Where the machine has its volume, once there is one.
+  // Path of the pod's volume on the Docker host. Empty until the pod is created.
   private root = "";
-  // The volume of the datastores, where the pod has one.
+  // Name or path of the dedicated datastores volume, if any.
   private datastores: string | undefined;
-  // Folders that are another pod's, and where they are.
+  // Maps directories that are shared with another pod to that pod's root.
   private readonly shared = new Map<string, string>();
 
   constructor(readonly password = randomBytes(12).toString("hex")) {}
 
-  /** Makes it, with volumes on the machine's disk, or of so many megabytes in memory. */
+  /** Creates the pod. If `megabytes` is given, its volumes are a tmpfs of that size. */
   async make(image: string, megabytes?: number): Promise<void> {
     const { name, password } = this;
-    await docker(["volume", "create", ...inMemory(megabytes), name]);
+    await docker(["volume", "create", ...buildTmpfsOptions(megabytes), name]);
     const root = await docker(["volume", "inspect", "-f", "{{.Mountpoint}}", name]);
     [this.image, this.root] = [image, root.trim()];
     const sysctl = ["--sysctl", "net.ipv4.ip_unprivileged_port_start=22"];
     const wait = ["--entrypoint", "/usr/bin/tini", image, "--", "sleep", "infinity"];
-    // What is in memory is there as long as somebody has it mounted.
-    const keep = ["-v", `${name}:/pod`];
-    await docker(["run", "-d", "--name", name, "--label", name, ...keep, ...sysctl, ...wait]);
+    // A tmpfs volume keeps its contents only while a container mounts it.
+    const volume = ["-v", `${name}:/pod`];
+    await docker(["run", "-d", "--name", name, "--label", name, ...volume, ...sysctl, ...wait]);
     await this.asRoot(`PASSWORD=${password}\n${layOut}`);
   }
 
-  /** Another pod, which has this one's data volume, password and keys. */
+  /** Creates a second pod that shares this pod's data volume, password and keys. */
   async neighbour(): Promise<Pod> {
     const pod = new Pod(this.password);
     await pod.make(this.image);
     await pod.asRoot("rm -r /pod/credentials/* /pod/hostkey/*");
-    for (const folder of ["data", "credentials", "hostkey"]) pod.shared.set(folder, this.root);
+    for (const directory of ["data", "credentials", "hostkey"]) {
+      pod.shared.set(directory, this.root);
+    }
     return pod;
   }
 
-  /** Gives it a volume for the datastores, as fresh as others; or one of a few megabytes, in memory. */
+  /** Attaches an empty datastores volume. If `megabytes` is given, the volume is a tmpfs of that size. */
   async giveDatastores(megabytes?: number): Promise<void> {
     const fresh = "rm -rf /pod/datastores && install -d -g 9869 -m 2775 /pod/datastores";
     await this.asRoot(fresh);
     this.datastores = `${this.root}/datastores`;
     if (megabytes === undefined) return;
     this.datastores = `${this.name}-datastores`;
-    const options = inMemory(megabytes, ",gid=9869,mode=2775");
+    const options = buildTmpfsOptions(megabytes, ",gid=9869,mode=2775");
     await docker(["volume", "create", ...options, this.datastores]);
   }
 
-  /** Takes it away again. */
+  /** Detaches the datastores volume. */
   loseDatastores(): void {
     this.datastores = undefined;
   }
 
-  /** Removes it, if it was made. */
+  /** Removes the pod's containers and volumes, if it was created. */
   async remove(): Promise<void> {
     if (this.root === "") return;
     this.loseDatastores();
-    const mine = await docker(["ps", "-aq", "--filter", `label=${this.name}`]);
-    const containers = mine.split("\n").filter((id) => id !== "");
+    const ids = await docker(["ps", "-aq", "--filter", `label=${this.name}`]);
+    const containers = ids.split("\n").filter((id) => id !== "");
     await docker(["rm", "-f", ...containers]);
     await docker(["volume", "rm", "-f", this.name, `${this.name}-datastores`]);
   }
 
-  /** Runs a script as root on the volumes, which lie in /pod. */
+  /** Runs a script as root, with the volumes mounted at /pod. */
   asRoot(script: string, input = ""): Promise<string> {
     const bash = ["/bin/bash", "-euo", "pipefail", "-c", script];
     return docker(["exec", "-i", "--user", "0", this.name, ...bash], input);
@@ -89,42 +93,51 @@ export class Pod {
     return (await docker(["inspect", "-f", format, this.name])).trim();
   }
 
-  /** Runs a role to its end. */
-  run(role: string, environment: Environment = {}): Promise<CommandResult> {
-    return tryDocker(["run", "--rm", ...this.options(role, environment), this.image, role]);
+  /** Runs an entrypoint command until it exits. */
+  run(command: string, environment: Environment = {}): Promise<CommandResult> {
+    return tryDocker(["run", "--rm", ...this.options(command, environment), this.image, command]);
   }
 
-  /** Runs a role that must end well, or with this code; what it says. */
-  async complete(role: string, environment: Environment = {}, wanted = 0): Promise<string> {
-    const { code, stdout, stderr } = await this.run(role, environment);
-    if (code !== wanted) throw new Error(`${role} ended with ${code}: ${stdout}${stderr}`);
+  /** Runs an entrypoint command and returns its output. Throws unless it exits with `expectedCode`. */
+  async complete(
+    command: string,
+    environment: Environment = {},
+    expectedCode = 0,
+  ): Promise<string> {
+    const { code, stdout, stderr } = await this.run(command, environment);
+    if (code !== expectedCode) {
+      throw new Error(`${command} exited with code ${code}: ${stdout}${stderr}`);
+    }
     return stdout + stderr;
   }
 
-  /** What a role says that can't start. */
-  refusal(role: string, environment: Environment = {}): Promise<string> {
-    return this.complete(role, environment, 1);
+  /** Runs an entrypoint command that must exit with code 1, and returns its output. */
+  refusal(command: string, environment: Environment = {}): Promise<string> {
+    return this.complete(command, environment, 1);
   }
 
-  /** Starts a role; it is restarted as by a kubelet: oned gives up by itself where its drivers start too slowly. */
+  /**
+   * Starts an entrypoint command. By default it restarts on failure, because oned exits if its drivers start too
+   * slowly.
+   */
   async start(
-    role: string,
+    command: string,
     environment: Environment = {},
     restart: "on-failure:5" | "no" = "on-failure:5",
   ): Promise<Running> {
-    const options = this.options(role, environment);
+    const options = this.options(command, environment);
     const run = ["run", "-d", "--label", this.name, "--restart", restart, ...options];
-    const id = await docker([...run, this.image, role]);
+    const id = await docker([...run, this.image, command]);
     return new Running(id.trim());
   }
 
-  /** Runs a script in the place of a role. */
-  asRole(role: string, text: string): Promise<CommandResult> {
+  /** Runs a script with the mounts of an entrypoint command. */
+  asRole(command: string, text: string): Promise<CommandResult> {
     const bash = ["--entrypoint", "/bin/bash", this.image, "-euo", "pipefail", "-c", text];
-    return tryDocker(["run", "--rm", ...this.options(role, {}), ...bash]);
+    return tryDocker(["run", "--rm", ...this.options(command, {}), ...bash]);
   }
 
-  /** Runs a script as the roles' user, on a small home of its own in memory; the pod's home is in /seed. */
+  /** Runs a script as oneadmin, with a small tmpfs as its home directory. The pod's home directory is at /seed. */
   script(text: string, megabytes = 16): Promise<CommandResult> {
     const size = `/var/lib/one:uid=9869,gid=9869,mode=0750,size=${megabytes}m`;
     const mounts = this.mounts({ "data/home": "/seed:ro", ...commonMounts });
@@ -134,24 +147,26 @@ export class Pod {
     return tryDocker(["run", "--rm", ...options, ...bash]);
   }
 
-  /** The lines that such a script prints, which must end well. */
+  /** Calls `runScript` and returns the output lines. Throws if the script fails. */
   async lines(text: string, megabytes = 64): Promise<string[]> {
     const { code, stdout, stderr } = await this.script(text, megabytes);
-    if (code !== 0) throw new Error(`the script ended with ${String(code)}: ${stderr}${stdout}`);
+    if (code !== 0) {
+      throw new Error(`The script exited with code ${String(code)}: ${stderr}${stdout}`);
+    }
     return stdout.trim().split("\n");
   }
 
-  /** Starts another image in the pod's network, with a folder in memory; the files of the database's Secret are in /secrets. */
-  async companion(image: string, environment: Environment, inMemory: string): Promise<Running> {
+  /** Starts another image in the pod's network, with a tmpfs mount and the database Secret at /secrets. */
+  async companion(image: string, environment: Environment, tmpfs: string): Promise<Running> {
     const mounts = this.mounts({ database: "/secrets:ro" });
-    const variables = variablesOf(environment);
+    const variables = toEnvFlags(environment);
     const network = ["--network", `container:${this.name}`, "--group-add", "9869"];
-    const memory = ["--tmpfs", inMemory];
+    const memory = ["--tmpfs", tmpfs];
     const run = ["run", "-d", "--label", this.name, ...network, ...memory, ...mounts, ...variables];
     return new Running((await docker([...run, image])).trim());
   }
 
-  /** prepare, then oned, until it answers. */
+  /** Runs `prepare`, starts oned, and waits until it is healthy. */
   async boot(environment: Environment = {}): Promise<Running> {
     await this.complete("prepare", environment);
     const oned = await this.start("oned");
@@ -159,37 +174,37 @@ export class Pod {
     return oned;
   }
 
-  private options(role: string, environment: Environment): string[] {
-    const mounts = [...this.mounts(mountsOf(role)), ...this.datastoresMount(role)];
-    const variables = variablesOf(environment);
+  private options(command: string, environment: Environment): string[] {
+    const mounts = [...this.mounts(mountsOf(command)), ...this.datastoresMount(command)];
+    const variables = toEnvFlags(environment);
     const network = ["--network", `container:${this.name}`];
     return [...restrictions, ...network, ...mounts, ...variables];
   }
 
-  private datastoresMount(role: string): string[] {
-    if (this.datastores === undefined || isJob(role)) return [];
-    const place = makesHome(role) ? "/datastores" : "/var/lib/one/datastores";
-    return ["-v", `${this.datastores}:${place}`];
+  private datastoresMount(command: string): string[] {
+    if (this.datastores === undefined || isJob(command)) return [];
+    const mountPath = makesHome(command) ? "/datastores" : "/var/lib/one/datastores";
+    return ["-v", `${this.datastores}:${mountPath}`];
   }
 
-  private mounts(places: Places): string[] {
-    return Object.entries(places).flatMap(([from, to]) => [
+  private mounts(mounts: Places): string[] {
+    return Object.entries(mounts).flatMap(([from, to]) => [
       "-v",
       `${this.shared.get(from.split("/", 1)[0] ?? from) ?? this.root}/${from}:${to}`,
     ]);
   }
 }
 
-/** Options of a volume. */
-function inMemory(megabytes: number | undefined, more = ""): string[] {
+/** Returns the `docker volume create` options for a tmpfs of the given size, or none without a size. */
+function buildTmpfsOptions(megabytes: number | undefined, extraOptions = ""): string[] {
   if (megabytes === undefined) return [];
-  return ["type=tmpfs", "device=tmpfs", `o=size=${megabytes}m${more}`].flatMap((one) => [
+  return ["type=tmpfs", "device=tmpfs", `o=size=${megabytes}m${extraOptions}`].flatMap((option) => [
     "-o",
-    one,
+    option,
   ]);
 }
 
-function variablesOf(environment: Environment): string[] {
+function toEnvFlags(environment: Environment): string[] {
   return Object.entries(environment).flatMap(([key, value]) => ["-e", `${key}=${value}`]);
 }
 

@@ -1,19 +1,19 @@
 import { expect } from "chai";
 import { podForChapter } from "./testPod";
 
-describe("Own files below remotes", () => {
+describe("custom files in remotes", () => {
   const pod = podForChapter();
 
   afterEach(async () => {
     await pod.asRoot("rm -rf /pod/own-remotes/* /pod/own-remotes/..*");
   });
 
-  /** Lays files out as a kubelet does: behind links, so that they change all at once. */
-  async function give(files: Readonly<Record<string, string>>): Promise<void> {
+  /** Writes files as a kubelet projects a ConfigMap: behind symlinks, for atomic updates. */
+  async function mountRemotes(files: Readonly<Record<string, string>>): Promise<void> {
     await pod.asRoot("mkdir -p /pod/own-remotes/..1");
     for (const [path, content] of Object.entries(files)) {
-      const folder = path.split("/").slice(0, -1).join("/");
-      await pod.asRoot(`mkdir -p /pod/own-remotes/..1/${folder}`);
+      const directory = path.split("/").slice(0, -1).join("/");
+      await pod.asRoot(`mkdir -p /pod/own-remotes/..1/${directory}`);
       await pod.write(`own-remotes/..1/${path}`, content);
     }
     await pod.asRoot(
@@ -21,30 +21,30 @@ describe("Own files below remotes", () => {
     );
   }
 
-  async function modeOf(path: string): Promise<string> {
+  async function readMode(path: string): Promise<string> {
     return (await pod.asRoot(`stat -c '%a %U' /pod/remotes/${path}`)).trim();
   }
 
-  it("replace packaged ones, and are as executable as those", async () => {
-    await give({ "hooks/ft/fence_host.sh": "#!/bin/bash\nexit 0\n" });
+  it("replace packaged files and keep their mode", async () => {
+    await mountRemotes({ "hooks/ft/fence_host.sh": "#!/bin/bash\nexit 0\n" });
     expect(await pod.complete("prepare")).to.match(
-      /remotes: hooks\/ft\/fence_host\.sh replaces the one of OpenNebula 7\./,
+      /remotes: hooks\/ft\/fence_host\.sh replaces the file from OpenNebula 7\./,
     );
     expect(await pod.read("remotes/hooks/ft/fence_host.sh")).to.equal("#!/bin/bash\nexit 0\n");
-    expect(await modeOf("hooks/ft/fence_host.sh")).to.match(/^750 /);
+    expect(await readMode("hooks/ft/fence_host.sh")).to.match(/^750 /);
   });
 
-  it("are new ones, executable if they are scripts", async () => {
-    await give({ "hooks/mine/notify": "#!/bin/sh\ntrue\n", "hooks/mine/list.txt": "a\n" });
+  it("are added, and are executable if they are scripts", async () => {
+    await mountRemotes({ "hooks/mine/notify": "#!/bin/sh\ntrue\n", "hooks/mine/list.txt": "a\n" });
     expect(await pod.complete("prepare")).to.match(
-      /remotes: hooks\/mine\/notify is new, OpenNebula 7\.\S+ has none/,
+      /remotes: hooks\/mine\/notify is a new file that OpenNebula 7\.\S+ doesn't include/,
     );
-    expect(await modeOf("hooks/mine/notify")).to.match(/^750 /);
-    expect(await modeOf("hooks/mine/list.txt")).to.match(/^640 /);
+    expect(await readMode("hooks/mine/notify")).to.match(/^750 /);
+    expect(await readMode("hooks/mine/list.txt")).to.match(/^640 /);
   });
 
-  it("are gone after a start without them", async () => {
-    await give({ "hooks/mine/notify": "#!/bin/sh\n" });
+  it("are removed by the next start without them", async () => {
+    await mountRemotes({ "hooks/mine/notify": "#!/bin/sh\n" });
     await pod.complete("prepare");
     await pod.asRoot("rm -rf /pod/own-remotes/* /pod/own-remotes/..*");
     await pod.complete("prepare");
@@ -53,15 +53,15 @@ describe("Own files below remotes", () => {
     expect(found).to.contain("exit 1");
   });
 
-  it("stop the pod where they would hide a folder, or lie below a file", async () => {
-    await give({ "hooks/ft": "x" });
+  it("fail the start if the path is a directory or its parent is a file", async () => {
+    await mountRemotes({ "hooks/ft": "x" });
     expect(await pod.refusal("prepare")).to.match(
-      /remotes: hooks\/ft is a folder of OpenNebula 7\.\S+; name a/,
+      /remotes: hooks\/ft is a directory in OpenNebula 7\.\S+ Specify a/,
     );
     await pod.asRoot("rm -rf /pod/own-remotes/* /pod/own-remotes/..*");
-    await give({ "VERSION/below": "x" });
+    await mountRemotes({ "VERSION/below": "x" });
     expect(await pod.refusal("prepare")).to.match(
-      /remotes: VERSION\/below lies below a file of OpenNebula 7\./,
+      /remotes: a parent of VERSION\/below is a file in OpenNebula 7\./,
     );
   });
 });

@@ -12,42 +12,42 @@ const daemons = [
 ];
 type Daemon = (typeof daemons)[number];
 
-describe("The roles of a front-end", () => {
+describe("front-end services", () => {
   const pod = podForChapter();
   const running = new Map<Daemon, Running>();
 
-  function role(name: Daemon): Running {
+  function getContainer(name: Daemon): Running {
     const found = running.get(name);
-    if (found === undefined) throw new Error(`${name} does not run`);
+    if (found === undefined) throw new Error(`${name} isn't running`);
     return found;
   }
 
   const inPod = (script: string): Promise<CommandResult> =>
-    role("hem").run("bash", "-e", "-c", script);
+    getContainer("hem").run("bash", "-e", "-c", script);
 
   before(async () => {
     await pod.complete("prepare");
-    // All at once, as a kubelet starts them: each waits for what it needs.
+    // Start all containers at once, as a kubelet does. Each waits for its dependencies.
     for (const name of daemons) running.set(name, await pod.start(name));
   });
 
   for (const name of daemons.filter((daemon) => daemon !== "hem")) {
-    it(`run ${name} without root, capabilities or a writable root`, async function () {
+    it(`run ${name} without root, capabilities or a writable root file system`, async function () {
       if (name === "oneks" && !(await testImage()).standin) {
-        skipBecause(this, "OneKS ends until its appliance is in a marketplace");
+        skipBecause(this, "OneKS exits until its appliance is in a marketplace");
       }
-      await role(name).waitUntilHealthy(name);
+      await getContainer(name).waitUntilHealthy(name);
     });
   }
 
-  it("run the hook manager once oned answers", async () => {
+  it("start the hook manager once oned responds", async () => {
     await eventually("hooks are loaded", async () =>
-      (await role("hem").log()).includes("Hooks successfully loaded"),
+      (await getContainer("hem").log()).includes("Hooks successfully loaded"),
     );
   });
 
-  it("answer the command line as oneadmin", async () => {
-    const { code, stderr } = await role("oned").run("oneuser", "show", "0");
+  it("accept CLI commands as oneadmin", async () => {
+    const { code, stderr } = await getContainer("oned").run("oneuser", "show", "0");
     expect(stderr).to.equal("");
     expect(code).to.equal(0);
   });
@@ -59,32 +59,36 @@ describe("The roles of a front-end", () => {
     expect(code).to.equal(0);
   });
 
-  it("show the monitor daemon's log in oned's output", async () => {
-    await eventually("the datagram shows", async () => {
-      await role("hem").run("bash", "-c", "echo 'no such message' >/dev/udp/127.0.0.1/4124");
-      return (await role("oned").log()).includes("UNDEFINED");
+  it("include the monitor daemon's log in oned's output", async () => {
+    await eventually("the datagram is logged", async () => {
+      await getContainer("hem").run(
+        "bash",
+        "-c",
+        "echo 'no such message' >/dev/udp/127.0.0.1/4124",
+      );
+      return (await getContainer("oned").log()).includes("UNDEFINED");
     });
   });
 
-  it("serve Sunstone's page to whom is not logged in", async () => {
+  it("serve the Sunstone page without a login", async () => {
     const address = await pod.address();
     const url = `http://${address}:2616/fireedge/sunstone`;
-    const { stdout } = await role("hem").run("curl", "-s", url);
+    const { stdout } = await getContainer("hem").run("curl", "-s", url);
     expect(stdout).to.match(/<title>/i);
   });
 
-  it("have FireEdge log its calls without passwords", async () => {
+  it("log FireEdge's calls without passwords", async () => {
     if (!(await testImage()).standin) {
       const body = "user=oneadmin&token=canary-password";
       const url = "http://127.0.0.1:2616/fireedge/api/auth";
-      await role("fireedge").run("curl", "-s", "-d", body, url);
+      await getContainer("fireedge").run("curl", "-s", "-d", body, url);
     }
-    const log = await role("fireedge").log();
+    const log = await getContainer("fireedge").log();
     expect(log).to.match(/\] (worker: user\.passwd|.*POST \/fireedge\/api\/auth)/);
     expect(log).not.to.contain("canary-password");
   });
 
-  it("let OneFlow and OneGate be reached from outside the pod, and by any name", async () => {
+  it("expose OneFlow and OneGate outside the pod, for any Host header", async () => {
     const address = await pod.address();
     const names = `${address} gate.example.net one.clouds.svc.cluster.local:5030 gate`;
     const { stdout } = await inPod(`for port in 2474 5030; do for name in ${names}; do
@@ -92,54 +96,61 @@ describe("The roles of a front-end", () => {
     expect(stdout).to.equal("401 ".repeat(8));
   });
 
-  it("keep the console proxy to themselves", async () => {
-    const { code } = await role("hem").run("nc", "-z", "-w", "2", await pod.address(), "4822");
+  it("don't expose guacd outside the pod", async () => {
+    const { code } = await getContainer("hem").run(
+      "nc",
+      "-z",
+      "-w",
+      "2",
+      await pod.address(),
+      "4822",
+    );
     expect(code).not.to.equal(0);
   });
 
   it("keep the password out of the arguments of every process", async () => {
     for (const name of daemons) {
-      const { stdout } = await role(name).run("bash", "-c", "cat /proc/[0-9]*/cmdline");
+      const { stdout } = await getContainer(name).run("bash", "-c", "cat /proc/[0-9]*/cmdline");
       expect(stdout, name).not.to.contain(pod.password);
     }
   });
 
-  // The last one: it ends what the others need.
-  it("end by SIGTERM, long before the grace period is over", async () => {
+  // This test stops the containers, so tests that need them must come first.
+  it("exit on SIGTERM well within the grace period", async () => {
     for (const name of [...daemons].reverse()) {
       const start = Date.now();
-      expect(await role(name).end(60), name).to.be.oneOf([0, 143, 255]);
-      expect(Date.now() - start, `milliseconds of ${name}`).to.be.below(30_000);
+      expect(await getContainer(name).end(60), name).to.be.oneOf([0, 143, 255]);
+      expect(Date.now() - start, `shutdown time of ${name} in ms`).to.be.below(30_000);
     }
   });
 
-  it("leave no lock behind that would stop the next start", async () => {
+  it("leave no lock file that would block the next start", async () => {
     expect(await pod.asRoot("ls /pod/run/lock/one")).to.equal("");
   });
 });
 
-describe("A role that lacks something", () => {
+describe("entrypoint command with a missing or invalid prerequisite", () => {
   const pod = podForChapter();
 
-  it("waits aloud, and not for ever", async () => {
+  it("logs what it is waiting for, and times out", async () => {
     await pod.complete("prepare");
-    const told = await pod.complete("oneflow", { OPENNEBULA_WAIT_SECONDS: "1" }, 75);
-    expect(told).to.contain("waiting for /var/lib/one/.one/oneflow_auth, which oned writes");
-    expect(told).to.contain("gave up after 1 s");
+    const output = await pod.complete("oneflow", { OPENNEBULA_WAIT_SECONDS: "1" }, 75);
+    expect(output).to.contain("waiting for /var/lib/one/.one/oneflow_auth, which oned writes");
+    expect(output).to.contain("timed out after 1 s");
   });
 
-  it("refuses the placeholders of a rehearsal, and a public key of another pair", async () => {
+  it("rejects placeholders from rendered manifests, and a mismatched SSH key pair", async () => {
     const key = await pod.asRoot("ssh-keygen -q -t ed25519 -N '' -f /tmp/k; cat /tmp/k.pub");
-    for (const [file, text, told] of [
+    for (const [file, text, expected] of [
       [
         "oneadmin-password",
         "placeholder-for-oneadmin-password",
-        "is the placeholder of a rehearsal",
+        "is a placeholder from rendered manifests",
       ],
-      ["ssh-public-key", key, "does not belong to ssh-public-key"],
+      ["ssh-public-key", key, "doesn't match ssh-public-key"],
     ] as const) {
       await pod.write(`credentials/${file}`, text);
-      expect(await pod.refusal("prepare")).to.contain(told);
+      expect(await pod.refusal("prepare")).to.contain(expected);
     }
   });
 });

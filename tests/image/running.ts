@@ -1,17 +1,18 @@
 import type { CommandResult } from "../support/command";
 import { docker, eventually, tryDocker } from "../support/docker";
 
-/** How to see that a role works whose container has no check. */
+/** Health checks for services that the image's `healthy` command doesn't cover. */
 const checks: Readonly<Record<string, readonly string[]>> = {
   "ssh-agent": ["env", "SSH_AUTH_SOCK=/run/one/ssh-agent.sock", "ssh-add", "-l"],
   sshd: ["nc", "-z", "127.0.0.1", "22"],
 };
 
-const checkOf = (role: string): readonly string[] => checks[role] ?? ["healthy", role];
+const getHealthCheck = (service: string): readonly string[] =>
+  checks[service] ?? ["healthy", service];
 
-const untilWell = 'until "$@" >/dev/null 2>&1; do sleep 0.3; done';
+const retryUntilSuccess = 'until "$@" >/dev/null 2>&1; do sleep 0.3; done';
 
-/** A role that runs, in a container of its own. */
+/** A container that runs an entrypoint command. */
 export class Running {
   constructor(readonly container: string) {}
 
@@ -24,16 +25,25 @@ export class Running {
     return tryDocker(["exec", this.container, ...command]);
   }
 
-  async isHealthy(role: string): Promise<boolean> {
-    return (await this.run(...checkOf(role))).code === 0;
+  async isHealthy(service: string): Promise<boolean> {
+    return (await this.run(...getHealthCheck(service))).code === 0;
   }
 
-  async waitUntilHealthy(role: string): Promise<void> {
+  async waitUntilHealthy(service: string): Promise<void> {
     try {
-      // It asks inside: to enter a container takes longer than the check. Docker may start the container anew meanwhile.
-      const asking = ["timeout", "180", "bash", "-c", untilWell, "bash", ...checkOf(role)];
-      const isWell = async (): Promise<boolean> => (await this.run(...asking)).code === 0;
-      await eventually(`${role} does its work`, isWell, 180);
+      // Poll inside the container, because `docker exec` is slower than the check. A container restart ends the poll,
+      // so retry it.
+      const poll = [
+        "timeout",
+        "180",
+        "bash",
+        "-c",
+        retryUntilSuccess,
+        "bash",
+        ...getHealthCheck(service),
+      ];
+      const hasPassed = async (): Promise<boolean> => (await this.run(...poll)).code === 0;
+      await eventually(`${service} is healthy`, hasPassed, 180);
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
       throw new Error(`${message}\n${await this.log()}`, { cause: error });
@@ -44,7 +54,7 @@ export class Running {
     return (await docker(["inspect", "-f", `{{.State.${field}}}`, this.container])).trim();
   }
 
-  /** Ends it as a kubelet does, and answers with the exit code. */
+  /** Stops the container as a kubelet does, and returns its exit code. */
   async end(graceSeconds = 60): Promise<number> {
     await docker(["stop", "-t", String(graceSeconds), this.container]);
     return Number(await this.state("ExitCode"));

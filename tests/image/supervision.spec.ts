@@ -5,7 +5,7 @@ import { podForChapter } from "./testPod";
 
 const warn = { OPENNEBULA_ON_FAILURE: "warn" };
 
-describe("A side role that may fail", () => {
+describe("supervision of auxiliary services", () => {
   const pod = podForChapter();
   let oned: Running;
 
@@ -13,37 +13,39 @@ describe("A side role that may fail", () => {
     oned = await pod.boot();
   });
 
-  const broken = () => pod.asRoot("sed -i '1i: [' /pod/etc/oneflow-server.conf");
-  const repaired = () => pod.asRoot("sed -i 1d /pod/etc/oneflow-server.conf");
+  const breakConfig = () => pod.asRoot("sed -i '1i: [' /pod/etc/oneflow-server.conf");
+  const repairConfig = () => pod.asRoot("sed -i 1d /pod/etc/oneflow-server.conf");
 
-  it("says why it failed, and comes back by itself", async () => {
-    await broken();
+  it("restarts a failed service and reports the failure in its health check", async () => {
+    await breakConfig();
     const oneflow = await pod.start("oneflow", warn, "no");
-    await eventually("it has ended", async () => (await oneflow.log()).includes("again in 2 s"));
+    await eventually("OneFlow has exited", async () =>
+      (await oneflow.log()).includes("restarting in 2 s"),
+    );
     const { code, stdout } = await oneflow.run("healthy", "oneflow");
-    await repaired();
+    await repairConfig();
     expect(code).to.equal(1);
     expect(stdout).to.match(
-      /^oneflow (is down: it has|doesn't answer on port 2474; it has) ended \d+ times, last at .*: .+\n$/,
+      /^oneflow (is down:|isn't responding on port 2474;) the process exited \d+ times, last at .*: .+\n$/,
     );
     await oneflow.waitUntilHealthy("oneflow");
     expect(await oneflow.end(30)).to.be.oneOf([0, 143]);
   });
 
-  it("is healthy or not without supervision too, where it just doesn't answer", async () => {
+  it("isn't needed for the health check to report an unresponsive service", async () => {
     const { code, stdout } = await oned.run("healthy", "guacd");
     expect(code).to.equal(1);
-    expect(stdout).to.match(/^guacd doesn't answer on port 4822/);
+    expect(stdout).to.match(/^guacd isn't responding on port 4822/);
   });
 
-  it("ends its container where nobody asked for supervision", async () => {
-    await broken();
+  it("is disabled by default, so the container exits with the service", async () => {
+    await breakConfig();
     const { code } = await pod.run("oneflow");
-    await repaired();
+    await repairConfig();
     expect(code).not.to.equal(0);
   });
 
-  it("can't be oned", async () => {
+  it("doesn't apply to oned", async () => {
     await oned.end();
     await pod.asRoot("mv /pod/etc/oned.conf /pod/etc/away");
     const { code } = await pod.run("oned", warn);

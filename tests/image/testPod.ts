@@ -3,28 +3,30 @@ import { skipBecause } from "../support/skip";
 import { type TestImage, testImage } from "../support/testImage";
 import { type Environment, Pod } from "./pod";
 
-interface Chapter {
-  /** Whether its image must have our stand-ins: what goes wrong then, goes wrong in their migrator. */
+interface PodOptions {
+  /** Whether the tests need the stand-in image, whose migrator can simulate faults. */
   readonly standin?: boolean;
-  /** Whether each test has a new one. */
+  /** Whether each test gets a new pod. */
   readonly each?: boolean;
 }
 
-/** A pod for the tests of a chapter, which are skipped aloud where it can't be had. */
-export function podForChapter({ standin = false, each = false }: Chapter = {}): Pod {
+/** Registers the hooks that create and remove a pod for the current suite. Skips the suite if that isn't possible. */
+export function podForChapter({ standin = false, each = false }: PodOptions = {}): Pod {
   const pod = new Pod();
-  const [begin, end] = each ? [beforeEach, afterEach] : [before, after];
-  begin(async function () {
+  const [setUp, tearDown] = each ? [beforeEach, afterEach] : [before, after];
+  setUp(async function () {
     await needDocker(this);
     const image = await testImage();
-    if (standin && !image.standin) skipBecause(this, "only the stand-in's migrator fails so");
+    if (standin && !image.standin) {
+      skipBecause(this, "only the stand-in's migrator simulates these faults");
+    }
     await pod.make(image.reference);
   });
-  end(() => pod.remove());
+  tearDown(() => pod.remove());
   return pod;
 }
 
-/** The image for the tests of a chapter, which are skipped aloud where there is no Docker. */
+/** Registers a hook that provides the test image to the current suite. Skips the suite without Docker. */
 export function imageForChapter(): TestImage {
   const image: TestImage = { reference: "", version: "", standin: false };
   before(async function () {
@@ -34,7 +36,7 @@ export function imageForChapter(): TestImage {
   return image;
 }
 
-/** What a role knows in the pod with this ordinal, one of three. */
+/** Returns the environment variables of the pod with this ordinal in a front-end with three replicas. */
 export function memberOf(ordinal: number): Environment {
   return {
     OPENNEBULA_REPLICAS: "3",

@@ -16,8 +16,8 @@ const ports = "12633=2633/xml-rpc 12634=2634/h2 12616=2616 12474=2474 15030=5030
 const hidden = { OPENNEBULA_HIDDEN_ROLES: "oned fireedge oneflow onegate" };
 const environment = { OPENNEBULA_TLS_PORTS: ports, OPENNEBULA_CERTIFICATE_SECONDS: "1" };
 
-describe("TLS before a front-end", () => {
-  const authority = new Authority();
+describe("TLS termination", () => {
+  const ca = new Authority();
   const pod = podForChapter();
   let address: string;
   let oned: Running;
@@ -25,59 +25,61 @@ describe("TLS before a front-end", () => {
 
   before(async () => {
     address = await pod.address();
-    await certify();
+    await issueCertificate();
     oned = await pod.boot(hidden);
-    for (const role of ["fireedge", "oneflow", "onegate"]) {
-      await (await pod.start(role)).waitUntilHealthy(role);
+    for (const service of ["fireedge", "oneflow", "onegate"]) {
+      await (await pod.start(service)).waitUntilHealthy(service);
     }
     tls = await pod.start("tls", environment);
-    await eventually("TLS is spoken", () => tls.isHealthy("tls"));
+    await eventually("the TLS proxy is healthy", () => tls.isHealthy("tls"));
   });
 
-  async function certify(): Promise<void> {
-    const files = Object.entries(await authority.issue(["localhost", "127.0.0.1", address]));
+  async function issueCertificate(): Promise<void> {
+    const files = Object.entries(await ca.issue(["localhost", "127.0.0.1", address]));
     for (const [name, content] of files) await pod.write(`tls/${name}`, content);
   }
 
-  /** A connection that has been made; fails as its handshake does. */
-  async function speak(port: number, options: ConnectionOptions = {}): Promise<TLSSocket> {
-    const socket = connect({ host: address, port, ca: authority.certificate, ...options });
+  /** Opens a TLS connection. Rejects if the handshake fails. */
+  async function handshake(port: number, options: ConnectionOptions = {}): Promise<TLSSocket> {
+    const socket = connect({ host: address, port, ca: ca.certificate, ...options });
     await once(socket, "secureConnect");
     return socket;
   }
 
-  const place = (port: number) => {
-    return { name: "localhost", address, port, authority: authority.certificate };
+  const buildEndpoint = (port: number) => {
+    return { name: "localhost", address, port, authority: ca.certificate };
   };
-  const serial = (): Promise<string> => serialOf(place(12633));
+  const readSerial = (): Promise<string> => serialOf(buildEndpoint(12633));
 
-  it("speaks 1.3 and 1.2 on every port, and nothing older", async () => {
+  it("accepts TLS 1.3 and 1.2 on every port, and rejects older versions", async () => {
     for (const port of [12633, 12634, 12616, 12474, 15030]) {
       for (const version of ["TLSv1.3", "TLSv1.2"] as const) {
-        const socket = await speak(port, { minVersion: version, maxVersion: version });
+        const socket = await handshake(port, { minVersion: version, maxVersion: version });
         if (version === "TLSv1.2") {
           expect(socket.getCipher().name).to.match(/^ECDHE-ECDSA-(AES\d+-GCM|CHACHA20)/);
         }
         socket.destroy();
       }
       const old = { minVersion: "TLSv1", maxVersion: "TLSv1.1" } as const;
-      const made = speak(port, { ...old, ciphers: "ALL:@SECLEVEL=0" });
-      expect(await made.then(() => "spoken", String), String(port)).to.match(/alert|version/i);
+      const attempt = handshake(port, { ...old, ciphers: "ALL:@SECLEVEL=0" });
+      expect(await attempt.then(() => "connected", String), String(port)).to.match(
+        /alert|version/i,
+      );
     }
   });
 
-  it("agrees on HTTP/2 for gRPC, and on HTTP/1.1 for the others", async () => {
+  it("negotiates HTTP/2 for gRPC and HTTP/1.1 for XML-RPC", async () => {
     for (const [port, protocol] of [
       [12634, "h2"],
       [12633, "http/1.1"],
     ] as const) {
-      const socket = await speak(port, { ALPNProtocols: ["h2", "http/1.1"] });
+      const socket = await handshake(port, { ALPNProtocols: ["h2", "http/1.1"] });
       expect(socket.alpnProtocol).to.equal(protocol);
       socket.destroy();
     }
   });
 
-  it("carries OpenNebula's own command line, which trusts the authority", async () => {
+  it("works with the OpenNebula CLI if it trusts the CA", async () => {
     await pod.asRoot("install -m 0444 /pod/tls/ca.crt /pod/run/ca.crt");
     const show = ["ONE_XMLRPC=https://127.0.0.1:12633/RPC2", "oneuser", "show", "0"];
     const { code, stderr } = await oned.run("env", "SSL_CERT_FILE=/run/ca.crt", ...show);
@@ -85,26 +87,28 @@ describe("TLS before a front-end", () => {
     expect((await oned.run("env", ...show)).code).not.to.equal(0);
   });
 
-  it("lets a client make all its calls by one handshake, though oned ends each connection", async () => {
-    const agent = new Agent({ keepAlive: true, ca: authority.certificate });
+  it("keeps client connections alive although oned closes each connection", async () => {
+    const agent = new Agent({ keepAlive: true, ca: ca.certificate });
     const call = async (): Promise<boolean> => {
       const headers = { "content-type": "text/xml" };
       const options = { host: address, port: 12633, path: "/RPC2", method: "POST", headers, agent };
-      const asked = request(options, (response) => response.resume());
-      asked.end(whoAmI(pod.password));
-      await once(asked, "close");
-      return asked.reusedSocket;
+      const outgoing = request(options, (response) => response.resume());
+      outgoing.end(whoAmI(pod.password));
+      await once(outgoing, "close");
+      return outgoing.reusedSocket;
     };
     expect([await call(), await call()]).to.deep.equal([false, true]);
     agent.destroy();
   });
 
-  it("carries Sunstone, OneFlow and OneGate", async () => {
-    expect((await ask(place(12616), "/fireedge/sunstone")).text).to.match(/<title>/i);
-    for (const port of [12474, 15030]) expect((await ask(place(port), "/")).status).to.equal(401);
+  it("proxies Sunstone, OneFlow and OneGate", async () => {
+    expect((await ask(buildEndpoint(12616), "/fireedge/sunstone")).text).to.match(/<title>/i);
+    for (const port of [12474, 15030]) {
+      expect((await ask(buildEndpoint(port), "/")).status).to.equal(401);
+    }
   });
 
-  it("refuses who speaks plainly, and leaves the daemons to the pod alone", async () => {
+  it("rejects plain HTTP, and keeps the unencrypted ports local to the pod", async () => {
     const plain = fetch(`http://${address}:12633/RPC2`);
     expect(await plain.then(({ status }) => status, String)).to.match(/fetch failed/);
     for (const port of [2633, 2634, 2616, 2474, 5030]) {
@@ -113,14 +117,20 @@ describe("TLS before a front-end", () => {
     }
   });
 
-  it("carries an upgrade to websockets, and what is said after it", async function () {
-    if (!(await testImage()).standin) skipBecause(this, "FireEdge upgrades for those logged in");
-    const socket = await speak(12616);
-    let told = "";
-    socket.on("data", (part: Buffer) => (told += part.toString()));
-    const says = async (text: string, answer: string): Promise<void> => {
+  it("proxies WebSocket upgrades and the data after them", async function () {
+    if (!(await testImage()).standin) {
+      skipBecause(this, "the real FireEdge requires a login for WebSockets");
+    }
+    const socket = await handshake(12616);
+    let received = "";
+    socket.on("data", (chunk: Buffer) => (received += chunk.toString()));
+    const exchange = async (text: string, expected: string): Promise<void> => {
       socket.write(text);
-      await eventually(`it answers ${answer}`, () => Promise.resolve(told.includes(answer)), 15);
+      await eventually(
+        `the response contains ${expected}`,
+        () => Promise.resolve(received.includes(expected)),
+        15,
+      );
     };
     const upgrade = [
       "GET /fireedge/websockets/hooks HTTP/1.1",
@@ -130,41 +140,44 @@ describe("TLS before a front-end", () => {
       "Sec-WebSocket-Version: 13",
       "Sec-WebSocket-Key: dGVzdA==",
     ];
-    await says([...upgrade, "", ""].join("\r\n"), "101 Switching Protocols");
-    await says("after", "after");
+    await exchange([...upgrade, "", ""].join("\r\n"), "101 Switching Protocols");
+    await exchange("after", "after");
     socket.destroy();
   });
 
-  it("takes up another certificate as it comes, under a connection that goes on", async () => {
-    const former = await serial();
-    const socket = await speak(12474);
-    await certify();
-    const another = async (): Promise<boolean> => !["", former].includes(await serial());
-    await eventually("the second one is served", another, 10);
-    const says = async (): Promise<boolean> =>
-      (await tls.log()).includes("the certificate is replaced: serial=");
-    await eventually("the log says so", says, 10);
+  it("reloads a renewed certificate without dropping connections", async () => {
+    const previous = await readSerial();
+    const socket = await handshake(12474);
+    await issueCertificate();
+    const hasChanged = async (): Promise<boolean> => !["", previous].includes(await readSerial());
+    await eventually("the new certificate is served", hasChanged, 10);
+    const isLogged = async (): Promise<boolean> =>
+      (await tls.log()).includes("reloaded the certificate: serial=");
+    await eventually("the reload is logged", isLogged, 10);
     socket.write("GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    const [answer] = (await once(socket, "data")) as [Buffer];
-    expect(answer.toString()).to.match(/^HTTP\/1\.1 401/);
+    const [response] = (await once(socket, "data")) as [Buffer];
+    expect(response.toString()).to.match(/^HTTP\/1\.1 401/);
   });
 
-  it("keeps the former certificate when the new one isn't its key's", async () => {
-    const former = await serial();
+  it("keeps the previous certificate if the new key doesn't match", async () => {
+    const previous = await readSerial();
     await pod.asRoot("openssl genpkey -algorithm RSA -out /pod/tls/tls.key 2>/dev/null");
-    await eventually("the reason is told", async () =>
-      (await tls.log()).includes("isn't the key of /etc/opennebula/tls/tls.crt"),
+    await eventually("the mismatch is logged", async () =>
+      (await tls.log()).includes("doesn't match /etc/opennebula/tls/tls.crt"),
     );
-    expect(await serial()).to.equal(former);
-    await certify();
-    await eventually("a good one is served", async () => (await serial()) !== former);
+    expect(await readSerial()).to.equal(previous);
+    await issueCertificate();
+    await eventually(
+      "the valid certificate is served",
+      async () => (await readSerial()) !== previous,
+    );
   });
 
-  it("ends when it is asked to, and doesn't start without a certificate", async () => {
+  it("exits cleanly on SIGTERM, and doesn't start without a certificate", async () => {
     expect(await tls.end()).to.equal(0);
     await pod.write("tls/tls.crt", "placeholder-for-one-tls-certPem");
     expect(await pod.refusal("tls", environment)).to.match(
-      /^tls: \S+tls\.crt holds no certificate in PEM: put one into tls\.crt/m,
+      /^tls: \S+tls\.crt contains no PEM certificate\. Put a certificate in tls\.crt/m,
     );
   });
 });

@@ -1,28 +1,27 @@
-/** A value of XML-RPC, as far as OpenNebula's methods take one. */
+/** The XML-RPC values that OpenNebula's methods accept. */
 export type RpcValue = string | number | boolean | readonly never[];
 
-/** oned's answer: what it says, or why it doesn't do it. */
+/** A response from oned. `value` is the result or the error message. */
 export interface RpcAnswer {
   readonly good: boolean;
   readonly value: string;
-  /** Number of the reason; 0 if it went well. */
+  /** OpenNebula's error code, or 0 on success. */
   readonly code: number;
 }
 
 const types = { string: "string", number: "i4", boolean: "boolean" } as const;
 
-/** A call as it is sent. */
-function callText(method: string, params: readonly RpcValue[]): string {
-  const values = params.map((param) => `<param><value>${written(param)}</value></param>`);
+function buildMethodCall(method: string, params: readonly RpcValue[]): string {
+  const values = params.map((param) => `<param><value>${serializeValue(param)}</value></param>`);
   return `<?xml version="1.0"?><methodCall><methodName>${method}</methodName><params>${values.join("")}</params></methodCall>`;
 }
 
-/** The call by which a user asks for itself. */
+/** Builds the request body of a `one.user.info` call for the calling user. */
 export function whoAmI(password: string, name = "oneadmin"): string {
-  return callText("one.user.info", [`${name}:${password}`, -1]);
+  return buildMethodCall("one.user.info", [`${name}:${password}`, -1]);
 }
 
-/** Calls a method of oned at an address; throws where no answer comes within the time. */
+/** Calls an XML-RPC method of oned. Throws if there is no response within `seconds`. */
 export async function callOned(
   address: string,
   method: string,
@@ -32,7 +31,7 @@ export async function callOned(
   const response = await fetch(`http://${address}:2633/RPC2`, {
     method: "POST",
     headers: { "content-type": "text/xml", connection: "close" },
-    body: callText(method, params),
+    body: buildMethodCall(method, params),
     signal: AbortSignal.timeout(seconds * 1000),
   });
   const text = await response.text();
@@ -40,19 +39,19 @@ export async function callOned(
     /<boolean>([01])<\/boolean>.*?<(?:i4|int|string)>(.*?)<\/(?:i4|int|string)>(?:.*?<i4>(\d+)<)?/s.exec(
       text,
     ) ?? [];
-  if (flag === undefined) throw new Error(`no answer of oned: ${text.slice(0, 200)}`);
+  if (flag === undefined) throw new Error(`Invalid response from oned: ${text.slice(0, 200)}`);
   return { good: flag === "1", value, code: Number(code) };
 }
 
-/** oned, and oneadmin's password. */
+/** The address of oned and oneadmin's password. */
 export interface Access {
   readonly address?: string | undefined;
   readonly password: string;
-  /** Seconds within which it has to answer. Default: 60. */
+  /** Response timeout in seconds. Default: 60. */
   readonly seconds?: number;
 }
 
-/** What oned answers to oneadmin, which must be a good answer. */
+/** Calls `one.<method>` as oneadmin and returns the result. Throws if oned returns an error. */
 export async function answerOf(
   { address = "", password, seconds = 60 }: Access,
   method: string,
@@ -64,13 +63,12 @@ export async function answerOf(
   return plain(value);
 }
 
-/** A text as XML has it, and what such a text says. */
 export const escaped = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 export const plain = (text: string): string =>
   text.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&amp;", "&");
 
-function written(value: RpcValue): string {
+function serializeValue(value: RpcValue): string {
   if (typeof value === "object") return "<array><data></data></array>";
   const type = types[typeof value as keyof typeof types];
   const text = typeof value === "boolean" ? String(Number(value)) : String(value);

@@ -1,23 +1,23 @@
 import { answerOf } from "../image/xmlRpc";
 
-// Asks oned over a new connection ten times a second, and writes with every fifth question. Prints "answered" for each,
-// or why there was no answer.
+// Calls oned ten times per second, each time over a new connection. Every fifth call is a write. Prints "answered" or
+// the error for each call.
 
 const [address = "", password = "", seconds = "0"] = process.argv.slice(2);
 
-// Two users of one name are refused, and others have asked before.
-const run = Date.now();
+// User names must be unique across runs.
+const runId = Date.now();
 
-function ask(number: number): Promise<string> {
+function callOned(index: number): Promise<string> {
   const access = { address, password, seconds: 5 };
-  return number % 5 === 0
-    ? answerOf(access, "user.allocate", `asked-${run}-${number}`, "Asked-once", "core")
+  return index % 5 === 0
+    ? answerOf(access, "user.allocate", `asked-${runId}-${index}`, "Asked-once", "core")
     : answerOf(access, "user.info", 0);
 }
 
-let number = 0;
+let callCount = 0;
 const timer = setInterval(() => {
-  void ask(number++)
+  void callOned(callCount++)
     .then(() => "answered", String)
     .then((text) => process.stdout.write(`${text}\n`));
 }, 100);

@@ -3,29 +3,29 @@ import { connect } from "node:net";
 import type { SimulationSettings } from "../support/simulation";
 import { hostMessages, type Message, messageText } from "./messages";
 
-// Reports as hypervisors do, for so many of them, and prints a line for each message: number, hypervisor, type, time in
-// milliseconds. Every message has a number of its own where a host's stands, and the monitor daemon, which knows none of
-// them, writes each one down: what is missing there was lost.
+// Sends the monitoring messages of many hypervisors, and prints a line for each message: sequence number, host, type
+// and timestamp in milliseconds. Unless `areHosts` is set, the sequence number is sent as the host ID. The monitor
+// daemon logs each unknown ID, so a number that is missing from its log identifies a lost message.
 
-const wanted = JSON.parse(process.argv[2] ?? "{}") as Required<SimulationSettings>;
-const { address, port, hosts, seconds, factor, firstNumber, areHosts } = wanted;
-let number = firstNumber;
+const settings = JSON.parse(process.argv[2] ?? "{}") as Required<SimulationSettings>;
+const { address, port, hosts, seconds, factor, firstNumber, areHosts } = settings;
+let sequence = firstNumber;
 
-function told(host: number, type: string, failure = ""): void {
-  process.stdout.write(`${number} ${host} ${type} ${Date.now()}${failure}\n`);
+function logMessage(host: number, type: string, failure = ""): void {
+  process.stdout.write(`${sequence} ${host} ${type} ${Date.now()}${failure}\n`);
 }
 
 /**
- * Sends a message again and again in its period, from a moment in the first one that differs from host to host. OpenNebula's
- * own hosts tell all at the start.
+ * Sends a message periodically, starting at an offset that differs for each host. Real hosts send all messages at
+ * startup, so with `areHosts` the offset is at most 30 seconds.
  */
 function repeat(host: number, message: Message, send: (text: string) => void): void {
   const period = (message.seconds * 1000) / factor;
-  const first = areHosts ? Math.min(period, 30_000) : period;
+  const spread = areHosts ? Math.min(period, 30_000) : period;
   const report = (): void => {
-    number++;
-    told(host, message.type);
-    const sender = areHosts ? host : number;
+    sequence++;
+    logMessage(host, message.type);
+    const sender = areHosts ? host : sequence;
     send(messageText(message.type, sender, message.payload(sender)));
   };
   setTimeout(
@@ -33,7 +33,7 @@ function repeat(host: number, message: Message, send: (text: string) => void): v
       report();
       setInterval(report, period);
     },
-    (first * host) / hosts,
+    (spread * host) / hosts,
   );
 }
 
@@ -42,22 +42,22 @@ for (let host = 0; host < hosts; host++) {
   for (const message of hostMessages) {
     repeat(host, message, (text) => {
       if (message.protocol === "UDP") socket.send(text, port, address);
-      else sendByTcp(text);
+      else sendOverTcp(text);
     });
   }
 }
 
-function sendByTcp(text: string): void {
-  const mine = number;
+function sendOverTcp(text: string): void {
+  const current = sequence;
   const socket = connect({ host: address, port, timeout: 5000 });
-  const failed = (): void => {
-    process.stdout.write(`${mine} failed\n`);
+  const onFailure = (): void => {
+    process.stdout.write(`${current} failed\n`);
     socket.destroy();
   };
   socket
     .on("connect", () => socket.end(text))
-    .on("error", failed)
-    .on("timeout", failed);
+    .on("error", onFailure)
+    .on("timeout", onFailure);
 }
 
 setTimeout(() => process.exit(0), seconds * 1000);

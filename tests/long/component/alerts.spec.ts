@@ -9,143 +9,168 @@ import { temporaryFolder } from "../../support/scratch";
 import { skipWithout } from "../../support/skip";
 
 const frontEnd = "cloud/one";
-const each4Minutes = { schedule: "*/4 * * * *" };
+const every4Minutes = { schedule: "*/4 * * * *" };
 const { groups } = buildAlertRules(frontEnd, resolveAlerts(new Problems()), {
-  backup: { ...each4Minutes, copy: { schedule: "@every 1.1h" } },
-  vmBackup: each4Minutes,
+  backup: { ...every4Minutes, copy: { schedule: "@every 1.1h" } },
+  vmBackup: every4Minutes,
   monitorPort: 31124,
   replicas: 3,
   tls: {},
 });
 
-/** A series of one value a minute, as promtool writes it. */
-function series(metric: string, values: string, labels: Record<string, string> = {}): object {
+/** Builds a series with one sample per minute, in promtool's notation. */
+function buildSeries(metric: string, values: string, labels: Record<string, string> = {}): object {
   const pairs = Object.entries({ front_end: frontEnd, ...labels });
   const text = pairs.map(([key, value]) => `${key}="${value}"`).join(",");
   return { series: `opennebula_${metric}{${text}}`, values };
 }
 
-/** What a kubelet measures of the volume of backups. */
-function kubelet(kind: string, values: string): object {
-  const claim = 'namespace="cloud",persistentvolumeclaim="one-backup"';
-  return { series: `kubelet_volume_stats_${kind}_bytes{${claim}}`, values };
+/** Builds a kubelet series for the backup volume. */
+function buildKubeletSeries(kind: string, values: string): object {
+  const pvc = 'namespace="cloud",persistentvolumeclaim="one-backup"';
+  return { series: `kubelet_volume_stats_${kind}_bytes{${pvc}}`, values };
 }
 
 const host = { one_host_id: "3", one_host_name: "kvm1" };
-const store = { one_datastore_id: "1", one_datastore_name: "default", one_datastore_type: "IMAGE" };
+const datastore = {
+  one_datastore_id: "1",
+  one_datastore_name: "default",
+  one_datastore_type: "IMAGE",
+};
 
 const copied = { copied: "backup" };
 
-const machine = { one_vm_id: "7", one_vm_name: "web" };
+const vm = { one_vm_id: "7", one_vm_name: "web" };
 
-/** An alert, the minute at which it is to be raised, one at which it isn't yet, and what is measured. */
+/** Each case has an alert, a minute at which it fires, a minute at which it doesn't fire yet, and the input series. */
 const cases: readonly (readonly [string, raised: number, quiet: number, ...series: object[]])[] = [
-  ["Down", 9, 5, series("oned_up", "1x5 0x10")],
-  ["Down", 9, 5, series("oned_up", "1x5 stale")],
+  ["Down", 9, 5, buildSeries("oned_up", "1x5 0x10")],
+  ["Down", 9, 5, buildSeries("oned_up", "1x5 stale")],
   [
-    // It was measured each minute for ten minutes, then no more.
+    // The host is monitored every minute for ten minutes, and then no longer.
     ...(["HostSilent", 16, 15] as const),
-    series("host_state", "2x60", host),
-    series("host_last_monitoring_timestamp_seconds", "0+60x10 600x50", host),
+    buildSeries("host_state", "2x60", host),
+    buildSeries("host_last_monitoring_timestamp_seconds", "0+60x10 600x50", host),
   ],
-  ["HostInError", 8, 6, series("host_state", "2x5 3x20", host)],
-  ["HostUnprotected", 37, 30, series("host_stranded_vms", "0x5 2x100", host)],
-  ["DiskInDanger", 6, 5, series("check_dangers", "0x5 1x20")],
-  ["HostsDisagree", 6, 5, series("check_faults", "0x5 2x20")],
-  ["CheckLate", 2950, 2900, series("check_timestamp_seconds", "60x3000")],
-  ["HostOutOfService", 1460, 1440, series("host_state", "2x5 4x700 8x800", host)],
+  ["HostInError", 8, 6, buildSeries("host_state", "2x5 3x20", host)],
+  ["HostUnprotected", 37, 30, buildSeries("host_stranded_vms", "0x5 2x100", host)],
+  ["DiskInDanger", 6, 5, buildSeries("check_dangers", "0x5 1x20")],
+  ["HostsDisagree", 6, 5, buildSeries("check_faults", "0x5 2x20")],
+  ["CheckLate", 2950, 2900, buildSeries("check_timestamp_seconds", "60x3000")],
+  ["HostOutOfService", 1460, 1440, buildSeries("host_state", "2x5 4x700 8x800", host)],
   [
     ...(["DatastoreFull", 17, 10] as const),
-    series("datastore_total_bytes", "100x60", store),
-    series("datastore_free_bytes", "10x10 9x50", store),
+    buildSeries("datastore_total_bytes", "100x60", datastore),
+    buildSeries("datastore_free_bytes", "10x10 9x50", datastore),
   ],
-  ["DataVolumeFull", 17, 10, series("data_volume_free_ratio", "0.1x10 0.09x50")],
-  ["VolumeFull", 17, 10, kubelet("capacity", "100x60"), kubelet("available", "10x10 9x50")],
-  ["BackupLate", 17, 11, series("backup_timestamp_seconds", "0+240x1 240x60")],
-  ["BackupBroken", 6, 5, series("backup_verify_failed", "0x5 1x20")],
-  ["BackupCopyLate", 1990, 1900, series("backup_copy_timestamp_seconds", "60x2000", copied)],
-  ["BackupCopyFailed", 139, 130, series("backup_copy_failed", "0x5 1x200", copied)],
-  ["VmBackupLate", 25, 20, series("vm_backup_timestamp_seconds", "0x60", machine)],
-  ["VmBackupFailed", 21, 18, series("vm_backup_failed", "0x5 1x60", machine)],
-  ["VmBackupBroken", 6, 5, series("vm_trial_failed", "0x5 1x20")],
+  ["DataVolumeFull", 17, 10, buildSeries("data_volume_free_ratio", "0.1x10 0.09x50")],
+  [
+    "VolumeFull",
+    17,
+    10,
+    buildKubeletSeries("capacity", "100x60"),
+    buildKubeletSeries("available", "10x10 9x50"),
+  ],
+  ["BackupLate", 17, 11, buildSeries("backup_timestamp_seconds", "0+240x1 240x60")],
+  ["BackupBroken", 6, 5, buildSeries("backup_verify_failed", "0x5 1x20")],
+  ["BackupCopyLate", 1990, 1900, buildSeries("backup_copy_timestamp_seconds", "60x2000", copied)],
+  ["BackupCopyFailed", 139, 130, buildSeries("backup_copy_failed", "0x5 1x200", copied)],
+  ["VmBackupLate", 25, 20, buildSeries("vm_backup_timestamp_seconds", "0x60", vm)],
+  ["VmBackupFailed", 21, 18, buildSeries("vm_backup_failed", "0x5 1x60", vm)],
+  ["VmBackupBroken", 6, 5, buildSeries("vm_trial_failed", "0x5 1x20")],
   [
     ...(["CertificateEnds", 16, 10] as const),
-    series("certificate_expiry_timestamp_seconds", `${14 * 24 * 3600 + 600}x60`),
+    buildSeries("certificate_expiry_timestamp_seconds", `${14 * 24 * 3600 + 600}x60`),
   ],
-  ["LeaderRestless", 4, 3, series("ha_term", "1 2 3 4 5x60")],
-  ["WritesBlocked", 8, 6, series("ha_writable", "1x5 0x20")],
-  ["ReplicaUnavailable", 22, 20, series("ha_replica_available", "1x5 0x60", { replica: "one-0" })],
-  ["SinglePointOfFailure", 37, 35, series("ha_node_critical", "0x5 1x60", { replica_node: "n1" })],
-  ["DatabaseDiverged", 12, 8, series("ha_diverged", "0x5 1x20")],
+  ["LeaderRestless", 4, 3, buildSeries("ha_term", "1 2 3 4 5x60")],
+  ["WritesBlocked", 8, 6, buildSeries("ha_writable", "1x5 0x20")],
+  [
+    "ReplicaUnavailable",
+    22,
+    20,
+    buildSeries("ha_replica_available", "1x5 0x60", { replica: "one-0" }),
+  ],
+  [
+    "SinglePointOfFailure",
+    37,
+    35,
+    buildSeries("ha_node_critical", "0x5 1x60", { replica_node: "n1" }),
+  ],
+  ["DatabaseDiverged", 12, 8, buildSeries("ha_diverged", "0x5 1x20")],
 ];
 
-describe("the alerts, by Prometheus' own judgement", () => {
+describe("alert rules, evaluated by promtool", () => {
   skipWithout("promtool");
-  const folder = temporaryFolder();
-  writeFileSync(join(folder, "alerts.json"), JSON.stringify({ groups }));
+  const directory = temporaryFolder();
+  writeFileSync(join(directory, "alerts.json"), JSON.stringify({ groups }));
 
-  const run = (...args: string[]): Promise<CommandResult> =>
-    runCommand("promtool", args, { cwd: folder });
+  const promtool = (...args: string[]): Promise<CommandResult> =>
+    runCommand("promtool", args, { cwd: directory });
 
-  it("are rules as Prometheus reads them", async () => {
-    const { code, stdout, stderr } = await run("check", "rules", "alerts.json");
+  it("pass `promtool check rules`", async () => {
+    const { code, stdout, stderr } = await promtool("check", "rules", "alerts.json");
     expect(code, stdout + stderr).to.equal(0);
   });
 
-  /** What promtool says if no alert is to be raised at these minutes; "SUCCESS" where none is. */
-  async function raised(
-    at: readonly (readonly [alert: string, given: readonly object[], minute: number])[],
+  /** Runs `promtool test rules`, expecting no alerts. The output lists the alerts that fired, or reports "SUCCESS". */
+  async function testRules(
+    evaluations: readonly (readonly [alert: string, given: readonly object[], minute: number])[],
   ) {
-    // Each minute of a day would take promtool too long.
-    const parts = [
-      { interval: "1m", cases: at.filter(([, , minute]) => minute <= 1000) },
-      { interval: "10m", cases: at.filter(([, , minute]) => minute > 1000) },
+    // Evaluating every minute of a day is too slow.
+    const batches = [
+      { interval: "1m", cases: evaluations.filter(([, , minute]) => minute <= 1000) },
+      { interval: "10m", cases: evaluations.filter(([, , minute]) => minute > 1000) },
     ];
-    const files = parts.map(({ interval, cases: some }) => {
-      const tests = some.map(([alert, given, minute]) => ({
+    const files = batches.map(({ interval, cases: selected }) => {
+      const tests = selected.map(([alert, input, minute]) => ({
         interval: "1m",
-        input_series: given,
+        input_series: input,
         alert_rule_test: [{ eval_time: `${minute}m`, alertname: `OpenNebula${alert}` }],
       }));
       const test = { rule_files: ["alerts.json"], evaluation_interval: interval, tests };
-      writeFileSync(join(folder, `${interval}.json`), JSON.stringify(test));
+      writeFileSync(join(directory, `${interval}.json`), JSON.stringify(test));
       return `${interval}.json`;
     });
-    const { stdout, stderr } = await run("test", "rules", ...files);
+    const { stdout, stderr } = await promtool("test", "rules", ...files);
     return stdout + stderr;
   }
 
-  it("are raised in time", async () => {
-    const words = await raised(cases.map(([alert, minute, , ...given]) => [alert, given, minute]));
-    for (const [alert] of cases) {
-      const told = new RegExp(`alertname: OpenNebula${alert},[^]*?severity="\\w+"`);
-      expect(words).to.match(told);
-    }
-    expect(words.match(/alertname: /g)).to.have.length(cases.length);
-  });
-
-  it("are silent before, of hosts that are off, and of datastores without room of their own", async () => {
-    const silent = [series("host_last_monitoring_timestamp_seconds", "0x60", host)];
-    const off = ["4", "8"].map((state) => [...silent, series("host_state", `${state}x60`, host)]);
-    const noRoom = ["total", "free"].map((room) =>
-      series(`datastore_${room}_bytes`, "0x60", store),
+  it("fire on time", async () => {
+    const output = await testRules(
+      cases.map(([alert, minute, , ...input]) => [alert, input, minute]),
     );
-    const words = await raised([
-      ...cases.map(([alert, , minute, ...given]) => [alert, given, minute] as const),
-      ...off.map((given) => ["HostSilent", given, 30] as const),
-      ["DatastoreFull", noRoom, 30],
-    ]);
-    expect(words).to.contain("SUCCESS");
+    for (const [alert] of cases) {
+      const expected = new RegExp(`alertname: OpenNebula${alert},[^]*?severity="\\w+"`);
+      expect(output).to.match(expected);
+    }
+    expect(output.match(/alertname: /g)).to.have.length(cases.length);
   });
 
-  it("name the port and the objects of this front-end, and no command that only a clone has", () => {
+  it("don't fire early, for disabled or offline hosts, or for datastores without capacity", async () => {
+    const staleTimestamp = [buildSeries("host_last_monitoring_timestamp_seconds", "0x60", host)];
+    const off = ["4", "8"].map((state) => [
+      ...staleTimestamp,
+      buildSeries("host_state", `${state}x60`, host),
+    ]);
+    const withoutCapacity = ["total", "free"].map((kind) =>
+      buildSeries(`datastore_${kind}_bytes`, "0x60", datastore),
+    );
+    const output = await testRules([
+      ...cases.map(([alert, , minute, ...input]) => [alert, input, minute] as const),
+      ...off.map((input) => ["HostSilent", input, 30] as const),
+      ["DatastoreFull", withoutCapacity, 30],
+    ]);
+    expect(output).to.contain("SUCCESS");
+  });
+
+  it("mention this front-end's port and objects, and no npm scripts", () => {
     const text = JSON.stringify(groups);
     expect(text).to.contain("UDP port 31124");
     expect(text).to.contain("kubectl -n cloud create job --from=cronjob/one-backup one-backup-now");
     expect(text).not.to.match(/4124\b(?<!31124)|npm run/);
   });
 
-  it("say what to do", () => {
+  it("have a summary and a description that are complete sentences", () => {
     for (const { annotations } of groups.flatMap(({ rules }) => rules)) {
       expect(annotations.summary).to.match(/\.$/);
       expect(annotations.description).to.match(/\.$/);

@@ -4,8 +4,8 @@ import { BackupScripts } from "../../support/backupScripts";
 import { listen, shut } from "../../support/listen";
 import { lockedStore } from "../../support/lockedStore";
 
-// Without any of these restic asks the node, so each test says what they are.
-const none = {
+// Clear inherited AWS variables, so that each test controls which credentials the scripts find.
+const noCredentials = {
   AWS_ACCESS_KEY_ID: "",
   AWS_SECRET_ACCESS_KEY: "",
   AWS_ROLE_ARN: "",
@@ -15,46 +15,51 @@ const none = {
   AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: "",
 };
 
-describe("The scripts of backups in a bucket", function () {
+describe("backups in an S3 bucket", function () {
   this.timeout(100_000);
   const store = lockedStore(["weed"]);
   const scripts = new BackupScripts();
-  const agents: Server[] = [];
+  const credentialServers: Server[] = [];
 
   before(() => {
     scripts.repository = `s3:${store().endpoint}/backups/clouds`;
   });
 
   after(() => {
-    for (const agent of agents) shut(agent);
+    for (const server of credentialServers) shut(server);
   });
 
-  it("take the role of the pod's ServiceAccount", async () => {
+  it("use the IAM role of the pod's ServiceAccount", async () => {
     const { accessKeyId: AccessKeyId, secretAccessKey: SecretAccessKey } = store().bucket("");
     const key = { AccessKeyId, SecretAccessKey, Token: "", Expiration: "2999-01-01T00:00:00Z" };
-    const agent = createServer((_request, response) => response.end(JSON.stringify(key)));
-    agents.push(agent);
-    const role = { ...none, AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://${await listen(agent)}/` };
-    const { code, stderr } = await scripts.role("backup", role);
+    const server = createServer((_request, response) => response.end(JSON.stringify(key)));
+    credentialServers.push(server);
+    const environment = {
+      ...noCredentials,
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://${await listen(server)}/`,
+    };
+    const { code, stderr } = await scripts.role("backup", environment);
     expect(code, stderr).to.equal(0);
   });
 
-  it("ask nobody for one where the account has none, and say what to do", async () => {
-    const { code, stderr } = await scripts.role("backup", none);
+  it("fail with a hint if the ServiceAccount has no IAM role", async () => {
+    const { code, stderr } = await scripts.role("backup", noCredentials);
     expect(code).to.equal(1);
-    expect(stderr).to.contain("its ServiceAccount gave it no role: annotate the account with");
+    expect(stderr).to.contain(
+      "its ServiceAccount has no IAM role: annotate the ServiceAccount with",
+    );
   });
 
-  it("restore by a key that may only read, and say that it can't make backups", async () => {
+  it("can be restored but not created with a read-only access key", async () => {
     scripts.write("access-key-id", "a-reader");
     scripts.write("secret-access-key", "a-secret-key");
     const { code, stdout, stderr } = await scripts.restore();
     expect(code, stderr).to.equal(0);
     expect(stdout).to.equal("oneadmin:secret\n");
-    const refused = await scripts.role("backup", { OPENNEBULA_REACH_SECONDS: "4" });
-    expect(refused.code).to.equal(1);
-    expect(refused.stderr.trim().split("\n").at(-1)).to.match(
-      /can't be (?:opened|written to the repository s3:\S+): the store refuses this key; correct it, or allow/,
+    const denied = await scripts.role("backup", { OPENNEBULA_REACH_SECONDS: "4" });
+    expect(denied.code).to.equal(1);
+    expect(denied.stderr.trim().split("\n").at(-1)).to.match(
+      /(?:can't be opened|failed to write the backup to repository s3:\S+): the object store denied access\. Correct the access key, or allow/,
     );
   });
 });

@@ -16,34 +16,34 @@ import { projectFolder } from "../../support/projectFiles";
 import { siteOf } from "../../support/resources";
 import { minimal } from "../../support/scenarios";
 
-describe("the executable of this platform", function () {
+describe("plugin executable for this platform", function () {
   this.timeout(300_000);
-  let folder: string;
+  let directory: string;
   let file: string;
 
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), "executable-"));
-    const written = join(folder, "written");
-    writeExecutable(written);
-    // As Pulumi installs it: from the archive, into another folder.
-    const archive = pack(written, folder);
+    directory = mkdtempSync(join(tmpdir(), "executable-"));
+    const buildDirectory = join(directory, "written");
+    writeExecutable(buildDirectory);
+    // Extract the archive into another directory, as Pulumi does on installation.
+    const archive = pack(buildDirectory, directory);
     expect(archive).to.match(/-v\d+\.\d+\.\d+-(linux|darwin|windows)-(amd64|arm64)\.tar\.gz$/);
-    expect(spawnSync("tar", ["-xzf", archive, "-C", folder]).status).to.equal(0);
-    rmSync(written, { recursive: true });
-    file = join(folder, "pulumi-resource-opennebula-kubernetes");
+    expect(spawnSync("tar", ["-xzf", archive, "-C", directory]).status).to.equal(0);
+    rmSync(buildDirectory, { recursive: true });
+    file = join(directory, "pulumi-resource-opennebula-kubernetes");
   });
 
   after(() => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
-  it("has the schema", async () => {
+  it("serves the schema", async () => {
     const schema = readFileSync(join(projectFolder, "schema.json"), "utf8");
-    expect(await pluginSchema(file, [], folder)).to.equal(schema);
+    expect(await pluginSchema(file, [], directory)).to.equal(schema);
   });
 
-  it("makes a front-end with an image that it builds from its own files", async () => {
-    const monitor = new MockMonitor(siteOf({ cwd: folder }));
+  it("constructs a front-end whose image is built from the bundled Docker context", async () => {
+    const monitor = new MockMonitor(siteOf({ cwd: directory }));
     const service = await serveMonitor(monitor);
     const plugin = new ComponentPlugin(monitor.context, () => Promise.resolve(service.address), [
       file,
@@ -57,9 +57,9 @@ describe("the executable of this platform", function () {
       plugin.stop();
       service.close();
     }
-    const made = [...monitor.registrations.values()];
-    expect(made.map(({ type }) => type)).to.include("kubernetes:apps/v1:StatefulSet");
-    const image = made.find(({ type }) => type === "docker:index/image:Image");
+    const registrations = [...monitor.registrations.values()];
+    expect(registrations.map(({ type }) => type)).to.include("kubernetes:apps/v1:StatefulSet");
+    const image = registrations.find(({ type }) => type === "docker:index/image:Image");
     expect(JSON.stringify(image?.inputs)).to.match(/"context":"[^"]*docker-[0-9a-f]{16}"/);
   });
 });

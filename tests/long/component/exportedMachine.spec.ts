@@ -10,71 +10,73 @@ import { resticWith } from "../../support/savedDisks";
 import { skipWithout } from "../../support/skip";
 import { VmBackupRole } from "../../support/vmBackupRole";
 
-const nobody = 65534;
-/** A system that writes a copy of the first sector of its disk to the second, and halts. */
-const system = "31c08ec0bb007cb80103b90200b600cd13f4ebfd";
-const bytes = system.replaceAll(/../g, "\\x$&");
-/** Prints a disk with this system, as OpenNebula saves it. */
-const savedDisk = `cd $(mktemp -d); printf "${bytes}" >raw; truncate -s 1M raw
+const nobodyId = 65534;
+/** Boot code that copies the first sector of its disk to the second sector, and halts. */
+const bootSector = "31c08ec0bb007cb80103b90200b600cd13f4ebfd";
+const bytes = bootSector.replaceAll(/../g, "\\x$&");
+/** Shell script that prints a qcow2 disk with this boot code, as an OpenNebula backup stores it. */
+const printDisk = `cd $(mktemp -d); printf "${bytes}" >raw; truncate -s 1M raw
   printf "\\x55\\xaa" | dd of=raw bs=1 seek=510 conv=notrunc status=none
   qemu-img convert -f raw -O qcow2 raw disk; cat disk`;
-const restic = resticWith(["X"]).replace('printf %s "X"', savedDisk);
+const restic = resticWith(["X"]).replace('printf %s "X"', printDisk);
 
-describe("An exported virtual machine", function () {
+describe("exported VM", function () {
   this.timeout(120_000);
   skipWithout("virt-qemu-run", "qemu-system-x86_64", "qemu-img");
-  const role = new VmBackupRole();
-  const folders: string[] = [];
+  const vmBackup = new VmBackupRole();
+  const directories: string[] = [];
   after(() => {
-    for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+    for (const directory of directories) rmSync(directory, { recursive: true, force: true });
   });
 
-  it("is started by plain libvirt", async () => {
-    role.cloud.addBackupDatastore();
-    role.cloud.run("42", "web");
-    role.cloud.addBackup("42", 1_700_000_000);
-    // Paths of sockets must be short.
-    const folder = mkdtempSync(join(tmpdir(), "vm-"));
-    folders.push(folder);
-    const disk = join(folder, "disk-0.qcow2");
-    const told = await role.task(`export web --folder FOLDER`, undefined, { restic });
-    expect(told.stderr).to.equal("");
-    const { definition } = JSON.parse(told.stdout) as { definition: string };
-    // Without the processor's help, since a machine for tests may have none.
-    const plain = definition.replace("FOLDER", folder).replace('type="kvm"', 'type="qemu"');
-    writeFileSync(join(folder, "web.xml"), plain);
-    const poured = await role.task(`export web --disk 0 | base64`, undefined, { restic });
-    writeFileSync(disk, Buffer.from(poured.stdout, "base64"));
-    const end = start(folder);
-    const copy = (): Promise<Buffer> => sector(disk, 1, folder);
-    for (let second = 0; second < 60 && (await copy())[0] === 0; second++) await setTimeout(1000);
-    await end();
-    expect((await copy()).equals(await sector(disk, 0, folder))).to.equal(true);
+  it("boots under plain libvirt", async () => {
+    vmBackup.cloud.addBackupDatastore();
+    vmBackup.cloud.run("42", "web");
+    vmBackup.cloud.addBackup("42", 1_700_000_000);
+    // Unix socket paths must be short.
+    const directory = mkdtempSync(join(tmpdir(), "vm-"));
+    directories.push(directory);
+    const disk = join(directory, "disk-0.qcow2");
+    const exported = await vmBackup.task(`export web --folder FOLDER`, undefined, { restic });
+    expect(exported.stderr).to.equal("");
+    const { definition } = JSON.parse(exported.stdout) as { definition: string };
+    // Use emulation, because the test host may lack KVM.
+    const emulated = definition.replace("FOLDER", directory).replace('type="kvm"', 'type="qemu"');
+    writeFileSync(join(directory, "web.xml"), emulated);
+    const diskExport = await vmBackup.task(`export web --disk 0 | base64`, undefined, { restic });
+    writeFileSync(disk, Buffer.from(diskExport.stdout, "base64"));
+    const stop = startDomain(directory);
+    const readCopy = (): Promise<Buffer> => readSector(disk, 1, directory);
+    for (let second = 0; second < 60 && (await readCopy())[0] === 0; second++) {
+      await setTimeout(1000);
+    }
+    await stop();
+    expect((await readCopy()).equals(await readSector(disk, 0, directory))).to.equal(true);
   });
 });
 
-/** Has libvirt run the definition in a folder; answers with what ends that. */
-function start(folder: string): () => Promise<void> {
+/** Starts the libvirt domain that is defined in a directory. Returns a function that stops the domain. */
+function startDomain(directory: string): () => Promise<void> {
   const isRoot = process.getuid?.() === 0;
   if (isRoot) {
-    // libvirt then wants an account of its own for QEMU.
+    // As root, libvirt would require a dedicated user for QEMU.
     for (const file of [".", "web.xml", "disk-0.qcow2"]) {
-      chownSync(join(folder, file), nobody, nobody);
+      chownSync(join(directory, file), nobodyId, nobodyId);
     }
   }
-  const places = ["HOME", "XDG_RUNTIME_DIR", "XDG_CACHE_HOME", "XDG_CONFIG_HOME"];
-  const env = { ...process.env, ...Object.fromEntries(places.map((name) => [name, folder])) };
-  const account = isRoot ? { uid: nobody, gid: nobody } : {};
-  const args = [`--root=${folder}`, join(folder, "web.xml")];
-  const child = spawn("virt-qemu-run", args, { cwd: folder, env, stdio: "inherit", ...account });
+  const variables = ["HOME", "XDG_RUNTIME_DIR", "XDG_CACHE_HOME", "XDG_CONFIG_HOME"];
+  const env = { ...process.env, ...Object.fromEntries(variables.map((name) => [name, directory])) };
+  const owner = isRoot ? { uid: nobodyId, gid: nobodyId } : {};
+  const args = [`--root=${directory}`, join(directory, "web.xml")];
+  const child = spawn("virt-qemu-run", args, { cwd: directory, env, stdio: "inherit", ...owner });
   return async () => {
     child.kill("SIGINT");
     if (child.exitCode === null) await once(child, "exit");
   };
 }
 
-async function sector(disk: string, number: number, folder: string): Promise<Buffer> {
-  const raw = join(folder, "raw");
+async function readSector(disk: string, index: number, directory: string): Promise<Buffer> {
+  const raw = join(directory, "raw");
   await outputOf("qemu-img", ["convert", "-U", "-f", "qcow2", "-O", "raw", disk, raw]);
-  return readFileSync(raw).subarray(512 * number, 512 * (number + 1));
+  return readFileSync(raw).subarray(512 * index, 512 * (index + 1));
 }

@@ -12,34 +12,34 @@ import { executableOnPath } from "../../support/searchPath";
 import { skipWithout } from "../../support/skip";
 
 const uuid = "4c4c4544-0042-3510-8052-b7c04f305731";
-const login = { user: "fence", password: "canary" };
+const credentials = { user: "fence", password: "canary" };
 
-describe("A power control that we didn't write", () => {
+describe("fencing with third-party simulators", () => {
   const scripts = Library.forChapter("ruby");
   const scratch = scratchForEach();
   const ipmitool = executableOnPath("ipmitool", process.env) ?? "ipmitool";
   const started: ChildProcess[] = [];
 
-  /** Starts a program that plays one, on the loopback interface; what it returns gives all that this has written. */
-  function run(command: string, args: readonly string[]): () => string {
-    const part = spawn(command, args, { stdio: ["ignore", "pipe", "ignore"] });
+  /** Starts a simulator on the loopback interface. Returns a function that returns its output so far. */
+  function startSimulator(command: string, args: readonly string[]): () => string {
+    const child = spawn(command, args, { stdio: ["ignore", "pipe", "ignore"] });
     let output = "";
-    part.stdout.on("data", (text: Buffer) => (output += text.toString()));
-    started.push(part);
+    child.stdout.on("data", (text: Buffer) => (output += text.toString()));
+    started.push(child);
     return () => output;
   }
 
   afterEach(async () => {
     const running = started.splice(0).filter(({ exitCode }) => exitCode === null);
     await Promise.all(
-      running.map(async (part) => {
-        if (part.kill()) await once(part, "exit");
+      running.map(async (child) => {
+        if (child.kill()) await once(child, "exit");
       }),
     );
   });
 
-  /** What each of these says, for a power control with such settings. */
-  async function said(settings: object, ...calls: string[]): Promise<string[]> {
+  /** Evaluates Ruby calls on a fencing device with the given settings, and returns one line for each call. */
+  async function evaluate(settings: object, ...calls: string[]): Promise<string[]> {
     const code = `
       require "json"
       power = Recovery::Power.of(JSON.parse(${JSON.stringify(JSON.stringify(settings))}))
@@ -47,12 +47,12 @@ describe("A power control that we didn't write", () => {
     return (await rubyOutput(scripts, ["recovery/power"], code)).split("\n");
   }
 
-  describe("is a power switch, which", () => {
+  describe("SNMP PDU", () => {
     skipWithout("snmpsim-command-responder", "fence_apc_snmp", "snmpget");
 
-    /** One of APC with the outlets 1 and 2, by SNMP; answers with its port. */
-    async function powerSwitch(): Promise<string> {
-      // Names of PowerNet-MIB: sPDUOutletCtl gives and takes the state, 1 for on and 2 for off, and sPDUOutletCtlName the name.
+    /** Starts a simulated APC PDU with outlets 1 and 2, and returns its SNMP port. */
+    async function startPdu(): Promise<string> {
+      // In PowerNet-MIB, sPDUOutletCtl is the writable state (1 is on, 2 is off), and sPDUOutletCtlName is the name.
       const [state, name] = ["3", "4"].map((column) => `1.3.6.1.4.1.318.1.1.4.4.2.1.${column}`);
       const data = [
         "1.3.6.1.2.1.1.2.0|6|1.3.6.1.4.1.318.1.3.4.1",
@@ -64,40 +64,49 @@ describe("A power control that we didn't write", () => {
       await once(socket, "listening");
       const { port } = socket.address();
       socket.close();
-      const own = ["--process-user=root", "--process-group=root", "--logging-method=stdout"];
-      const folders = [`--data-dir=${scratch.at("snmp")}`, `--cache-dir=${scratch.path}`];
+      const flags = ["--process-user=root", "--process-group=root", "--logging-method=stdout"];
+      const directories = [`--data-dir=${scratch.at("snmp")}`, `--cache-dir=${scratch.path}`];
       const endpoint = `--agent-udpv4-endpoint=127.0.0.1:${port}`;
-      const output = run("snmpsim-command-responder", [...own, ...folders, endpoint]);
-      await eventually("the power switch listens", () =>
-        Promise.resolve(/Listening/.test(output())),
-      );
+      const output = startSimulator("snmpsim-command-responder", [
+        ...flags,
+        ...directories,
+        endpoint,
+      ]);
+      await eventually("the PDU listens", () => Promise.resolve(/Listening/.test(output())));
       return String(port);
     }
 
-    it("switches an outlet off, and proves nothing for one that it doesn't have", async () => {
-      const ipport = await powerSwitch();
+    it("switches an outlet off, and doesn't confirm fencing for an unknown outlet", async () => {
+      const ipport = await startPdu();
       const options = { ip: "127.0.0.1", ipport, community: "public", snmp_version: "2c" };
-      const control = (plug: string, more = {}): object => ({
+      const buildSettings = (plug: string, overrides = {}): object => ({
         agent: "fence_apc_snmp",
-        options: { ...options, plug, ...more },
+        options: { ...options, plug, ...overrides },
       });
       const calls = ["power.fault", "power.switch_off", "power.off?"];
-      expect(await said(control("1"), ...calls)).to.deep.equal(["nil", "nil", "true"]);
-      expect(await said(control("Outlet 2"), "power.off?")).to.deep.equal(["false"]);
-      // The agent calls everything "off" that isn't "on".
-      expect((await said(control("9"), "power.switch_off"))[0]).to.match(/was never tried while/);
-      const lacking = await said(control("1", { snmpwalk_path: "/nowhere" }), "power.fault");
-      expect(lacking).to.deep.equal([
-        `"fence_apc_snmp doesn't say whether it is on: the image lacks /nowhere, which it needs"`,
+      expect(await evaluate(buildSettings("1"), ...calls)).to.deep.equal(["nil", "nil", "true"]);
+      expect(await evaluate(buildSettings("Outlet 2"), "power.off?")).to.deep.equal(["false"]);
+      // The fence agent reports every state other than "on" as "off".
+      expect((await evaluate(buildSettings("9"), "power.switch_off"))[0]).to.match(
+        /was never tested while/,
+      );
+      const withoutSnmpwalk = await evaluate(
+        buildSettings("1", { snmpwalk_path: "/nowhere" }),
+        "power.fault",
+      );
+      expect(withoutSnmpwalk).to.deep.equal([
+        `"fence_apc_snmp doesn't report the power state: the image doesn't include /nowhere, which the fence agent needs"`,
       ]);
     });
   });
 
-  describe("is a controller with IPMI, which", () => {
+  describe("IPMI BMC", () => {
     skipWithout("ipmi_sim", "ipmitool");
 
-    /** One whose port is always the same; answers with its address. */
-    function controller(guid: string): string {
+    /**
+     * Starts ipmi_sim and returns its address. The IPMI port is fixed, so each BMC gets a distinct loopback address.
+     */
+    function startBmc(guid: string): string {
       const digits = guid.replaceAll("-", "");
       const address = `127.62.${process.pid % 250}.${1 + started.length}`;
       const power = scratch.write("power", "1\n");
@@ -119,34 +128,33 @@ describe("A power control that we didn't write", () => {
         mc_enable 0x20\n`;
       const files = ["-c", scratch.write("lan.conf", settings.replace(/^ +/gm, ""))];
       files.push("-f", scratch.write("commands", commands.replace(/^ +/gm, "")));
-      // The simulator doesn't say which ciphers it knows, and ipmitool would ask for seconds each time.
+      // The simulator doesn't list its cipher suites, so ipmitool would spend seconds on that query in every call.
       scratch.write("bin/ipmitool", `#!/bin/bash\nexec ${ipmitool} -C 3 "$@"\n`, 0o700);
       process.env["PATH"] = `${scratch.at("bin")}:${process.env["PATH"]}`;
-      run("ipmi_sim", ["-n", ...files, "-s", scratch.path]);
+      startSimulator("ipmi_sim", ["-n", ...files, "-s", scratch.path]);
       return address;
     }
 
-    it("switches its own server off, whatever the order of its GUID", async () => {
-      const ipmi = controller(uuid);
+    it("powers off only the matching server, in either byte order of the GUID", async () => {
+      const ipmi = startBmc(uuid);
       const other = 'power.switch_off("11111111-2222-3333-4444-555555555555")';
       const calls = [other, "power.off?", `power.switch_off("${uuid}")`, "power.certain"];
-      const [foreign, ...others] = await said({ ipmi, ...login }, ...calls);
-      expect(foreign).to.match(/^its power control is that of another server, with the UUID 4445/);
+      const [foreign, ...others] = await evaluate({ ipmi, ...credentials }, ...calls);
+      expect(foreign).to.match(/^its fencing device is that of another server, with UUID 4445/);
       expect(others).to.deep.equal(["false", "nil", "true"]);
-      const own = "00000000-0000-0000-0000-ac1f6b123456";
-      const odd = { ipmi: controller(own), ...login };
-      expect(await said(odd, `power.fault("${own}")`, "power.certain")).to.deep.equal([
-        "nil",
-        "true",
-      ]);
+      const secondUuid = "00000000-0000-0000-0000-ac1f6b123456";
+      const secondBmc = { ipmi: startBmc(secondUuid), ...credentials };
+      expect(
+        await evaluate(secondBmc, `power.fault("${secondUuid}")`, "power.certain"),
+      ).to.deep.equal(["nil", "true"]);
     });
   });
 
-  describe("is a controller with Redfish, which", () => {
+  describe("Redfish BMC", () => {
     skipWithout("sushy-emulator");
 
-    /** One that has one system; answers with its address. */
-    async function emulator(): Promise<string> {
+    /** Starts sushy-emulator with one system, and returns its address. */
+    async function startEmulator(): Promise<string> {
       const address = await freeAddress();
       const [host = "", port = ""] = address.split(":");
       const system = `{'uuid': '${uuid}', 'name': 'kvm1', 'power_state': 'On', 'nics': []}`;
@@ -156,8 +164,8 @@ describe("A power control that we didn't write", () => {
         `SUSHY_EMULATOR_STATE_DIR = '${scratch.path}'`,
       ];
       const settings = scratch.write("sushy.conf", `${lines.join("\n")}\n`);
-      run("sushy-emulator", ["--config", settings, "-i", host, "-p", port]);
-      await eventually("the controller answers", () =>
+      startSimulator("sushy-emulator", ["--config", settings, "-i", host, "-p", port]);
+      await eventually("the emulator responds", () =>
         fetch(`http://${address}/redfish/v1/Systems`).then(
           ({ ok }) => ok,
           () => false,
@@ -166,18 +174,18 @@ describe("A power control that we didn't write", () => {
       return address;
     }
 
-    it("answers as the one of our tests does", async () => {
+    it("gives the same results as the fake RedfishController", async () => {
       const controller = new RedfishController();
       await controller.start();
       const calls = [`power.fault("${uuid}")`, `power.switch_off("${uuid}")`, "power.off?"];
-      const says = (address: string): Promise<string[]> =>
-        said({ redfish: `http://${address}`, ...login }, ...calls);
-      // One after the other, since each script begins with empty folders.
-      const real = await says(await emulator());
-      const ours = await says(controller.address);
+      const evaluateAt = (address: string): Promise<string[]> =>
+        evaluate({ redfish: `http://${address}`, ...credentials }, ...calls);
+      // Run these sequentially, because each script starts by emptying the shared directories.
+      const real = await evaluateAt(await startEmulator());
+      const fake = await evaluateAt(controller.address);
       controller.stop();
       expect(real).to.deep.equal(["nil", "nil", "true"]);
-      expect(ours).to.deep.equal(real);
+      expect(fake).to.deep.equal(real);
     });
   });
 });

@@ -7,16 +7,16 @@ import { projectFolder } from "../../support/projectFiles";
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 1);
 const seconds = 3600 * rounds;
 
-describe("Recoveries in hundreds of clouds", function () {
+describe("VM failover in hundreds of random clouds", function () {
   this.timeout(seconds * 1000);
   const scripts = Library.forChapter("ruby");
 
-  for (const [what, clouds] of [
+  for (const [scenario, clouds] of [
     ["dying", 150],
     ["leased", 60],
   ] as const) {
-    it(`let no machine run twice where hosts are ${what}`, async () => {
-      const fixture = join(projectFolder, `tests/fixtures/${what}-hosts.rb`);
+    it(`never runs a VM twice with ${scenario} hosts`, async () => {
+      const fixture = join(projectFolder, `tests/fixtures/${scenario}-hosts.rb`);
       const script = `LIBRARY=/usr/local/lib/opennebula-kubernetes ruby "$FIXTURE" 8 ${8 + clouds * rounds}`;
       const { stdout, stderr } = await scripts.script(script, "", { FIXTURE: fixture }, seconds);
       expect(stderr).to.equal("");
@@ -29,7 +29,7 @@ describe("Recoveries in hundreds of clouds", function () {
     ["former_keys", 40],
     ["interruptions", 1],
   ] as const) {
-    it(`keep their promises in tests/caretaker/${file}_test.rb`, async () => {
+    it(`keeps the invariants of tests/caretaker/${file}_test.rb`, async () => {
       const env = { ...process.env, SEEDS: String(clouds * rounds), STEP: "1" };
       const test = join(projectFolder, `tests/caretaker/${file}_test.rb`);
       expect(await outputOf("ruby", [test], { env, seconds })).to.contain(" 0 failures, 0 errors");

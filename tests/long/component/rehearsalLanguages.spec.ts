@@ -10,10 +10,10 @@ import { executableOnPath } from "../../support/searchPath";
 import { skipBecause } from "../../support/skip";
 
 interface Language {
-  /** Its folder among the examples. */
+  /** Directory in examples/. */
   readonly folder: string;
   readonly program: string;
-  /** Commands that have the project ready to be run. */
+  /** Commands that install the dependencies and build the project. */
   readonly prepare: readonly (readonly string[])[];
 }
 
@@ -52,29 +52,36 @@ const languages: Readonly<Record<string, Language>> = {
   },
 };
 
-async function prepared(project: ExampleProject, { folder, prepare }: Language): Promise<Gap> {
+async function prepareProject(
+  project: ExampleProject,
+  { folder, prepare }: Language,
+): Promise<Gap> {
   if (folder === "yaml") {
-    // The others have no proxy.
+    // The examples in other languages don't enable tproxy.
     project.change("Pulumi.yaml", "      tproxy:\n        enabled: true\n", "");
     const host = "pulumi-language-yaml";
-    return findExecutable(host) === undefined ? `the language host ${host} isn't there` : undefined;
+    return findExecutable(host) === undefined
+      ? `the language host ${host} isn't installed`
+      : undefined;
   }
   for (const [tool = "", ...args] of prepare) {
-    const isOwn = tool.startsWith("venv");
-    if (!isOwn && executableOnPath(tool, process.env) === undefined) return `no ${tool} on PATH`;
+    const isInProject = tool.startsWith("venv");
+    if (!isInProject && executableOnPath(tool, process.env) === undefined) {
+      return `no ${tool} on PATH`;
+    }
     const { code, stdout, stderr } = await project.run(
-      isOwn ? join(project.folder, tool) : tool,
+      isInProject ? join(project.folder, tool) : tool,
       ...args,
     );
-    if (code !== 0) return `${tool} ${args.join(" ")} fails: ${(stderr + stdout).trim()}`;
+    if (code !== 0) return `${tool} ${args.join(" ")} failed: ${(stderr + stdout).trim()}`;
   }
   return undefined;
 }
 
 const reference = "registry.example.net/cloud/opennebula";
 
-// The examples in other languages, in the language of the component.
-const twin = `const { OpenNebula } = require(${JSON.stringify(projectFolder)});
+// The Node.js equivalent of the examples.
+const nodeProgram = `const { OpenNebula } = require(${JSON.stringify(projectFolder)});
 const frontEnd = new OpenNebula("one", {
   version: "7.4.0",
   image: { reference: "registry.example.net/cloud/opennebula:7.4.0" },
@@ -82,7 +89,7 @@ const frontEnd = new OpenNebula("one", {
 });
 exports.endpoints = frontEnd.endpoints;`;
 
-/** An example in another language than the component's, as a project of a user's own. */
+/** A copy of an example in another language, set up as a user's project. */
 class ExampleProject extends RehearsalProject {
   constructor(language: string) {
     super({});
@@ -92,7 +99,7 @@ class ExampleProject extends RehearsalProject {
     this.write(".gitignore", "venv\nnode_modules\n__pycache__\nrehearsal\ntarget\n");
   }
 
-  /** Changes a file of the example's. */
+  /** Replaces text in a file of the example. Throws if the file doesn't contain the text. */
   change(name: string, from: string, to: string): void {
     const text = this.read(name);
     if (!text.includes(from)) throw new Error(`${name} of the example has no ${from}.`);
@@ -106,27 +113,27 @@ class ExampleProject extends RehearsalProject {
 }
 
 for (const [name, language] of Object.entries(languages)) {
-  describe(`a rehearsal of a program in ${name}`, function () {
+  describe(`offline evaluation of a ${name} program`, function () {
     this.timeout(600_000);
     let project: ExampleProject;
 
     before(async function () {
       project = new ExampleProject(language.folder);
-      const gap = await prepared(project, language);
-      if (gap !== undefined) skipBecause(this, gap);
+      const skipReason = await prepareProject(project, language);
+      if (skipReason !== undefined) skipBecause(this, skipReason);
     });
 
-    it("gives the same manifests as the same program in TypeScript", async () => {
+    it("renders the same manifests as the equivalent Node.js program", async () => {
       const { code, stdout, stderr } = await project.rehearse();
       expect(code, stderr + stdout).to.equal(0);
-      const { manifests } = await rehearseProgram({ "index.js": twin });
+      const { manifests } = await rehearseProgram({ "index.js": nodeProgram });
       expect(project.manifests()).to.deep.equal(manifests);
       expect(stdout).to.contain("  └─ OpenNebula one\n     ├─ ");
       expect(stdout).to.contain("xmlrpc: http://one.load-balancer.invalid:2633/RPC2");
       expect(stdout).to.contain("oneadminPassword: [secret]");
     });
 
-    it("is compared with that of another commit, in words", async () => {
+    it("prints a plan against another commit", async () => {
       project.commit();
       project.change(language.program, `${reference}:7.4.0`, `${reference}:next`);
       const { code, stdout, stderr } = await project.cli("opennebulaDiff", ["--base", "HEAD"]);
@@ -135,18 +142,18 @@ for (const [name, language] of Object.entries(languages)) {
       expect(stdout).to.contain(`${reference}:next`);
     });
 
-    it("names what the component refuses, in the component's words", async () => {
+    it("reports the component's validation error without a stack trace", async () => {
       project.change(language.program, `${reference}:next`, "what an image");
       const { code, stdout, stderr } = await project.rehearse();
       expect(code, stdout).to.equal(1);
-      expect(stderr).to.match(/^OpenNebula "one" has a problem in its arguments:\n {2}- image/);
+      expect(stderr).to.match(/^OpenNebula "one" has 1 invalid input:\n {2}- image/);
       expect(stderr).not.to.contain("Traceback");
       project.change(language.program, "what an image", `${reference}:7.4.0`);
     });
 
     if (name !== "Python") return;
 
-    it("shows no secret of a program or its configuration, in an error neither", async () => {
+    it("redacts secrets of the program and its configuration, also in errors", async () => {
       const program = "__main__.py";
       const secret = `credentials={"oneadminPassword": pulumi.Output.secret("canary-in-python")},`;
       project.change(program, `    version=`, `    ${secret}\n    version=`);
@@ -157,8 +164,8 @@ for (const [name, language] of Object.entries(languages)) {
       expect(text).not.to.contain(Buffer.from("canary-in-python").toString("base64"));
       project.write("Pulumi.dev.yaml", "config: { one-in-python:password: canary-in-config }\n");
       project.write("names.py", `import pulumi\nname = pulumi.Config().require("password")\n`);
-      const raising = `import names\nraise ValueError("bad: " + names.name)\n`;
-      project.change(program, "import pulumi\n", `import pulumi\n${raising}`);
+      const throwing = `import names\nraise ValueError("bad: " + names.name)\n`;
+      project.change(program, "import pulumi\n", `import pulumi\n${throwing}`);
       const failed = await project.rehearse();
       expect(failed.stderr).to.equal("bad: [secret]\n");
       expect((await project.rehearse("--debug")).stderr).to.contain("Traceback");

@@ -16,9 +16,9 @@ const { peerDependencies } = JSON.parse(
 ) as PackageFile;
 const range = peerDependencies["@pulumi/pulumi"] ?? "";
 
-// It uses what a rehearsal answers beyond the SDK's published API. It is written out without the providers' SDKs, each of
-// which would bring a copy of @pulumi/pulumi with it.
-const program = (load: string, publish: string): string => `${load}
+// The program exercises the parts of offline evaluation that rely on SDK internals. It avoids the provider SDKs, each
+// of which would bring its own copy of @pulumi/pulumi.
+const buildProgram = (load: string, publish: string): string => `${load}
 class ConfigMap extends pulumi.CustomResource {
   constructor(name, args, opts) {
     super("kubernetes:core/v1:ConfigMap", name, { apiVersion: "v1", kind: "ConfigMap", ...args }, opts);
@@ -40,36 +40,39 @@ ${publish}
 `;
 const forms = {
   "a CommonJS module": {
-    "index.js": program('const pulumi = require("@pulumi/pulumi");', 'exports.told = "yes";'),
+    "index.js": buildProgram('const pulumi = require("@pulumi/pulumi");', 'exports.told = "yes";'),
   },
   "an ES module": {
-    "index.js": program('import * as pulumi from "@pulumi/pulumi";', 'export const told = "yes";'),
+    "index.js": buildProgram(
+      'import * as pulumi from "@pulumi/pulumi";',
+      'export const told = "yes";',
+    ),
     "package.json": '{ "type": "module" }',
   },
-  // Pulumi's own runner compiles it, and connects to a monitor that is served.
+  // Pulumi's runner compiles TypeScript, and connects to the mock monitor over gRPC.
   TypeScript: {
-    "index.ts": `// @ts-nocheck\n${program('import * as pulumi from "@pulumi/pulumi";', 'export const told: string = "yes";')}`,
+    "index.ts": `// @ts-nocheck\n${buildProgram('import * as pulumi from "@pulumi/pulumi";', 'export const told: string = "yes";')}`,
   },
 };
 
-// The newest is the one that is installed, with which every other rehearsal of the tests runs.
-for (const version of [range.replace("^", ""), "the newest"]) {
-  describe(`a rehearsal with ${version} of Pulumi's SDK`, function () {
+// "latest" is the installed version, which all other tests use.
+for (const version of [range.replace("^", ""), "latest"]) {
+  describe(`offline evaluation with @pulumi/pulumi@${version}`, function () {
     this.timeout(300_000);
     let modules = join(projectFolder, "node_modules");
 
     before(async function () {
-      if (version === "the newest") return;
+      if (version === "latest") return;
       const cwd = temporaryFolder();
       const packages = [`@pulumi/pulumi@${version}`, "typescript@5"];
       const install = ["install", "--no-audit", "--no-fund", ...packages];
       const { code, stderr } = await runCommand("npm", install, { cwd, seconds: 240 });
-      if (code !== 0) skipBecause(this, `it can't be installed: ${stderr.trim()}`);
+      if (code !== 0) skipBecause(this, `the installation failed: ${stderr.trim()}`);
       modules = join(cwd, "node_modules");
     });
 
     for (const [form, files] of Object.entries(forms)) {
-      it(`renders ${form}, and shows no secret`, async () => {
+      it(`renders ${form} without revealing secrets`, async () => {
         const project = new RehearsalProject(files);
         rmSync(project.at("node_modules"));
         symlinkSync(modules, project.at("node_modules"));

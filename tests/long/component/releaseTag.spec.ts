@@ -22,8 +22,8 @@ interface PluginProject {
 }
 
 const seconds = 240;
-const address = "github:opennebula-kubernetes/opennebula-kubernetes#";
-// What npm has fetched before, it doesn't ask the registry about again.
+const gitSource = "github:opennebula-kubernetes/opennebula-kubernetes#";
+// Reuse npm's cache without revalidating it.
 const env = {
   ...process.env,
   npm_config_prefer_offline: "true",
@@ -35,19 +35,19 @@ describe("the tag of a release", function () {
   const program = new Scratch(temporaryFolder());
   const clone = new Scratch(temporaryFolder());
 
-  /** Installs the package as the page of installation says, from this repository. */
+  /** Installs the package from the given repository, with the command from the installation page. */
   async function installForProgram(repository: string): Promise<void> {
     cpSync(join(projectFolder, "examples", "minimal"), program.path, { recursive: true });
     program.write("package.json", '{ "private": true }');
     program.write("Pulumi.dev.yaml", "config: {}\n");
     program.write(".gitignore", "node_modules\nrehearsal\n");
     const command = installation("npm install --allow-git");
-    expect(command).to.contain(address);
-    const local = command.replace(address, `git+file://${repository}#`);
+    expect(command).to.contain(gitSource);
+    const local = command.replace(gitSource, `git+file://${repository}#`);
     await outputOf("bash", ["-c", local], { cwd: program.path, env, seconds });
   }
 
-  /** Does what `pulumi package add` does: its host for Node has these flags. */
+  /** Installs the plugin as `pulumi package add` does, with the flags of its Node.js language host. */
   async function installAsPlugin(repository: string): Promise<void> {
     const from = ["--quiet", "--depth=1", "--branch", tag, `file://${repository}`];
     await outputOf("git", ["clone", "-c", "advice.detachedHead=false", ...from, clone.path]);
@@ -62,15 +62,15 @@ describe("the tag of a release", function () {
     await Promise.all([installForProgram(repository), installAsPlugin(repository)]);
   });
 
-  it("gives a program in TypeScript the component with its types, and the commands", async () => {
+  it("provides the component, its types and the CLI to a TypeScript program", async () => {
     await outputOf("npx", ["--no-install", "tsc", "--noEmit"], { cwd: program.path });
-    const shown = await outputOf("npx", ["--no-install", "opennebula-rehearse"], {
+    const output = await outputOf("npx", ["--no-install", "opennebula-rehearse"], {
       cwd: program.path,
     });
-    expect(shown).to.contain("StatefulSet one");
+    expect(output).to.contain("StatefulSet one");
   });
 
-  it("is a plugin with the schema of this version, and without what only tests need", async () => {
+  it("works as a plugin with this version's schema, without dev dependencies", async () => {
     const runner = clone.at("node_modules", "@pulumi", "pulumi", "cmd", "run-plugin");
     const args = [runner, clone.path, "127.0.0.1:1"];
     const schema = await pluginSchema(process.execPath, args, temporaryFolder());
@@ -79,19 +79,19 @@ describe("the tag of a release", function () {
     expect(installed.split("\n")).to.include("croner").and.not.to.include("mocha");
   });
 
-  describe("has an action for pull requests, which", () => {
-    const forum = new FakePullRequestApi();
+  describe("pull request action", () => {
+    const api = new FakePullRequestApi();
 
     before(async () => {
-      await forum.start(clone.write("event.json", '{ "pull_request": { "number": 7 } }'));
+      await api.start(clone.write("event.json", '{ "pull_request": { "number": 7 } }'));
     });
 
     after(() => {
-      forum.stop();
+      api.stop();
     });
 
-    /** Commits a project, then the change of a file in it. */
-    function change(cwd: string, file: string, text: string): void {
+    /** Creates a repository with two commits: the project, and a change to one file. */
+    function commitChange(cwd: string, file: string, text: string): void {
       const git = (...args: string[]): unknown => execFileSync("git", args, { cwd });
       git("init", "--quiet");
       git("config", "user.email", "operator@example.net");
@@ -102,43 +102,43 @@ describe("the tag of a release", function () {
       git("commit", "--quiet", "--all", "--message", "Change");
     }
 
-    /** Runs the action's steps as a job does; answers with the comment. */
-    async function comment(folder: string): Promise<string> {
-      const commit = (ref: string): string =>
-        execFileSync("git", ["rev-parse", ref], { cwd: folder, encoding: "utf8" }).trim();
+    /** Runs the action's steps as a GitHub job does, and returns the posted comment. */
+    async function runAction(cwd: string): Promise<string> {
+      const resolveCommit = (ref: string): string =>
+        execFileSync("git", ["rev-parse", ref], { cwd, encoding: "utf8" }).trim();
       const { inputs, runs } = load(
         readFileSync(clone.at("preview", "action.yml"), "utf8"),
       ) as Action;
       const contexts: Record<string, string> = {
-        "github.event.pull_request.base.sha": commit("HEAD~1"),
-        "github.event.pull_request.head.sha": commit("HEAD"),
+        "github.event.pull_request.base.sha": resolveCommit("HEAD~1"),
+        "github.event.pull_request.head.sha": resolveCommit("HEAD"),
         "github.token": "token",
       };
-      const valueOf = (text: string): string =>
+      const expand = (text: string): string =>
         text.replace(/\$\{\{ (?:inputs\.)?(\S+) \}\}/g, (_, name: string) =>
-          valueOf(contexts[name] ?? inputs[name]?.default ?? ""),
+          expand(contexts[name] ?? inputs[name]?.default ?? ""),
         );
       for (const step of runs.steps) {
-        const given = Object.entries(step.env).map(
-          ([name, text]) => [name, valueOf(text)] as const,
+        const variables = Object.entries(step.env).map(
+          ([name, text]) => [name, expand(text)] as const,
         );
-        const place = { GITHUB_ACTION_PATH: clone.at("preview") };
+        const actionPath = { GITHUB_ACTION_PATH: clone.at("preview") };
         await outputOf("bash", ["--noprofile", "--norc", "-eo", "pipefail", "-c", step.run], {
-          cwd: folder,
-          env: { ...env, ...forum.github, ...place, ...Object.fromEntries(given) },
+          cwd,
+          env: { ...env, ...api.github, ...actionPath, ...Object.fromEntries(variables) },
         });
       }
-      return forum.comments.at(-1)?.body ?? "";
+      return api.comments.at(-1)?.body ?? "";
     }
 
-    it("uses the program's own package", async () => {
+    it("uses the package that the program has installed", async () => {
       const text = readFileSync(program.at("index.ts"), "utf8");
-      const named = text.replace("image:", 'hostname: "one.example.net",\n  image:');
-      change(program.path, "index.ts", named);
-      expect(await comment(program.path)).to.contain("hostname: added one.example.net");
+      const withHostname = text.replace("image:", 'hostname: "one.example.net",\n  image:');
+      commitChange(program.path, "index.ts", withHostname);
+      expect(await runAction(program.path)).to.contain("hostname: added one.example.net");
     });
 
-    it("brings the package to a program without it", async () => {
+    it("provides the package to a program without it", async () => {
       const other = new Scratch(temporaryFolder());
       other.write("Pulumi.yaml", "name: other\nruntime: nodejs\n");
       other.write("Pulumi.dev.yaml", "config: {}\n");
@@ -147,8 +147,8 @@ describe("the tag of a release", function () {
       other.write(".gitignore", "node_modules\n");
       other.write("node_modules/.keep");
       symlinkSync(program.at("node_modules", "@pulumi"), other.at("node_modules", "@pulumi"));
-      change(other.path, "index.js", "exports.one = 1;\n");
-      expect(await comment(other.path)).to.contain("nothing changes");
+      commitChange(other.path, "index.js", "exports.one = 1;\n");
+      expect(await runAction(other.path)).to.contain("no changes");
     });
   });
 });

@@ -10,48 +10,47 @@ import { executableOnPath } from "../../support/searchPath";
 import { skipBecause } from "../../support/skip";
 
 const validator = "kubernetes-validate";
-/** The first is the oldest version in which native sidecars are on by default. */
+/** Kubernetes 1.29 is the oldest version that enables native sidecars by default. */
 const supported = ["1.29", "1.37"];
 const newestWithoutSidecars = "1.27";
 
-describe("the manifests of all stacks and the schemas of Kubernetes", function () {
+describe("Kubernetes schema validation of all shipped stacks", function () {
   this.timeout(300_000);
-  const folder = temporaryFolder();
+  const directory = temporaryFolder();
   const files: string[] = [];
 
   before(async function () {
     if (executableOnPath(validator, process.env) === undefined) {
-      skipBecause(
-        this,
-        `there is no ${validator} on PATH; pip install ${validator} brings it and the schemas`,
-      );
+      skipBecause(this, `${validator} isn't on PATH (pip install ${validator})`);
     }
     for (const [index, { folder: cwd, stack, program }] of shippedStacks().entries()) {
-      const rehearsal = await rehearseHere({ cwd, stack, program });
-      for (const { file, text } of rehearsal.files) {
+      const evaluation = await rehearseHere({ cwd, stack, program });
+      for (const { file, text } of evaluation.files) {
         if (!isOfKubernetes(load(text) as Manifest)) continue;
-        files.push(join(folder, `${index}-${stack}-${file}`));
+        files.push(join(directory, `${index}-${stack}-${file}`));
         writeFileSync(files.at(-1) ?? "", text);
       }
     }
   });
 
-  /** What is wrong by the schemas of a version; a field that it doesn't know is an error. */
-  async function faults(version = "", manifests = files): Promise<string> {
+  /** Validates manifests against a Kubernetes version and returns the errors. Unknown fields are errors. */
+  async function findSchemaErrors(version = "", manifests = files): Promise<string> {
     const args = ["-k", version, "--strict", "--quiet", ...manifests];
     const { code, stdout, stderr } = await runCommand(validator, args, { seconds: 240 });
     expect(code).to.equal(stdout + stderr === "" ? 0 : 1);
     return stdout + stderr;
   }
 
-  // A field that both know was not taken away between them.
-  it("the oldest and the newest supported version know all fields", async () => {
+  // A field that exists in both versions also exists in every version between them.
+  it("passes for the oldest and the newest supported version", async () => {
     expect(files).not.to.be.empty;
-    for (const version of supported) expect(await faults(version)).to.equal("");
+    for (const version of supported) expect(await findSchemaErrors(version)).to.equal("");
   });
 
-  it("a version without native sidecars does not", async () => {
-    const pods = files.filter((file) => file.includes("statefulset"));
-    expect(await faults(newestWithoutSidecars, pods.slice(0, 1))).to.contain("restartPolicy");
+  it("fails for a version without native sidecars", async () => {
+    const statefulSets = files.filter((file) => file.includes("statefulset"));
+    expect(await findSchemaErrors(newestWithoutSidecars, statefulSets.slice(0, 1))).to.contain(
+      "restartPolicy",
+    );
   });
 });

@@ -4,77 +4,77 @@ import { Library } from "../../support/library";
 import { type LockedStore, lockedStore } from "../../support/lockedStore";
 import { fixture } from "../../support/projectFiles";
 
-const unknownKey = "the store doesn't know this key; correct `accessKeyId`";
-const wrongSecret = "the two parts of the key don't belong together; correct `secretAccessKey`";
+const unknownKey = "the object store doesn't recognize the access key. Correct `accessKeyId`";
+const wrongSecret = "the secret key does not match the access key. Correct `secretAccessKey`";
 const wrongClock =
-  "the clock here and the store's differ by more than 15 minutes; correct the clock of this node, or the store's";
+  "the clocks of this node and the object store differ by more than 15 minutes. Correct the clock that is wrong";
 
-/** With a region, restic asks in a way that is answered without a text. */
-const refusedKey =
-  "the store refuses this key; correct it, or allow it to list, read, write and delete objects of the bucket";
+/** If a region is set, restic's first request gets an error response without a body, so the hint is less specific. */
+const accessDenied =
+  "the object store denied access. Correct the access key, or allow it to list, read, write and delete objects in the bucket";
 
-/** A mistake, and what is said of it by the SDK and by restic. */
-type Row = readonly [mistake: object, bySdk: string, byRestic: string];
+/** A misconfiguration, and the hints for the errors of the AWS SDK and of restic. */
+type Row = readonly [mistake: object, sdkHint: string, resticHint: string];
 
 const common: readonly Row[] = [
   [{}, "nothing", "nothing"],
-  [{ accessKeyId: "nobody" }, unknownKey, refusedKey],
-  [{ secretAccessKey: "another-key" }, wrongSecret, refusedKey],
+  [{ accessKeyId: "nobody" }, unknownKey, accessDenied],
+  [{ secretAccessKey: "another-key" }, wrongSecret, accessDenied],
   [{ accessKeyId: "nobody", region: null }, unknownKey, unknownKey],
   [{ secretAccessKey: "another-key", region: null }, wrongSecret, wrongSecret],
   [{ clock: 7200 }, wrongClock, "nothing"],
   [{ clock: -7200 }, wrongClock, "nothing"],
 ];
 
-describe("Mistakes with a bucket are explained, and locks never shortened", function () {
+describe("errors of real object stores", function () {
   this.timeout(300_000);
   const scripts = Library.forChapter("ruby", "restic");
 
-  const explained = async (store: LockedStore, access: object, rows: readonly Row[]) => {
+  const expectHints = async (store: LockedStore, access: object, rows: readonly Row[]) => {
     const { stdout, stderr } = await scripts.script('ruby -e "$TEXT"', "", {
-      // A newer restic tries again for so long.
+      // Limits the retries of newer restic versions.
       OPENNEBULA_REACH_SECONDS: "10",
       TEXT: fixture("store-answers.rb"),
       STORE: JSON.stringify({ ...store.bucket("copies"), ...access }),
       MISTAKES: JSON.stringify(rows.map(([mistake]) => mistake)),
     });
     expect(stdout, stderr).to.match(/^\[/);
-    const [kept, ...answers] = JSON.parse(stdout) as [string, ...[string, string][]];
-    for (const [index, [, bySdk, byRestic]] of rows.entries()) {
-      // A newer restic hears more.
-      expect(answers[index]?.[1]).to.be.oneOf([byRestic, bySdk]);
-      expect(answers[index]?.[0]).to.equal(bySdk);
+    const [retention, ...hints] = JSON.parse(stdout) as [string, ...[string, string][]];
+    for (const [index, [, sdkHint, resticHint]] of rows.entries()) {
+      // Newer restic versions get the same details as the SDK.
+      expect(hints[index]?.[1]).to.be.oneOf([resticHint, sdkHint]);
+      expect(hints[index]?.[0]).to.equal(sdkHint);
     }
-    expect(kept, stderr).to.equal("COMPLIANCE 60");
+    expect(retention, stderr).to.equal("COMPLIANCE 60");
   };
 
-  describe("by SeaweedFS", () => {
+  describe("SeaweedFS", () => {
     const store = lockedStore(["weed"]);
 
-    it("in one sentence with what to do", async () => {
+    it("gets a hint for each misconfiguration, and never shortens a lock", async () => {
       const endpoint = store().endpoint.replace("http:", "https:");
       const noTls =
-        "the store has no TLS at this address; begin `endpoint` with http://, or name the port that has TLS";
-      await explained(store(), {}, [...common, [{ endpoint }, noTls, noTls]]);
+        "the object store does not use TLS at this address. Start `endpoint` with http://, or specify the TLS port";
+      await expectHints(store(), {}, [...common, [{ endpoint }, noTls, noTls]]);
     });
   });
 
-  describe("by MinIO with a certificate of the user's own authority", () => {
-    const authority = new Authority();
-    const store = lockedStore(["minio"], authority);
+  describe("MinIO with a private CA", () => {
+    const ca = new Authority();
+    const store = lockedStore(["minio"], ca);
 
-    it("in one sentence with what to do", async () => {
-      const noAuthority =
-        "the store's certificate is from an authority that is unknown here; give that authority's certificate as `caCertificate`";
+    it("gets a hint for each misconfiguration, and never shortens a lock", async () => {
+      const unknownCa =
+        "the object store's certificate is signed by an unknown CA. Set `caCertificate` to the CA certificate";
       const endpoint = store().endpoint.replace("https:", "http:");
-      const region = "the bucket is in the region eu-central-1; set `region` to that";
-      const refused = "the store refuses what is asked; `region` or `endpoint` may be wrong";
-      await explained(store(), { caCertificate: authority.certificate }, [
+      const region = "the bucket is in region eu-central-1. Set `region` accordingly";
+      const badRequest = "the object store rejected the request. Check `region` and `endpoint`";
+      await expectHints(store(), { caCertificate: ca.certificate }, [
         ...common,
         [{ region: null }, "nothing", "nothing"],
-        [{ region: "eu-west-1" }, region, refused],
-        [{ caCertificate: null }, noAuthority, noAuthority],
-        [{ endpoint, caCertificate: null }, refused, refused],
+        [{ region: "eu-west-1" }, region, badRequest],
+        [{ caCertificate: null }, unknownCa, unknownCa],
+        [{ endpoint, caCertificate: null }, badRequest, badRequest],
       ]);
     });
   });

@@ -13,8 +13,11 @@ const settings = { password, keepLast: 2, machines: "all", server: "one", timeou
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixtures = join(projectFolder, "tests/fixtures");
 
-/** What happens in a round, by its number; the last two are quiet. No job begins while the repository is away. */
-const history = {
+/**
+ * The round in which each fault occurs. The last two rounds have none. No backup job starts while the repository is
+ * unavailable.
+ */
+const schedule = {
   cut: 2,
   hangs: 3,
   away: 4,
@@ -24,7 +27,7 @@ const history = {
   rounds: 9,
 };
 
-/** The cloud of tests/fixtures/restic-cloud.rb. */
+/** The fake cloud that tests/fixtures/restic-cloud.rb reads. */
 class ResticCloud extends PlayedCloud {
   constructor(private readonly repositories: string) {
     super();
@@ -34,36 +37,36 @@ class ResticCloud extends PlayedCloud {
 
   override toJSON(): object {
     const { repositories } = this;
-    const rounds = Object.entries(history).map(([event, round]): [string, number] => [
+    const rounds = Object.entries(schedule).map(([event, round]): [string, number] => [
       event,
-      round > history.away ? round - 1 : round,
+      round > schedule.away ? round - 1 : round,
     ]);
-    const own = { repositories, password, disks: temporaryFolder(), rounds: 0 };
-    return { ...super.toJSON(), ...own, history: Object.fromEntries(rounds) };
+    const extra = { repositories, password, disks: temporaryFolder(), rounds: 0 };
+    return { ...super.toJSON(), ...extra, history: Object.fromEntries(rounds) };
   }
 }
 
-describe("Rounds of backups of virtual machines", function () {
+describe("repeated VM backups with injected faults", function () {
   this.timeout(1_200_000);
   const scripts = Library.forChapter("ruby", "restic");
-  const folder = scratchForEach();
+  const scratch = scratchForEach();
   const repository = (): string => scripts.path("/var/lib/one/vm-backup/repositories/job_100");
 
   /**
-   * Runs all rounds. Processes of this machine stand for those of hypervisors. In a round, the repository is away; before another one,
-   * somebody who uses it alone is killed.
+   * Runs all rounds, with local processes in place of the hypervisors' processes. The repository is unavailable in one
+   * round. Before another round, a process that holds the exclusive lock is killed.
    */
-  const run = () =>
+  const runRounds = () =>
     scripts.script(
       `mkdir -p ~/.one /tmp/bin && echo oneadmin:secret >~/.one/one_auth
       printf '#!/bin/bash\\n[[ $* != *" ruby "* ]] || exec echo "$HOST"\\nhostname; ps -C restic -o pid= || true\\n' >/tmp/bin/ssh
       chmod +x /tmp/bin/* && export PATH=/tmp/bin:$PATH LIBRARY=${library}
       cat >/tmp/settings
       place=/var/lib/one/vm-backup/repositories/job_100
-      for ((round = 1; round <= ${history.rounds}; round++)); do
+      for ((round = 1; round <= ${schedule.rounds}; round++)); do
         echo "== round $round"
-        ((round != ${history.away})) || mv $place /tmp/away
-        if ((round == ${history.locked})); then
+        ((round != ${schedule.away})) || mv $place /tmp/away
+        if ((round == ${schedule.locked})); then
           RESTIC_PASSWORD=${password} restic -q -r $place check --read-data >/dev/null 2>&1 &
           until compgen -G "$place/locks/*" >/dev/null; do sleep 0.01; done
           kill -KILL $!
@@ -71,55 +74,55 @@ describe("Rounds of backups of virtual machines", function () {
         sleep 1.1
         ruby -r socket -r "$FIXTURE" -e 'def Socket.gethostname = "one-0"
           load "${library}/caretaker.rb"' -- back-up run "$(date +%s)" </tmp/settings 2>&1 || true
-        ((round != ${history.away})) || mv /tmp/away $place
+        ((round != ${schedule.away})) || mv /tmp/away $place
       done`,
       JSON.stringify(settings),
       {
         HOST: JSON.stringify(emptyHost),
-        CLOUD: folder.at("cloud"),
+        CLOUD: scratch.at("cloud"),
         FIXTURE: join(fixtures, "played.rb"),
         PLAY: join(fixtures, "restic-cloud.rb"),
       },
       1100,
     );
 
-  const restic = async (place: string, ...words: string[]): Promise<string> => {
+  const restic = async (path: string, ...args: string[]): Promise<string> => {
     const env = { ...process.env, RESTIC_PASSWORD: password, RESTIC_FROM_PASSWORD: password };
-    const all = ["--quiet", "--repo", place, ...words];
+    const all = ["--quiet", "--repo", path, ...args];
     const { code, stdout, stderr } = await runCommand("restic", all, { env, seconds: 300 });
     expect(code, stderr).to.equal(0);
     return stdout;
   };
 
-  const sizeOf = async (place: string): Promise<number> =>
-    parseInt((await runCommand("du", ["-sk", place])).stdout, 10);
+  const readDiskUsage = async (path: string): Promise<number> =>
+    parseInt((await runCommand("du", ["-sk", path])).stdout, 10);
 
-  it("leave the newest backups of each machine and nothing else, whatever happens", async () => {
+  it("leave exactly the latest backups of each VM, and no orphaned data", async () => {
     const cloud = new ResticCloud(scripts.path("/var/lib/one/vm-backup/repositories"));
-    folder.write("cloud", JSON.stringify(cloud));
-    const { stdout } = await run();
-    cloud.read(readFileSync(folder.at("cloud"), "utf8"));
+    scratch.write("cloud", JSON.stringify(cloud));
+    const { stdout } = await runRounds();
+    cloud.read(readFileSync(scratch.at("cloud"), "utf8"));
     const [, ...rounds] = stdout.split(/== round \d+\n/);
-    expect(rounds[history.hangs - 1]).to.contain(
-      "failed: vm4 (4): its backup was ended after 300 s",
+    expect(rounds[schedule.hangs - 1]).to.contain(
+      "failed: vm4 (4): its backup was canceled after 300 s",
     );
-    expect(rounds[history.away - 1]).to.contain("job_100 of datastore 101 can't be opened");
+    expect(rounds[schedule.away - 1]).to.contain("job_100 of datastore 101 can't be opened");
     expect(rounds.at(-1)).not.to.contain("failed");
 
     const images = [...cloud.images.values()].map(({ fields }) => fields);
-    const machines = images.map(({ VMS }) => /\d+/.exec(JSON.stringify(VMS))?.[0]).sort();
-    expect(machines).to.deep.equal(["1", "1", "2", "2", "3", "3", "4", "4", "5", "5", "6", "6"]);
+    const vmIds = images.map(({ VMS }) => /\d+/.exec(JSON.stringify(VMS))?.[0]).sort();
+    expect(vmIds).to.deep.equal(["1", "1", "2", "2", "3", "3", "4", "4", "5", "5", "6", "6"]);
     await restic(repository(), "check", "--read-data");
-    const saved = JSON.parse(await restic(repository(), "snapshots", "--json")) as {
+    const snapshots = JSON.parse(await restic(repository(), "snapshots", "--json")) as {
       short_id: string;
     }[];
-    expect(saved.map((one) => one.short_id).sort()).to.deep.equal(
+    expect(snapshots.map((snapshot) => snapshot.short_id).sort()).to.deep.equal(
       images.map(({ SOURCE }) => SOURCE).sort(),
     );
 
     const copy = temporaryFolder();
     await restic(copy, "init", "--from-repo", repository(), "--copy-chunker-params");
     await restic(copy, "copy", "--from-repo", repository());
-    expect((await sizeOf(repository())) / (await sizeOf(copy))).to.be.below(1.3);
+    expect((await readDiskUsage(repository())) / (await readDiskUsage(copy))).to.be.below(1.3);
   });
 });

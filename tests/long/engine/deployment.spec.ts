@@ -14,11 +14,11 @@ const namespace = "engine-again";
 const firstPassword = "First-canary-of-the-engine-test";
 const secondPassword = "Second-canary-of-the-engine-test";
 
-const identityOf = (kind: string, name: string): Promise<string> =>
+const readUid = (kind: string, name: string): Promise<string> =>
   read("{.metadata.uid}", kind, name, "-n", namespace);
-const claimIdentity = (): Promise<string> => identityOf("pvc", `data-${namespace}-0`);
+const readPvcUid = (): Promise<string> => readUid("pvc", `data-${namespace}-0`);
 
-describe("what the real engine does again, and what it refuses", () => {
+describe("repeated and rejected updates under the Pulumi engine", () => {
   const engine = engineForChapter(namespace, rolesOfTestImage);
   let project: EngineProject;
 
@@ -27,29 +27,31 @@ describe("what the real engine does again, and what it refuses", () => {
     await project.configureSecret("credentials.oneadminPassword", firstPassword);
   });
 
-  it("fails at preview, with all problems at once, when the configuration can't work", async () => {
+  it("reports all invalid inputs at once in the preview", async () => {
     await project.configure({ hostname: "one_1", monitorAddress: "http://one" });
     const failure = await failureOf(() => project.stack.preview());
     await project.configure({ hostname: "", monitorAddress: "" });
-    expect(failure).to.contain('hostname: "one_1" is neither');
-    expect(failure).to.contain('monitorAddress: "http://one" is more than an address; write "one"');
+    expect(failure).to.contain('hostname: "one_1" is not a DNS name');
+    expect(failure).to.contain(
+      'monitorAddress: "http://one" must be only a name or address. Use "one"',
+    );
     expect(failure).not.to.contain(firstPassword);
   });
 
-  it("previews everything that `up` then creates", async () => {
+  it("previews exactly the resources that `up` creates", async () => {
     const preview = await project.stack.preview();
     const up = await project.stack.up();
     expect(up.summary.resourceChanges).to.deep.equal(preview.changeSummary);
     expect(up.stdout).not.to.contain(firstPassword);
   });
 
-  it("changes nothing when it is run again, and has nothing to set right in the cluster", async () => {
-    const again = await changesOf((to) => project.stack.up({ ...to, refresh: true }));
-    expect(again).to.deep.equal([]);
+  it("changes nothing in a second `up --refresh`", async () => {
+    const changes = await changesOf((options) => project.stack.up({ ...options, refresh: true }));
+    expect(changes).to.deep.equal([]);
   });
 
-  it("leaves the pod alone for an image that can't be pulled, says why, and tries it anew", async () => {
-    const pod = await identityOf("pod", `${namespace}-0`);
+  it("keeps the pod running if the image can't be pulled, and reports the cause on every attempt", async () => {
+    const pod = await readUid("pod", `${namespace}-0`);
     const { declared } = project;
     const reference = `${testRegistry() ?? ""}/nothing:7.4.0`;
     await project.stack.removeConfig("image");
@@ -58,28 +60,28 @@ describe("what the real engine does again, and what it refuses", () => {
       const failure = await failureOf(() => project.stack.up());
       expect(failure, String(attempt)).to.contain(`"${reference}" can't run in this cluster`);
       expect(failure).to.contain("not found");
-      expect(await identityOf("pod", `${namespace}-0`)).to.equal(pod);
+      expect(await readUid("pod", `${namespace}-0`)).to.equal(pod);
     }
     project.declared = declared;
     await project.stack.up();
   });
 
-  it("refuses at preview to make the volume smaller", async () => {
+  it("rejects a smaller volume in the preview", async () => {
     await project.configure({ "storage.size": "1Gi" });
     const failure = await failureOf(() => project.stack.preview());
     await project.configure({ "storage.size": "2Gi" });
-    expect(failure).to.contain('storage.size: "1Gi" is smaller than the 2Gi of the existing claim');
+    expect(failure).to.contain('storage.size: "1Gi" is smaller than the existing PVC (2Gi)');
   });
 
-  it("leaves the volume behind at `destroy`, and finds it again, with the new password in force", async () => {
-    const before = await claimIdentity();
+  it("retains the data volume on `destroy`, and reuses it with a new password", async () => {
+    const before = await readPvcUid();
     await oneadmin(namespace, "oneuser create kept Kept-1");
     await project.stack.destroy();
-    expect(await claimIdentity()).to.equal(before);
+    expect(await readPvcUid()).to.equal(before);
 
     await project.configureSecret("credentials.oneadminPassword", secondPassword);
     await project.stack.up();
-    expect(await claimIdentity()).to.equal(before);
+    expect(await readPvcUid()).to.equal(before);
     expect(await oneadmin(namespace, "cat ~/.one/one_auth")).to.contain(secondPassword);
     expect(await oneadmin(namespace, "oneuser show kept")).to.contain("kept");
   });

@@ -4,8 +4,8 @@ import { engineForChapter, rolesOfTestImage } from "../../support/project";
 
 const namespace = "first-preview-test";
 
-// pulumi-kubernetes 4.29 and later create objects with another field manager than the one that previews their first update.
-describe("the first preview after a front-end was created", function () {
+// pulumi-kubernetes 4.29 and later use one field manager to create an object and another to preview its first update.
+describe("first preview after a front-end was created", function () {
   this.timeout(900_000);
   const engine = engineForChapter(namespace, {
     ...rolesOfTestImage,
@@ -16,11 +16,11 @@ describe("the first preview after a front-end was created", function () {
 
   before(() => engine.project.stack.up());
 
-  it("accepts leaving the load balancer for the node's network", async () => {
+  it("accepts a switch from a load balancer to the host network", async () => {
     const { project } = engine;
     await project.stack.removeConfig("expose.loadBalancerSourceRanges", true);
     await project.configure({ "expose.type": "ClusterIP", "expose.hostNetwork": "true" });
-    expect(await changesOf((to) => project.stack.preview(to))).to.include.members([
+    expect(await changesOf((options) => project.stack.preview(options))).to.include.members([
       `update Service ${namespace}`,
       `update StatefulSet ${namespace}`,
     ]);

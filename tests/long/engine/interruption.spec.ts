@@ -8,12 +8,12 @@ import { engineEnvironment, engineForChapter, type EngineProject } from "../../s
 
 const namespace = "interruption-test";
 
-interface Ended {
+interface UpdateResult {
   readonly code: number | null;
   readonly output: string;
 }
 
-/** One `pulumi up` in a process group of its own, which can be killed with all that it started. */
+/** A `pulumi up` in a separate process group, so that it can be killed with all its children. */
 class Update {
   private output = "";
   private readonly state: string;
@@ -38,33 +38,36 @@ class Update {
     this.ending = new Promise((resolve) => this.child.on("close", resolve));
   }
 
-  /** What the state says is being made, as "Service one". */
+  /** Lists the pending operations in the state, such as "Service one". */
   private making(): string[] {
-    const state = checkpoint(this.state);
+    const state = readCheckpoint(this.state);
     return (state?.latest?.pending_operations ?? []).map(({ resource }) => {
       const [type = "", name = ""] = resource.urn.split("::").slice(-2);
       return `${type.split(":").at(-1) ?? ""} ${name}`;
     });
   }
 
-  /** Kills it while it makes a resource that isn't among those; answers which one, if it came to one. */
+  /**
+   * Kills the update during the first operation that isn't in `known`. Returns that resource, or undefined if the
+   * update finished.
+   */
   async killedAtFirstBut(known: ReadonlySet<string>): Promise<string | undefined> {
     let found: string | undefined;
-    const isThere = (): Promise<boolean> => {
-      found = this.making().find((one) => !known.has(one));
+    const isCreatingOrDone = (): Promise<boolean> => {
+      found = this.making().find((resource) => !known.has(resource));
       return Promise.resolve(found !== undefined || this.child.exitCode !== null);
     };
-    await eventually("the update makes a resource or ends", isThere, 600, 5);
+    await eventually("the update creates a resource or exits", isCreatingOrDone, 600, 5);
     if (found !== undefined && this.child.pid !== undefined) {
       process.kill(-this.child.pid, "SIGKILL");
     }
     await this.ending;
-    // A file that was cut while it was written is the backend's matter: its copy from just before is what is left.
-    if (checkpoint(this.state) === undefined) copyFileSync(`${this.state}.bak`, this.state);
+    // The local backend doesn't write atomically. If the state file is truncated, use the backend's backup of it.
+    if (readCheckpoint(this.state) === undefined) copyFileSync(`${this.state}.bak`, this.state);
     return found;
   }
 
-  async ended(): Promise<Ended> {
+  async ended(): Promise<UpdateResult> {
     return { code: await this.ending, output: this.output };
   }
 }
@@ -73,8 +76,8 @@ interface Checkpoint {
   readonly latest?: { readonly pending_operations?: { readonly resource: { urn: string } }[] };
 }
 
-/** The state that a file holds; undefined while it is being written, or after that was cut. */
-function checkpoint(file: string): Checkpoint | undefined {
+/** Reads a state file. Returns undefined if it is being written or was truncated. */
+function readCheckpoint(file: string): Checkpoint | undefined {
   try {
     return (JSON.parse(readFileSync(file, "utf8")) as { checkpoint: Checkpoint }).checkpoint;
   } catch {
@@ -82,7 +85,7 @@ function checkpoint(file: string): Checkpoint | undefined {
   }
 }
 
-describe("an `up` that is killed at each resource it makes", () => {
+describe("`pulumi up` that is killed at each resource it creates", () => {
   const engine = engineForChapter(namespace, {
     "hypervisors[0].name": "kvm1",
     "enrolment.onFailure": "warn",
@@ -111,7 +114,7 @@ describe("an `up` that is killed at each resource it makes", () => {
     return true;
   }
 
-  it("goes on where it was, or names one command that does", async function () {
+  it("resumes, or prints the command that resumes it", async function () {
     this.timeout(1_800_000);
     for (;;) {
       const current = new Update(engine.project);
@@ -134,7 +137,7 @@ describe("an `up` that is killed at each resource it makes", () => {
     ]);
   });
 
-  it("ends with a front-end that the next `up` leaves alone", async () => {
-    expect(await changesOf((to) => engine.project.stack.up(to))).to.deep.equal([]);
+  it("ends with a front-end that the next `up` doesn't change", async () => {
+    expect(await changesOf((options) => engine.project.stack.up(options))).to.deep.equal([]);
   });
 });

@@ -8,19 +8,19 @@ import { EngineProject, engineEnvironment } from "../../support/project";
 import { oneadmin } from "../../support/reachability";
 import { testImage } from "../../support/testImage";
 
-// The manual's own names: its commands run here as they stand there.
+// These are the names in the manual, so that its commands run verbatim.
 const [stack, name] = ["hypervisors", "one"];
 const password = "Known-to-the-test-1";
-const keeping = "lost-state-keeps";
+const retainingClass = "lost-state-keeps";
 
-describe("a front-end on a bad day, with the manual alone", function () {
+describe("disaster recovery with the commands from the manual", function () {
   this.timeout(1_200_000);
   let project: EngineProject;
-  /** The new passphrase, once the first one is lost. */
-  const login: NodeJS.ProcessEnv = {};
+  /** Holds the new passphrase after the first passphrase is lost. */
+  const passphraseEnv: NodeJS.ProcessEnv = {};
 
   before(async () => {
-    await makeClasses([keeping], { reclaimPolicy: "Retain" });
+    await makeClasses([retainingClass], { reclaimPolicy: "Retain" });
     project = await EngineProject.create(stack);
     const { reference, version, standin } = await testImage();
     await project.configure({
@@ -28,7 +28,7 @@ describe("a front-end on a bad day, with the manual alone", function () {
       version,
       "image.reference": reference,
       "storage.size": "2Gi",
-      "storage.storageClass": keeping,
+      "storage.storageClass": retainingClass,
       "backup.schedule": "0 0 1 1 *",
       "backup.repository.volume.size": "1Gi",
       ...(standin ? {} : { "vmBackup.schedule": "0 0 1 1 *" }),
@@ -42,121 +42,125 @@ describe("a front-end on a bad day, with the manual alone", function () {
   });
 
   after(async () => {
-    project.stack.workspace.envVars = { ...engineEnvironment(project.folder), ...known() };
+    project.stack.workspace.envVars = {
+      ...engineEnvironment(project.folder),
+      ...getPassphraseEnv(),
+    };
     await project.end(name);
-    const kept = `{.items[?(@.spec.storageClassName=="${keeping}")].metadata.name}`;
-    const volumes = (await read(kept, "pv")).split(" ").filter((one) => one !== "");
+    const jsonPath = `{.items[?(@.spec.storageClassName=="${retainingClass}")].metadata.name}`;
+    const volumes = (await read(jsonPath, "pv")).split(" ").filter((volume) => volume !== "");
     if (volumes.length > 0) await kubectl(["delete", "pv", ...volumes]);
-    await kubectl(["delete", "storageclass", keeping]);
+    await kubectl(["delete", "storageclass", retainingClass]);
   });
 
-  /** The passphrase, once it is another one. */
-  function known(): Record<string, string> {
-    const { PULUMI_CONFIG_PASSPHRASE: word } = login;
-    return word === undefined ? {} : { PULUMI_CONFIG_PASSPHRASE: word };
+  /** Returns the passphrase variable if the passphrase has changed. */
+  function getPassphraseEnv(): Record<string, string> {
+    const { PULUMI_CONFIG_PASSPHRASE: passphrase } = passphraseEnv;
+    return passphrase === undefined ? {} : { PULUMI_CONFIG_PASSPHRASE: passphrase };
   }
 
   function run(line: string, input = ""): Promise<CommandResult> {
-    const env = { ...process.env, ...engineEnvironment(project.folder), ...login };
-    // The project is a copy that npx can't install.
+    const env = { ...process.env, ...engineEnvironment(project.folder), ...passphraseEnv };
+    // npx can't install this copy of the project.
     const npx = 'npx() { shift; node bin/cli/main.js "$@"; }';
-    const place = { cwd: project.folder, env, seconds: 900, input };
-    return runCommand("bash", ["-ec", `${npx}\n${line}`], place);
+    const options = { cwd: project.folder, env, seconds: 900, input };
+    return runCommand("bash", ["-ec", `${npx}\n${line}`], options);
   }
 
-  /** Types commands of the manual, with one's own stack; what asks in a terminal gets its yes. */
-  async function type(commands: string, input?: string): Promise<string> {
-    const own = commands.replaceAll("NAME", stack);
-    const line = own.replaceAll(/(opennebula-kubernetes up .*)/g, "$1 --yes");
+  /** Runs commands from the manual on this stack, with `--yes` for prompts. Expects success and returns the output. */
+  async function runAsUser(commands: string, input?: string): Promise<string> {
+    const withStack = commands.replaceAll("NAME", stack);
+    const line = withStack.replaceAll(/(opennebula-kubernetes up .*)/g, "$1 --yes");
     const { code, stdout, stderr } = await run(line, input);
     expect(code, `${stdout}\n${stderr}`).to.equal(0);
     return stdout + stderr;
   }
 
-  /** What users, hypervisors and backups know a front-end by. */
-  function identity(): Promise<string[]> {
-    const own = ["-n", name, "-l", `app.kubernetes.io/instance=${name}`];
+  /** Reads what must survive an adoption: the pod's UID, the Secrets' data and the names of all objects. */
+  function readIdentity(): Promise<string[]> {
+    const selector = ["-n", name, "-l", `app.kubernetes.io/instance=${name}`];
     const kinds = "job,cronjob,cm,secret,svc,sa,role,rolebinding,pvc";
     return Promise.all([
       read("{.metadata.uid}", "pod", `${name}-0`, "-n", name),
-      read("{.items[*].data}", "secret", ...own),
-      kubectl(["get", kinds, ...own, "-o", "name"]),
+      read("{.items[*].data}", "secret", ...selector),
+      kubectl(["get", kinds, ...selector, "-o", "name"]),
     ]);
   }
 
-  async function makeBackup(): Promise<void> {
+  async function createBackup(): Promise<void> {
     await runJob(name, `${name}-backup`);
     await kubectl(["delete", "job", "-n", name, "now"]);
   }
 
-  it("is taken over as it is where Pulumi's state is lost, twice", async () => {
-    await makeBackup();
-    const before = await identity();
+  it("adopts the running front-end unchanged each time the Pulumi state is lost", async () => {
+    await createBackup();
+    const before = await readIdentity();
     for (const command of [
       commandsOf("operations/pulumi-state.md", "Recover a lost Pulumi state"),
       commandsOf("operations/runbook.md", "The Pulumi state is lost"),
     ]) {
       rmSync(join(project.folder, ".pulumi"), { recursive: true });
-      const said = await type(command);
-      expect(said).to.contain("this front-end runs: one in namespace one");
-      // The component's own record lacks the encrypted settings, which only an update can read.
-      expect(said).not.to.match(/^ {2}(created|replaced|deleted) /m);
-      expect(await identity()).to.deep.equal(before);
+      const output = await runAsUser(command);
+      expect(output).to.contain("this front-end is running: one in namespace one");
+      // Updates are allowed: the component's state entry lacks the encrypted inputs, which only an update can read.
+      expect(output).not.to.match(/^ {2}(created|replaced|deleted) /m);
+      expect(await readIdentity()).to.deep.equal(before);
     }
-    await makeBackup();
+    await createBackup();
   });
 
-  it("keeps its present keys where the state of yesterday comes back", async () => {
+  it("keeps the current keys if an outdated state is restored", async () => {
     const up = `npx opennebula-kubernetes up --stack ${stack}`;
-    const yesterday = readFileSync(project.stateFile);
+    const staleState = readFileSync(project.stateFile);
     await project.configureSecret("credentials.oneadminPassword", `${password}-2`);
-    await type(up);
-    writeFileSync(project.stateFile, yesterday);
+    await runAsUser(up);
+    writeFileSync(project.stateFile, staleState);
     await project.configureSecret("credentials.oneadminPassword", password);
-    expect(await type(up)).to.contain("is older than its front-end");
+    expect(await runAsUser(up)).to.contain("is older than its front-end");
     expect(await oneadmin(name, "oneuser show kept")).to.contain("kept");
   });
 
-  it("is taken over where the state's passphrase is lost, with the secrets typed again", async () => {
-    const before = await identity();
+  it("adopts the front-end after the passphrase is lost, and prompts for the secrets", async () => {
+    const before = await readIdentity();
     for (const command of [
       commandsOf("operations/pulumi-state.md", "Recover a lost Pulumi state, 2"),
       commandsOf("operations/runbook.md", "The Pulumi passphrase is lost"),
     ]) {
-      login["PULUMI_CONFIG_PASSPHRASE"] = `${login["PULUMI_CONFIG_PASSPHRASE"] ?? ""}another one`;
-      const said = await type(command, password);
-      expect(said).to.contain(
+      passphraseEnv["PULUMI_CONFIG_PASSPHRASE"] =
+        `${passphraseEnv["PULUMI_CONFIG_PASSPHRASE"] ?? ""}another one`;
+      const output = await runAsUser(command, password);
+      expect(output).to.contain(
         "credentials.oneadminPassword was encrypted with the lost passphrase",
       );
-      expect(await identity()).to.deep.equal(before);
+      expect(await readIdentity()).to.deep.equal(before);
     }
-    const known = commandsOf("operations/runbook.md", "The oneadmin password is unknown");
-    expect(await type(known)).to.contain(password);
+    const showPassword = commandsOf("operations/runbook.md", "The oneadmin password is unknown");
+    expect(await runAsUser(showPassword)).to.contain(password);
   });
 
-  it("says what it is, and lets people in, after an `up` that failed", async () => {
+  it("keeps `status`, `one`, `backup` and the password available after a failed `up`", async () => {
     const { declared } = project;
     const missing = declared.replace(/(reference: \S+@sha256:)\w{4}/, "$10000");
     expect(missing).not.to.equal(declared);
     project.declared = missing;
     expect((await run(`npx opennebula-kubernetes up --stack ${stack} --yes`)).code).not.to.equal(0);
     project.declared = declared;
-    const known = commandsOf("operations/runbook.md", "The oneadmin password is unknown");
-    expect(await type(known)).to.contain(password);
-    expect(await type(commandsOf("operations/runbook.md", "Incident runbook"))).to.contain(
+    const showPassword = commandsOf("operations/runbook.md", "The oneadmin password is unknown");
+    expect(await runAsUser(showPassword)).to.contain(password);
+    expect(await runAsUser(commandsOf("operations/runbook.md", "Incident runbook"))).to.contain(
       "one-0 ready",
     );
-    expect(await type("npx opennebula-kubernetes one oneuser show kept")).to.contain("kept");
-    expect(await type("npx opennebula-kubernetes backup")).to.match(/one: backup \w{8} of/);
+    expect(await runAsUser("npx opennebula-kubernetes one oneuser show kept")).to.contain("kept");
+    expect(await runAsUser("npx opennebula-kubernetes backup")).to.match(/one: backup \w{8} from/);
   });
 
-  it("comes back with its volume after somebody deleted the namespace", async () => {
+  it("recovers with its volume after the namespace was deleted", async () => {
     await outputOf("kubectl", ["delete", "namespace", name], { seconds: 300 });
-    const refusal = await run(`npx opennebula-kubernetes up --stack ${stack} --yes`);
-    expect(refusal.stderr).to.match(
-      /namespace one is gone.* Its volume is still there: .* kubectl patch pv pvc-/,
+    const rejected = await run(`npx opennebula-kubernetes up --stack ${stack} --yes`);
+    expect(rejected.stderr).to.match(
+      /Namespace one is gone.* Its volume still exists\. .* kubectl patch pv pvc-/,
     );
-    await type(commandsOf("backup/disaster-recovery.md", "Recover from a deleted namespace"));
+    await runAsUser(commandsOf("backup/disaster-recovery.md", "Recover from a deleted namespace"));
     expect(await oneadmin(name, "oneuser show kept")).to.contain("kept");
   });
 });

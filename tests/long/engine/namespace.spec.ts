@@ -7,7 +7,7 @@ import { skipBecause } from "../../support/skip";
 
 const name = "namespace-test";
 
-describe("a stack in a namespace that another team made", () => {
+describe("stack in a namespace that another team created", () => {
   const team = new ForeignTeam();
   let project: EngineProject;
 
@@ -18,34 +18,37 @@ describe("a stack in a namespace that another team made", () => {
 
   after(() => project.end(team.name));
 
-  async function isAsItWas(): Promise<void> {
+  async function expectUnchanged(): Promise<void> {
     const labels = { ...team.labels, "kubernetes.io/metadata.name": team.name };
     expect((await team.namespace())?.metadata.labels).to.deep.equal(labels);
     await team.restartPod();
   }
 
-  it("leaves labels and pods as they are, and warns of the looser Pod Security", async () => {
+  it("leaves labels and pods unchanged, and warns about the weaker Pod Security level", async () => {
     const { stdout } = await project.stack.up();
-    expect(stdout).to.contain(`namespace: "${team.name}" exists and isn't this stack's`);
-    expect(stdout).to.contain('it enforces Pod Security "privileged"');
-    await isAsItWas();
+    expect(stdout).to.contain(`namespace: "${team.name}" wasn't created by this stack`);
+    expect(stdout).to.contain('It enforces Pod Security "privileged"');
+    await expectUnchanged();
     await project.stack.destroy();
-    await isAsItWas();
+    await expectUnchanged();
   });
 
-  it("is refused where `destroy` would delete the namespace, and says what to write instead", async function () {
-    // Pulumi takes it, whatever its version is, and those before 4.34 refuse nothing.
+  it("is rejected, with a hint, if `destroy` would delete the namespace", async function () {
+    // Pulumi prefers a provider on PATH regardless of its version, and versions before 4.34 don't reject an existing
+    // object.
     if (executableOnPath("pulumi-resource-kubernetes", process.env)) {
       skipBecause(this, "the provider on PATH may be too old");
     }
     await project.configure({ "storage.retain": "false" });
     const failure = await failureOf(() => project.stack.up());
-    expect(failure).to.contain("namespace: it exists and isn't in the state of this stack");
-    expect(failure).to.contain("set `createNamespace: false` to use it as it is");
-    await isAsItWas();
+    expect(failure).to.contain(
+      "namespace: the namespace exists but isn't in the state of this stack",
+    );
+    expect(failure).to.contain("set `createNamespace: false` to use it unchanged");
+    await expectUnchanged();
   });
 
-  it("takes away at `destroy` what it made in it, and nothing else", async () => {
+  it("deletes only its own objects on `destroy`", async () => {
     await project.configure({
       createNamespace: "false",
       name: `${name}-2`,
@@ -54,23 +57,23 @@ describe("a stack in a namespace that another team made", () => {
     await project.stack.up();
     await project.stack.destroy();
     expect(await find(["pvc", "-n", team.name, `data-${name}-2-0`])).to.equal(undefined);
-    await isAsItWas();
+    await expectUnchanged();
   });
 });
 
-describe("a stack whose data was to stay, and may go", () => {
+describe("stack whose `storage.retain` changes to false", () => {
   const name = "retain-test";
   const engine = engineForChapter(name, {});
 
-  it("lets `destroy` take the volume and the namespace, without a restart before", async () => {
+  it("doesn't restart the pod, and lets `destroy` delete the volume and the namespace", async () => {
     const { stack } = engine.project;
     await stack.up();
-    const identities = (): Promise<string> =>
+    const readUids = (): Promise<string> =>
       read("{..metadata.uid}", "-n", name, `pvc/data-${name}-0`, `pod/${name}-0`);
-    const before = await identities();
+    const before = await readUids();
     await engine.project.configure({ "storage.retain": "false" });
     await stack.up();
-    expect(await identities()).to.equal(before);
+    expect(await readUids()).to.equal(before);
     await stack.destroy();
     expect(await find(["namespace", name])).to.equal(undefined);
   });

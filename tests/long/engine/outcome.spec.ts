@@ -16,19 +16,19 @@ import { namedRepository, type Repository, serveStandins } from "../../support/r
 import { skipBecause } from "../../support/skip";
 
 const name = "outcome-test";
-// Its address is given up, and with it the client's: so it comes last.
-const last = "another type of Service";
-const refused = "another class of the claim";
-const growth = "a claim that grows";
-// A claim never gets smaller again.
-const late = [last, refused, growth];
-const changes = deployableChanges.filter(({ title }) => !late.includes(title));
+// This change releases the address that the poller uses, so it runs last.
+const serviceTypeChange = "a new Service type";
+const storageClassChange = "a new StorageClass";
+const volumeExpansion = "a larger PVC";
+// A PVC can't shrink again, so the volume changes also run after the other changes.
+const deferred = [serviceTypeChange, storageClassChange, volumeExpansion];
+const changes = deployableChanges.filter(({ title }) => !deferred.includes(title));
 
-describe("what an update does, beside what the plan in words said", function () {
+describe("actual effects of an update", function () {
   this.timeout(600_000);
   let stack: PlannedStack;
   let address: string;
-  // A claim keeps the size that it has grown to.
+  // Tracks the PVC's size, which later updates must not reduce.
   let size = "2Gi";
 
   before(async () => {
@@ -38,72 +38,76 @@ describe("what an update does, beside what the plan in words said", function () 
 
   after(() => stack.end());
 
-  function storage(storageClass = claimClass): object {
+  function buildStorageArgs(storageClass = claimClass): object {
     return { storage: { size, storageClass } };
   }
 
-  /** Carries a change out, and expects what the plan said; answers with that. */
-  async function expectPromised(change: () => void, now = name, keepsAddress = true) {
-    const former = await stack.side();
+  /** Applies a change, expects exactly the effects that the plan announced, and returns them. */
+  async function expectPlanToMatch(change: () => void, newName = name, keepsAddress = true) {
+    const base = await stack.side();
     change();
-    const plan = computePlan(former, await stack.side());
+    const plan = computePlan(base, await stack.side());
     const before = await readIdentities(name);
     const client = new ApiPoller(address);
     const failure = await stack.project.stack.up().then(() => undefined, String);
     const seconds = await client.stop();
-    const after = await readIdentities(now, name);
-    process.stdout.write(`      without an API for ${seconds.toFixed(1)} s at most\n`);
-    const done = Object.keys(before).filter((what) => before[what] !== after[what]);
-    if (failure !== undefined) done.push("fails");
-    if (keepsAddress && seconds > 2) done.push("away");
-    const said = listAnnouncedEffects(plan).filter((what) => keepsAddress || what !== "away");
-    expect(done, failure).to.have.members(said);
-    return done;
+    const after = await readIdentities(newName, name);
+    process.stdout.write(`      longest API downtime: ${seconds.toFixed(1)} s\n`);
+    const observed = Object.keys(before).filter((effect) => before[effect] !== after[effect]);
+    if (failure !== undefined) observed.push("fails");
+    if (keepsAddress && seconds > 2) observed.push("away");
+    const announced = listAnnouncedEffects(plan).filter(
+      (effect) => keepsAddress || effect !== "away",
+    );
+    expect(observed, failure).to.have.members(announced);
+    return observed;
   }
 
-  const configured = (args: object): (() => void) => stack.configure.bind(stack, args);
+  const withArgs = (args: object): (() => void) => stack.configure.bind(stack, args);
 
   for (const { title, args } of changes) {
-    it(`is the same for ${title}`, () => expectPromised(configured(args)));
+    it(`match the plan for ${title}`, () => expectPlanToMatch(withArgs(args)));
   }
 
-  it("is the same for another name of the certificate", async () => {
+  it("match the plan for a new name in the certificate", async () => {
     const tls = { selfSigned: {}, names: ["cloud.example.net"] };
-    expect(await expectPromised(configured({ tls }))).not.to.include("another pod");
+    expect(await expectPlanToMatch(withArgs({ tls }))).not.to.include("another pod");
   });
 
-  it("is the same for a newer version", async function () {
-    if (namedRepository() !== undefined) skipBecause(this, "there are packages of one version");
+  it("match the plan for a version upgrade", async function () {
+    if (namedRepository() !== undefined) {
+      skipBecause(this, "the package repository has only one version");
+    }
     const newer: Repository = await serveStandins("7.5.0");
     try {
       const { url: packageRepository, keyUrl: packageKey, version } = newer;
       const args = { version, image: { build: { packageRepository, packageKey } } };
-      expect(await expectPromised(configured(args))).to.include("another version");
+      expect(await expectPlanToMatch(withArgs(args))).to.include("another version");
     } finally {
       await newer.stop();
     }
   });
 
-  it(`is the same for ${growth}`, async () => {
+  it(`match the plan for ${volumeExpansion}`, async () => {
     size = "4Gi";
-    expect(await expectPromised(configured(storage()))).to.include("another size");
+    expect(await expectPlanToMatch(withArgs(buildStorageArgs()))).to.include("another size");
   });
 
-  it(`is the same for ${refused}, which the cluster refuses`, async () => {
-    expect(await expectPromised(configured(storage(otherClass)))).to.include("fails");
-    // What comes next is compared with what there is.
-    stack.configure(storage());
+  it(`match the plan for ${storageClassChange}, which Kubernetes rejects`, async () => {
+    expect(await expectPlanToMatch(withArgs(buildStorageArgs(otherClass)))).to.include("fails");
+    // Revert, so that the next plan starts from the deployed configuration.
+    stack.configure(buildStorageArgs());
   });
 
-  it(`is the same for ${last}`, async () => {
-    const { args = {} } = deployableChanges.find(({ title }) => title === last) ?? {};
-    await expectPromised(configured({ ...args, ...storage() }), name, false);
+  it(`match the plan for ${serviceTypeChange}`, async () => {
+    const { args = {} } = deployableChanges.find(({ title }) => title === serviceTypeChange) ?? {};
+    await expectPlanToMatch(withArgs({ ...args, ...buildStorageArgs() }), name, false);
   });
 
-  it("is the same for a component that is renamed, with an alias", async () => {
+  it("match the plan for a component that is renamed with an alias", async () => {
     const rename = (): void => {
-      stack.rename("renamed-test", storage());
+      stack.rename("renamed-test", buildStorageArgs());
     };
-    expect(await expectPromised(rename, "renamed-test", false)).to.include("another claim");
+    expect(await expectPlanToMatch(rename, "renamed-test", false)).to.include("another claim");
   });
 });

@@ -11,53 +11,55 @@ import { installation, releasedRepository, tag } from "../../support/releaseTag"
 import { Scratch, temporaryFolder } from "../../support/scratch";
 import { skipBecause } from "../../support/skip";
 
-const place = "opennebula-kubernetes/opennebula-kubernetes";
+const repositoryPath = "opennebula-kubernetes/opennebula-kubernetes";
 
 interface Lock {
   readonly packages: Readonly<Record<string, { readonly version: string }>>;
 }
 
-/** Gives Pulumi the providers' plugins, which it would download and doesn't start here. */
+/**
+ * Installs stubs of the provider plugins, which Pulumi would otherwise download. These tests never start the plugins.
+ */
 function addProviders(home: Scratch, repository: string): void {
   const lock = readFileSync(join(repository, "package-lock.json"), "utf8");
   const { packages } = JSON.parse(lock) as Lock;
   for (const [path, { version }] of Object.entries(packages)) {
     const name = /^node_modules\/@pulumi\/(docker|kubernetes|random|tls)$/.exec(path)?.[1];
     if (name === undefined) continue;
-    const folder = `plugins/resource-${name}-v${version}`;
-    home.write(`${folder}/pulumi-resource-${name}`, "#!/bin/sh\nexit 1\n", 0o755);
+    const directory = `plugins/resource-${name}-v${version}`;
+    home.write(`${directory}/pulumi-resource-${name}`, "#!/bin/sh\nexit 1\n", 0o755);
   }
 }
 
-describe("the tag of a release, for Pulumi", function () {
+describe("release tag as a Pulumi package", function () {
   this.timeout(600_000);
   const repositories = new Scratch(temporaryFolder());
   const home = new Scratch(temporaryFolder());
   const server = new GitServer(repositories.path, "github.com");
-  let found: Record<string, string>;
+  let gitEnvironment: Record<string, string>;
 
   before(async () => {
     useInstalledEngine();
     const repository = await releasedRepository();
-    const bare = repositories.at(`${place}.git`);
+    const bare = repositories.at(`${repositoryPath}.git`);
     await outputOf("git", ["clone", "--quiet", "--bare", repository, bare]);
     addProviders(home, repository);
-    found = await server.start();
+    gitEnvironment = await server.start();
   });
 
   after(() => {
     server.stop();
   });
 
-  /** Runs a command of the page of installation in a folder. */
-  function run(cwd: string, beginning: string, flags = ""): Promise<string> {
-    const own = { ...engineEnvironment(cwd), PULUMI_HOME: home.path };
-    const env = { ...process.env, ...own, ...found };
-    const command = `${installation(beginning)} ${flags}`;
+  /** Runs the command from the installation page that starts with `prefix`. */
+  function run(cwd: string, prefix: string, flags = ""): Promise<string> {
+    const pulumiEnvironment = { ...engineEnvironment(cwd), PULUMI_HOME: home.path };
+    const env = { ...process.env, ...pulumiEnvironment, ...gitEnvironment };
+    const command = `${installation(prefix)} ${flags}`;
     return outputOf("bash", ["-c", command], { cwd, env, seconds: 500 });
   }
 
-  it("is a package that can be added", async function () {
+  it("can be added with `pulumi package add`", async function () {
     if (findExecutable("pulumi-language-yaml") === undefined) {
       skipBecause(this, "there is no pulumi-language-yaml on PATH or beside pulumi");
     }
@@ -66,12 +68,12 @@ describe("the tag of a release, for Pulumi", function () {
     await run(project.path, "pulumi package add https");
     const text = readFileSync(project.at("Pulumi.yaml"), "utf8");
     const { packages } = load(text) as { packages: object };
-    expect(packages).to.deep.equal({ [packageName]: `github.com/${place}@${tag}` });
+    expect(packages).to.deep.equal({ [packageName]: `github.com/${repositoryPath}@${tag}` });
   });
 
-  it("has a template for a new program", async () => {
-    const folder = temporaryFolder();
-    await run(folder, "pulumi new", "--generate-only --yes --name cloud --description mine");
-    expect(readFileSync(join(folder, "Pulumi.yaml"), "utf8")).to.contain("name: cloud");
+  it("provides a template for `pulumi new`", async () => {
+    const directory = temporaryFolder();
+    await run(directory, "pulumi new", "--generate-only --yes --name cloud --description mine");
+    expect(readFileSync(join(directory, "Pulumi.yaml"), "utf8")).to.contain("name: cloud");
   });
 });

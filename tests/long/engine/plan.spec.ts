@@ -6,27 +6,27 @@ import { changesOf } from "../../support/changes";
 import { deployableChanges, PlannedStack } from "../../support/plannedStack";
 import { builtImage } from "../../support/project";
 
-// One of each way in which resources change, several at once, since each preview takes long. The long run carries all
-// typical changes out, one by one.
-const previewed = [
+// Covers each kind of resource change once, in batches because previews are slow. updateEffects.spec.ts applies every
+// typical change separately.
+const batches = [
   [
-    "a time to start",
-    "another hostname",
-    "a claim that grows",
-    "a password",
-    "a setting of the image",
+    "a new startup timeout",
+    "a new hostname",
+    "a larger PVC",
+    "a new oneadmin password",
+    "an image pull policy",
   ],
   [
-    "another type of Service",
+    "a new Service type",
     "a label",
-    "resources",
-    "a hypervisor that is removed",
+    "container resources",
+    "a removed hypervisor",
     "TLS",
-    "a setting",
+    "an oned.conf setting",
   ],
 ];
 
-describe("the plan in words beside the real engine", () => {
+describe("plan compared with `pulumi preview`", () => {
   let stack: PlannedStack;
   let deployed: StackSnapshot;
 
@@ -37,21 +37,23 @@ describe("the plan in words beside the real engine", () => {
 
   after(() => stack.end());
 
-  for (const titles of previewed) {
-    it(`names the resources that the engine changes for ${titles.join(", ")}`, async () => {
+  for (const titles of batches) {
+    it(`lists the resources that the engine changes for ${titles.join(", ")}`, async () => {
       const changes = deployableChanges.filter(({ title }) => titles.includes(title));
       expect(changes).to.have.length(titles.length);
       const args = Object.assign({}, ...changes.map((change) => change.args)) as object;
       stack.configure(args);
       const { steps } = computePlan(deployed, await stack.side());
-      const said = await changesOf((to) => stack.project.stack.preview(to)).finally(() => {
-        stack.reset(args);
-      });
+      const previewed = await changesOf((options) => stack.project.stack.preview(options)).finally(
+        () => {
+          stack.reset(args);
+        },
+      );
       const planned = steps.map(
         ({ operation, type, name }) => `${operation} ${getResourceClass(type)} ${name}`,
       );
-      // Providers that nobody declares come and go with their last resource. What is only read changes nothing.
-      const changed = said.filter((line) => !/ default_\d|^discard /.test(line));
+      // Default providers are created and deleted implicitly, and discarding a read resource changes nothing.
+      const changed = previewed.filter((line) => !/ default_\d|^discard /.test(line));
       expect(planned.sort()).to.deep.equal(changed);
     });
   }

@@ -9,7 +9,7 @@ import { testImage } from "../../support/testImage";
 const namespace = "engine-view-test";
 const canaries = ["canary-of-what-is-deployed", "canary-of-the-head"] as const;
 
-// Nothing waits for a pod here, and no Job or pod that isn't ready is created again.
+// The transform stops Pulumi from waiting for pods, and from replacing Jobs and pods that aren't ready.
 const program = `
 const { OpenNebula } = require("${packageRoot()}");
 const pulumi = require("@pulumi/pulumi");
@@ -21,18 +21,18 @@ const skip = ({ type, props, opts }) => type.startsWith("kubernetes:")
 new OpenNebula("one", args, { transforms: [skip] });
 `;
 
-describe("what Pulumi's engine says of a change", function () {
+describe("diff --engine", function () {
   let project: DiffProject;
   let env: Record<string, string>;
   let image: object;
 
-  const withPassword = (oneadminPassword: string, more: object = {}): object => ({
+  const withPassword = (oneadminPassword: string, overrides: object = {}): object => ({
     ...minimal,
     image,
     namespace,
     storage: { retain: false },
     credentials: { oneadminPassword },
-    ...more,
+    ...overrides,
   });
 
   const pulumi = (...args: string[]): Promise<string> =>
@@ -42,12 +42,12 @@ describe("what Pulumi's engine says of a change", function () {
       seconds: 300,
     });
 
-  const ask = (...flags: string[]): ReturnType<DiffProject["diffWith"]> =>
+  const runDiff = (...flags: string[]): ReturnType<DiffProject["diffWith"]> =>
     project.diffWith(env, "--base", "deployed", "--head", "HEAD", "--engine", ...flags);
 
   before(async () => {
     useInstalledEngine();
-    // A test pod that has failed would be named.
+    // Use a working image, because the preview would report a failed preflight pod.
     image = { reference: (await testImage()).reference };
     project = new DiffProject();
     env = engineEnvironment(project.folder);
@@ -68,27 +68,29 @@ describe("what Pulumi's engine says of a change", function () {
     await pulumi("destroy", "--yes", "--skip-preview");
   });
 
-  function change(args: object): void {
+  function commitArgs(args: object): void {
     project.stack(args);
     project.commit();
   }
 
-  it("is the same as the plan in words", async () => {
+  it("confirms that the Pulumi preview matches the plan", async () => {
     const args = { labels: { team: "cloud" }, hostname: "one.example.net" };
-    change(withPassword(canaries[0], args));
-    const { stdout, stderr } = await ask();
-    expect(stdout, stdout + stderr).to.contain("Pulumi's engine says the same of stack dev.");
+    commitArgs(withPassword(canaries[0], args));
+    const { stdout, stderr } = await runDiff();
+    expect(stdout, stdout + stderr).to.contain(
+      "The Pulumi preview of stack dev matches this plan.",
+    );
   });
 
-  it("names a secret that changes, and never its value", async () => {
-    change(withPassword(canaries[1]));
-    const { code, stdout, stderr } = await ask();
+  it("reports a changed secret without its value", async () => {
+    commitArgs(withPassword(canaries[1]));
+    const { code, stdout, stderr } = await runDiff();
     expect(code, stderr).to.equal(4);
-    expect(stdout).to.contain("oneadmin's former password");
+    expect(stdout).to.contain("the old oneadmin password");
     for (const canary of canaries) expect(stdout + stderr).not.to.contain(canary);
   });
 
-  it("differs where somebody changed the cluster by hand", async () => {
+  it("reports configuration drift", async () => {
     const patch = JSON.stringify({ spec: { sessionAffinity: "ClientIP" } });
     const service = ["-n", namespace, "service", "one"];
     await outputOf("kubectl", ["patch", ...service, "--type=merge", "-p", patch]);
@@ -98,18 +100,18 @@ describe("what Pulumi's engine says of a change", function () {
       "app.kubernetes.io/version=0.0.0",
       "--overwrite",
     ]);
-    change(withPassword(canaries[0]));
-    const { code, stdout, stderr } = await ask();
-    expect(stdout, stderr).to.contain("The engine also changes Service one");
+    commitArgs(withPassword(canaries[0]));
+    const { code, stdout, stderr } = await runDiff();
+    expect(stdout, stderr).to.contain("The preview also updates Service one");
     expect(code).to.equal(3);
   });
 
-  it("is missing, with the reason, for a stack that the backend doesn't know", async () => {
+  it("explains why there is no preview for a stack that the backend doesn't have", async () => {
     project.stack(withPassword(canaries[0]), "other");
     project.commit();
-    const { stdout } = await ask("--stack", "other");
+    const { stdout } = await runDiff("--stack", "other");
     expect(stdout).to.contain(
-      "Pulumi's engine wasn't asked about stack other: no stack named 'other' found.",
+      "The Pulumi preview of stack other failed: no stack named 'other' found.",
     );
   });
 });

@@ -13,42 +13,56 @@ import {
   replacements,
 } from "../../support/replacements";
 
-describe("what Pulumi's engine replaces is what the plan in words names", () => {
+describe("engine replacements match the plan", () => {
   before(useInstalledEngine);
   after(async () => {
     await kubectl(["delete", "namespace", cascadeNamespace, "--wait=false", "--ignore-not-found"]);
   });
 
-  // Until 4.32, the provider for Kubernetes writes no files where a kubeconfig is named.
-  const without = { KUBECONFIG: "" };
-  for (const [title, program, text, place, steps, env] of [
-    ["together with a Secret", cascadingProgram, "bc", "files", replacements.cascading, {}],
-    ["at the program's word", lifecycleProgram, "b", "files", replacements.lifecycle, without],
+  // Before 4.32, the Kubernetes provider doesn't render YAML files if a kubeconfig is set.
+  const noKubeconfig = { KUBECONFIG: "" };
+  for (const [title, program, text, directoryName, steps, env] of [
     [
-      "of a provider that leads elsewhere",
+      "for resources that depend on a replaced Secret",
+      cascadingProgram,
+      "bc",
+      "files",
+      replacements.cascading,
+      {},
+    ],
+    [
+      "for lifecycle options in the program",
+      lifecycleProgram,
+      "b",
+      "files",
+      replacements.lifecycle,
+      noKubeconfig,
+    ],
+    [
+      "for a provider with a different target",
       lifecycleProgram,
       "a",
       "others",
       replacements.moved,
-      without,
+      noKubeconfig,
     ],
   ] as const) {
     it(title, async () => {
       const project = new DiffProject();
-      const declare = (given: string, name: string): void => {
+      const configure = (value: string, name: string): void => {
         const folder = join(project.folder, name);
         mkdirSync(folder, { recursive: true });
-        project.stack({ text: given, folder });
+        project.stack({ text: value, folder });
       };
       project.write("index.js", program);
       const stack = await automation.LocalWorkspace.createOrSelectStack(
         { stackName: "dev", workDir: project.folder },
         { envVars: { ...engineEnvironment(project.folder), ...env } },
       );
-      declare("a", "files");
+      configure("a", "files");
       await stack.up();
-      declare(text, place);
-      expect(await changesOf((to) => stack.preview(to))).to.have.members(
+      configure(text, directoryName);
+      expect(await changesOf((options) => stack.preview(options))).to.have.members(
         steps.map((step) => step.replace(" Provider ", " kubernetes ")),
       );
     });

@@ -14,11 +14,11 @@ const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 8);
 const seconds = Number(process.env["OPENNEBULA_TEST_SECONDS"] ?? 1200);
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 100_000);
 
-/** One `up` changes all of them, and costs little more than for one. */
+/** One `up` updates all of these front-ends, which takes little longer than updating one. */
 const names = ["sentences-a", "sentences-b", "sentences-c"];
 
-// Others need an image, a volume, a server, hypervisors, or a node with a label or a port for themselves.
-const lacking = [
+// Changes to these inputs need an image, a volume, a database server, hypervisors, or a dedicated node label or port.
+const unsupportedInputs = [
   "database",
   "image",
   "namespace",
@@ -31,7 +31,7 @@ const lacking = [
 ];
 const changes = [...typicalChanges, ...furtherChanges].filter(
   ({ args }) =>
-    lacking.every((name) => !(name in args)) &&
+    unsupportedInputs.every((name) => !(name in args)) &&
     args.expose?.type !== "NodePort" &&
     args.tls?.issuer === undefined &&
     args.tls?.certificateSecret === undefined,
@@ -48,39 +48,42 @@ for (const [name, args] of Object.entries(declared)) new OpenNebula(name, args);
 const request = { resources: { requests: { cpu: "1m" } } };
 const services = { oned: request, hem: request, fireedge: request, guacd: request, sshd: request };
 
-interface Choice {
+interface ChangeSet {
   readonly titles: readonly string[];
   readonly args: Partial<OpenNebulaArgs>;
 }
 
-/** Some changes that the component takes together. */
-function choice(count: number, chance: () => number): Choice {
+/** Picks `count` random changes that pass validation together. */
+function pickChanges(count: number, chance: () => number): ChangeSet {
   for (;;) {
-    const some = someOf(changes, count, chance);
-    const args = Object.assign({}, ...some.map((one) => one.args)) as Partial<OpenNebulaArgs>;
+    const picked = someOf(changes, count, chance);
+    const args = Object.assign(
+      {},
+      ...picked.map((change) => change.args),
+    ) as Partial<OpenNebulaArgs>;
     try {
       resolveSettings("one", { ...typicalBase, ...args });
-      return { titles: some.map(({ title }) => title), args };
+      return { titles: picked.map(({ title }) => title), args };
     } catch {
-      // Another one is tried.
+      // Try another combination.
     }
   }
 }
 
-// A sentence that turns out wrong here gets a row in tests/fixtures/typical-changes.yaml.
-describe(`what \`up\` says before random changes, with the seed ${seed}`, function () {
+// When this test finds a wrong plan item, add its change to tests/fixtures/typical-changes.yaml.
+describe(`plan for random changes (seed ${seed})`, function () {
   this.timeout(600_000);
   const chance = chances(seed);
   let project: EngineProject;
-  let small: Partial<OpenNebulaArgs>;
-  const tally = { right: 0, all: 0 };
-  const end = performance.now() + 1000 * seconds;
+  let baseArgs: Partial<OpenNebulaArgs>;
+  const tally = { matched: 0, planned: 0 };
+  const deadline = performance.now() + 1000 * seconds;
 
   before(async () => {
     const { reference, version } = await testImage();
     project = await EngineProject.withFrontEnd("sentences-test", await builtImage());
     writeFileSync(join(project.folder, "stack", "start.js"), program);
-    small = {
+    baseArgs = {
       version,
       image: { reference },
       storage: { size: "1Gi" },
@@ -95,41 +98,48 @@ describe(`what \`up\` says before random changes, with the seed ${seed}`, functi
   });
 
   after(async () => {
-    process.stdout.write(`    ${tally.right} of ${tally.all} sentences came true\n`);
+    process.stdout.write(`    ${tally.matched} of ${tally.planned} planned changes matched\n`);
     await project.stack.destroy();
     for (const name of names) await removeNamespace(name);
   });
 
-  /** Gives each front-end its changes beside the base, and answers with what \`up\` says at its end. */
+  /** Runs `up` with the base inputs plus the given changes for each front-end, and returns its output. */
   async function up(changed: readonly Partial<OpenNebulaArgs>[]): Promise<string> {
     const { folder } = project;
-    const all = names.map((name, at) => {
-      const own = changed[at];
+    const frontEnds = names.map((name, index) => {
+      const overrides = changed[index];
       return [
         name,
-        { ...typicalBase, ...small, ...own, services: { ...services, ...own?.services } },
+        {
+          ...typicalBase,
+          ...baseArgs,
+          ...overrides,
+          services: { ...services, ...overrides?.services },
+        },
       ];
     });
-    const text = JSON.stringify(Object.fromEntries(all));
+    const text = JSON.stringify(Object.fromEntries(frontEnds));
     writeFileSync(join(folder, "stack", "front-ends.json"), text);
     const command = ["bin/cli/main.js", "up", "--stack", "test", "--yes"];
     const env = { ...process.env, ...engineEnvironment(folder) };
-    const place = { cwd: folder, env, seconds: 500 };
-    const { code, stdout, stderr } = await runCommand(process.execPath, command, place);
+    const options = { cwd: folder, env, seconds: 500 };
+    const { code, stdout, stderr } = await runCommand(process.execPath, command, options);
     expect(code, stderr).to.equal(0);
     return stdout;
   }
 
   for (let round = 0; round < rounds; round += 1) {
-    // What a front-end doesn't get again, it takes back.
-    const some = names.map(() => choice(1 + Math.floor(chance() * 3), chance));
-    it(`comes true for ${some.map(({ titles }) => titles.join(", ")).join("; ")}`, async function () {
-      if (performance.now() > end) this.skip();
-      const said = await up(some.map(({ args }) => args));
-      const [, right, all] = /(\d+) of (\d+) sentences of the plan came true/.exec(said) ?? [];
-      tally.right += Number(right ?? 0);
-      tally.all += Number(all ?? 0);
-      expect(said).not.to.contain("Wrong: ");
+    // Each round also reverts the changes of the previous round.
+    const picked = names.map(() => pickChanges(1 + Math.floor(chance() * 3), chance));
+    it(`matches the update for ${picked.map(({ titles }) => titles.join(", ")).join("; ")}`, async function () {
+      if (performance.now() > deadline) this.skip();
+      const output = await up(picked.map(({ args }) => args));
+      const summary = /(\d+) of (\d+) planned changes matched the update/.exec(output) ?? [];
+      const [matched, planned] = [Number(summary[1] ?? 0), Number(summary[2] ?? 0)];
+      tally.matched += matched;
+      tally.planned += planned;
+      expect(output).not.to.match(/Mismatch: |Unplanned change: /);
+      expect(matched, output).to.equal(planned);
     });
   }
 });

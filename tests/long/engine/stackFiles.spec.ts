@@ -11,40 +11,40 @@ import {
 } from "../../support/stackFiles";
 import { writtenFiles } from "../../support/writtenFiles";
 
-// tests/component/stackFileParsing.spec.ts compares our own reading with the record.
-describe("what Pulumi's engine reads in a stack's file", () => {
-  const folder = new Scratch();
-  const now: Record<string, FileReading> = {};
+// The unit tests of the stack configuration parser compare it with the same recording.
+describe("Pulumi's parsing of stack configuration files", () => {
+  const scratch = new Scratch();
+  const readings: Record<string, FileReading> = {};
   let env: NodeJS.ProcessEnv;
 
   const pulumi = (...args: string[]) =>
     runCommand("pulumi", [...args, "--stack", "dev", "--non-interactive"], {
-      cwd: folder.path,
+      cwd: scratch.path,
       env,
     });
 
   before(async () => {
     useInstalledEngine();
-    folder.path = temporaryFolder();
-    env = { ...process.env, ...engineEnvironment(folder.path) };
-    folder.write("Pulumi.yaml", "name: a\nruntime: nodejs\n");
+    scratch.path = temporaryFolder();
+    env = { ...process.env, ...engineEnvironment(scratch.path) };
+    scratch.write("Pulumi.yaml", "name: a\nruntime: nodejs\n");
     await pulumi("stack", "init");
   });
 
   after(() => {
     if (process.env["UPDATE_SNAPSHOTS"] !== "1") return;
-    writeFileSync(recordFile, `${JSON.stringify(now, null, 2)}\n`);
+    writeFileSync(recordFile, `${JSON.stringify(readings, null, 2)}\n`);
   });
 
   for (const [title, text] of Object.entries(writtenFiles)) {
-    it(`is what is recorded: ${title}`, async () => {
-      folder.write("Pulumi.dev.yaml", text);
+    it(`matches the recording: ${title}`, async () => {
+      scratch.write("Pulumi.dev.yaml", text);
       const { code, stdout } = await pulumi("config", "--json");
-      const known = code === 0 ? (JSON.parse(stdout) as Record<string, { value: string }>) : {};
-      const values = Object.entries(known).map(([key, { value }]) => [key, value] as const);
-      now[title] = code === 0 ? readingOf(values) : null;
+      const config = code === 0 ? (JSON.parse(stdout) as Record<string, { value: string }>) : {};
+      const values = Object.entries(config).map(([key, { value }]) => [key, value] as const);
+      readings[title] = code === 0 ? readingOf(values) : null;
       if (process.env["UPDATE_SNAPSHOTS"] === "1") return;
-      expect(now[title]).to.deep.equal(recordedReadings()[title]);
+      expect(readings[title]).to.deep.equal(recordedReadings()[title]);
     });
   }
 });

@@ -8,40 +8,43 @@ import { projectFolder } from "../../support/projectFiles";
 import { skipBecause, skipWithout } from "../../support/skip";
 import { testImage } from "../../support/testImage";
 
-type Question = readonly [string, ...RpcValue[]];
-type Answer = readonly [good: boolean, value: string, code: number];
-type Ask = (method: string, values: readonly RpcValue[]) => Promise<Answer>;
+type Call = readonly [string, ...RpcValue[]];
+type Response = readonly [good: boolean, value: string, code: number];
+type Send = (method: string, values: readonly RpcValue[]) => Promise<Response>;
 
 const template = (attributes: string): string => `<TEMPLATE>${attributes}</TEMPLATE>`;
-const machine = template("<NAME>web</NAME><CPU>1</CPU><MEMORY>64</MEMORY><NOTE>a &amp; b</NOTE>");
-/** Waits for a state of the machine, in the place with this number. */
-const until = (state: number, step: number, place = 0): Question => [
+const vmTemplate = template(
+  "<NAME>web</NAME><CPU>1</CPU><MEMORY>64</MEMORY><NOTE>a &amp; b</NOTE>",
+);
+/** A call that waits until VM 0 has the given states and a history record with this sequence number. */
+const untilVmState = (state: number, lcmState: number, sequence = 0): Call => [
   ...(["until", "vm.info", 0] as const),
-  `<STATE>${state}</STATE><LCM_STATE>${step}<.*<SEQ>${place}<.*<RSTIME>[1-9]`,
+  `<STATE>${state}</STATE><LCM_STATE>${lcmState}<.*<SEQ>${sequence}<.*<RSTIME>[1-9]`,
 ];
-// OpenNebula measures a new one after some minutes, and refuses backups until then.
-const store = (password: string): string =>
+// OpenNebula rejects backups until it has monitored a new datastore, which takes minutes, so disable the capacity
+// check.
+const buildDatastoreTemplate = (password: string): string =>
   template(
     `<NAME>saved</NAME><TYPE>BACKUP_DS</TYPE><DS_MAD>restic</DS_MAD><TM_MAD>-</TM_MAD>${password}` +
       "<RESTIC_SFTP_SERVER>kvm0</RESTIC_SFTP_SERVER><DATASTORE_CAPACITY_CHECK>NO</DATASTORE_CAPACITY_CHECK>",
   );
-const everybody = [-2, -1, -1] as const;
+const allObjects = [-2, -1, -1] as const;
 const kinds = "vm host image vn datastore backupjob template cluster vmgroup".split(" ");
 
-/** What a new cloud is asked, one after the other. */
-const chapters: Readonly<Record<string, readonly Question[]>> = {
-  "where something isn't there or isn't understood": [
-    ...kinds.map((kind): Question => [`${kind}.info`, 99]),
+/** The calls that are sent to a new cloud, in order, by test title. */
+const suites: Readonly<Record<string, readonly Call[]>> = {
+  "matches oned for missing objects and invalid calls": [
+    ...kinds.map((kind): Call => [`${kind}.info`, 99]),
     ["nothing.info", 1],
     ["vm.info"],
     ["vm.info", "x"],
     ["datastore.info", 1, "true"],
     ["imagepool.info"],
-    ["vmpool.info", ...everybody],
+    ["vmpool.info", ...allObjects],
     ["vmgrouppool.info"],
     ["vm.action", 0, "resume"],
   ],
-  "about hosts and clusters": [
+  "matches oned for hosts and clusters": [
     ["host.allocate", "kvm0", "kvm", "kvm", -1],
     ["host.allocate", "kvm0", "kvm", "kvm", -1],
     ["host.allocate", "kvm1", "kvm", "kvm", 0],
@@ -53,7 +56,7 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["host.update", 0, template("<A>1</A><B>2</B>"), 1],
     ["host.update", 0, template("<A></A><B><![CDATA[]]></B>"), 1],
     ["host.info", 0],
-    ...[1, 0, 2, 0].flatMap((order): Question[] => [
+    ...[1, 0, 2, 0].flatMap((order): Call[] => [
       ["host.status", 1, order],
       ["host.info", 1],
     ]),
@@ -66,8 +69,8 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["cluster.addhost", 100, 99],
     ["clusterpool.info"],
   ],
-  "about a machine's life": [
-    ["vm.allocate", machine, true],
+  "matches oned for the VM lifecycle": [
+    ["vm.allocate", vmTemplate, true],
     ["vm.allocate", template("<MEMORY>64</MEMORY>"), true],
     ["vm.info", 0],
     ["vm.action", "resume", 0],
@@ -77,14 +80,14 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["vm.migrate", 0, 1, true, false, -1, 0],
     ["vm.deploy", 0, 99, false, -1],
     ["vm.deploy", 0, 0, false, -1],
-    until(3, 3),
-    ["vmpool.info", ...everybody, -1],
-    ["vmpool.infoextended", ...everybody, -1, ""],
+    untilVmState(3, 3),
+    ["vmpool.info", ...allObjects, -1],
+    ["vmpool.infoextended", ...allObjects, -1, ""],
     ["host.info", 0],
     ["host.delete", 0],
     ["vm.migrate", 0, 0, true, false, -1, 0],
     ["vm.migrate", 0, 1, true, false, -1, 0],
-    until(3, 3, 1),
+    untilVmState(3, 3, 1),
     ["vm.lock", 0, 4, false],
     ["vm.migrate", 0, 0, true, false, -1, 0],
     ["vm.recover", 0, 3],
@@ -94,13 +97,13 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["vm.unlock", 0],
     ["vm.unlock", 0],
     ["vm.action", "poweroff", 0],
-    until(8, 0, 1),
+    untilVmState(8, 0, 1),
     ["vm.action", "poweroff", 0],
     ["vm.migrate", 0, 0, false, false, -1, 0],
     ["until", "vm.action", "resume", 0, "^0$"],
-    until(3, 3, 3),
+    untilVmState(3, 3, 3),
     ["vm.migrate", 0, 1, false, false, -1, 0],
-    until(3, 3, 4),
+    untilVmState(3, 3, 4),
     ["vm.update", 0, template("<A>1</A><B><C>2</C></B>"), 1],
     ["vm.update", 0, template("<A><![CDATA[]]></A><B></B>"), 1],
     ["vm.info", 0],
@@ -108,11 +111,11 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["vm.info", 0],
     ["vm.allocate", template("<NAME>a$b</NAME><CPU>1</CPU><MEMORY>64</MEMORY>"), true],
   ],
-  "about backups, images and networks": [
+  "matches oned for backups, images and networks": [
     ["datastore.allocate", template("<NAME>odd</NAME>"), -1],
-    ["datastore.allocate", store("<RESTIC_PASSWORD>secret</RESTIC_PASSWORD>"), -1],
-    ["datastore.allocate", store("<RESTIC_PASSWORD>secret</RESTIC_PASSWORD>"), -1],
-    ["datastore.allocate", store("").replace("saved", "other"), -1],
+    ["datastore.allocate", buildDatastoreTemplate("<RESTIC_PASSWORD>secret</RESTIC_PASSWORD>"), -1],
+    ["datastore.allocate", buildDatastoreTemplate("<RESTIC_PASSWORD>secret</RESTIC_PASSWORD>"), -1],
+    ["datastore.allocate", buildDatastoreTemplate("").replace("saved", "other"), -1],
     ["datastore.info", 100],
     ["vm.backup", 0, 1, false],
     [
@@ -130,8 +133,8 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["vm.backupcancel", 0],
     ["backupjob.backup", 0],
     ["until", "backupjob.info", 0, "<UPDATED_VMS><ID>"],
-    until(3, 3, 5),
-    ["imagepool.info", ...everybody],
+    untilVmState(3, 3, 5),
+    ["imagepool.info", ...allObjects],
     ["vm.info", 0],
     ["vm.restore", 0, 99, -1, -1],
     ["vm.restore", 0, 0, -1, -1],
@@ -157,86 +160,86 @@ const chapters: Readonly<Record<string, readonly Question[]>> = {
     ["vn.delete", 0],
     ["vn.delete", 1],
     ["vm.action", "terminate-hard", 0],
-    until(6, 0),
-    ["vmpool.info", ...everybody, -1],
-    ["vmpool.info", ...everybody, 6],
+    untilVmState(6, 0),
+    ["vmpool.info", ...allObjects, -1],
+    ["vmpool.info", ...allObjects, 6],
   ],
 };
 
-/** What differs from run to run, or belongs to the simulated hosts. */
-const vague =
+/** Fields that differ between runs or depend on the simulated hosts. */
+const volatile =
   /TIME|UUID|PASSWORD|REQ_ID|(?:TOTAL|MAX)_(?:MEM|CPU)|TOTAL_MB|SOURCE|\/SIZE=|IMAGE\/NAME|MEM_USAGE/;
 
-/** Each text of an XML document, with the path to it. */
-function leaves(xml: string): string[] {
+/** Returns the text nodes of an XML document as "PATH=text", without volatile fields. */
+function listLeaves(xml: string): string[] {
   const path: string[] = [];
   return [...xml.matchAll(/<(\/?)(\w+)(\/?)>((?:<!\[CDATA\[.*?\]\]>|[^<])*)/gs)].flatMap(
-    ([, closes, name = "", empty, text = ""]) => {
-      if (closes) path.pop();
+    ([, isClosing, name = "", isEmpty, text = ""]) => {
+      if (isClosing) path.pop();
       else path.push(name);
       const leaf = `${path.join("/")}=${/^<!\[CDATA\[(.*)\]\]>/s.exec(text)?.[1] ?? plain(text)}`;
-      if (empty) path.pop();
-      return closes || text === "" || vague.test(leaf) ? [] : [leaf];
+      if (isEmpty) path.pop();
+      return isClosing || text === "" || volatile.test(leaf) ? [] : [leaf];
     },
   );
 }
 
-describe("The stand-in of OpenNebula answers as the real one", () => {
+describe("fake OpenNebula API", () => {
   skipWithout("ruby");
   const pod = podForChapter();
-  const all = Object.values(chapters).flat();
-  const real: Answer[] = [];
-  let played: readonly Answer[] = [];
+  const all = Object.values(suites).flat();
+  const real: Response[] = [];
+  let fake: readonly Response[] = [];
 
   before(async function () {
     this.timeout(600_000);
-    if ((await testImage()).standin) skipBecause(this, "OPENNEBULA_TEST_REPOSITORY names none");
+    if ((await testImage()).standin) skipBecause(this, "it needs OPENNEBULA_TEST_REPOSITORY");
     await pod.boot({ OPENNEBULA_SIMULATION: "yes" });
     const address = await pod.address();
-    const ask: Ask = (method, values) =>
+    const send: Send = (method, values) =>
       callOned(address, `one.${method}`, [`oneadmin:${pod.password}`, ...values], 30).then(
         ({ good, value, code }) => [good, plain(value), code],
         () => [false, "fault", 0],
       );
-    for (const question of all) real.push(await awaited(question, ask));
+    for (const call of all) real.push(await execute(call, send));
     const input = JSON.stringify(all);
     const fixture = join(projectFolder, "tests/fixtures/asked.rb");
-    played = JSON.parse(await outputOf("ruby", [fixture], { input })) as Answer[];
+    fake = JSON.parse(await outputOf("ruby", [fixture], { input })) as Response[];
   });
 
-  for (const [chapter, questions] of Object.entries(chapters)) {
-    it(chapter, () => {
-      const wrong = questions.flatMap((question) => {
-        const place = all.indexOf(question);
-        return differences(question, played[place], real[place]);
+  for (const [title, calls] of Object.entries(suites)) {
+    it(title, () => {
+      const mismatches = calls.flatMap((call) => {
+        const index = all.indexOf(call);
+        return findMismatches(call, fake[index], real[index]);
       });
-      expect(wrong.join("\n")).to.equal("");
+      expect(mismatches.join("\n")).to.equal("");
     });
   }
 });
 
-async function awaited([first, ...values]: Question, ask: Ask): Promise<Answer> {
-  if (first !== "until") return ask(first, values);
+async function execute([first, ...values]: Call, send: Send): Promise<Response> {
+  if (first !== "until") return send(first, values);
   const [method, ...rest] = values;
-  const wanted = new RegExp(String(rest.pop()));
-  let answer: Answer = [false, "", 0];
-  const title = `${String(method)} ${rest.join(" ")} has ${wanted.source}`;
-  const isSo = async (): Promise<boolean> => {
-    answer = await ask(String(method), rest);
-    return wanted.test(answer[1]);
+  const pattern = new RegExp(String(rest.pop()));
+  let response: Response = [false, "", 0];
+  const title = `${String(method)} ${rest.join(" ")} has ${pattern.source}`;
+  const matches = async (): Promise<boolean> => {
+    response = await send(String(method), rest);
+    return pattern.test(response[1]);
   };
-  // A busy machine takes its time.
-  await eventually(title, isSo, 240);
-  return answer;
+  // Allow for a busy test host.
+  await eventually(title, matches, 240);
+  return response;
 }
 
-/** What the stand-in says, and the real one doesn't. */
-function differences(question: Question, played?: Answer, real?: Answer): string[] {
-  const title = JSON.stringify(question).slice(0, 200);
-  if (played === undefined || real === undefined) return [`${title}: no answer`];
-  if (!played[1].startsWith("<") || !real[1].startsWith("<")) {
-    return String(played) === String(real) ? [] : [`${title}: ${played.join()} for ${real.join()}`];
+/** Returns the parts of the fake's response that the real response doesn't contain. */
+function findMismatches(call: Call, fake?: Response, real?: Response): string[] {
+  const title = JSON.stringify(call).slice(0, 200);
+  if (fake === undefined || real === undefined) return [`${title}: no response`];
+  if (!fake[1].startsWith("<") || !real[1].startsWith("<")) {
+    return String(fake) === String(real) ? [] : [`${title}: ${fake.join()} for ${real.join()}`];
   }
-  const known = new Set(leaves(real[1]));
-  return leaves(played[1]).flatMap((leaf) => (known.has(leaf) ? [] : [`${title}: ${leaf}`]));
+  const known = new Set(listLeaves(real[1]));
+  return listLeaves(fake[1]).flatMap((leaf) => (known.has(leaf) ? [] : [`${title}: ${leaf}`]));
 }

@@ -6,36 +6,36 @@ import { eventually } from "../../support/docker";
 import { skipBecause } from "../../support/skip";
 import { testImage } from "../../support/testImage";
 
-describe("Sunstone in a browser, by TLS", () => {
+describe("Sunstone in a browser over TLS", () => {
   const pod = podForChapter();
-  const authority = new Authority();
+  const ca = new Authority();
   let browser: Browser | undefined;
 
   before(async function () {
-    const gap = browserGap();
-    if (gap !== undefined) skipBecause(this, gap);
+    const skipReason = browserGap();
+    if (skipReason !== undefined) skipBecause(this, skipReason);
     const address = await pod.address();
-    const files = Object.entries(await authority.issue([address]));
+    const files = Object.entries(await ca.issue([address]));
     for (const [name, content] of files) await pod.write(`tls/${name}`, content);
     await pod.boot({ OPENNEBULA_HIDDEN_ROLES: "oned fireedge" });
     await (await pod.start("fireedge")).waitUntilHealthy("fireedge");
     const tls = await pod.start("tls", { OPENNEBULA_TLS_PORTS: "12616=2616" });
-    await eventually("TLS is spoken", () => tls.isHealthy("tls"));
-    browser = await Browser.create(authority.certificate);
+    await eventually("the TLS proxy is healthy", () => tls.isHealthy("tls"));
+    browser = await Browser.create(ca.certificate);
   });
 
   after(() => browser?.remove());
 
-  it("is shown, and lets oneadmin log in", async () => {
+  it("loads, and lets oneadmin log in", async () => {
     const page = await browser?.open(`https://${await pod.address()}:12616/fireedge/sunstone`);
     expect(await page?.title()).to.match(/OpenNebula|Sunstone|FireEdge/i);
-    // The stand-in of FireEdge has no pages behind the first one.
+    // The FireEdge stand-in serves only the first page.
     if ((await testImage()).standin) return;
     await page?.fill("input[autocomplete=username]", "oneadmin");
     await page?.fill("input[autocomplete=current-password]", pod.password);
     await page?.click("[data-cy=login-button]");
     await page?.waitForURL(/\/dashboard/);
-    // What oned says, and not FireEdge alone.
+    // The zone name comes from oned, so this covers more than FireEdge.
     await page?.locator("[data-cy=header-zone-button]", { hasText: "OpenNebula" }).waitFor();
     expect(await page?.locator("[data-cy=dashboard-panel]").count()).to.equal(1);
   });

@@ -6,10 +6,10 @@ import { projectFolder } from "../../support/projectFiles";
 
 const context = join(projectFolder, "docker");
 
-describe("The build of the image", () => {
+describe("image build", () => {
   const image = imageForChapter();
 
-  function inImage(script: string): Promise<string> {
+  function runInImage(script: string): Promise<string> {
     const bash = [
       "--user",
       "0",
@@ -23,14 +23,14 @@ describe("The build of the image", () => {
     return docker(["run", "--rm", "--network", "none", ...bash, script]);
   }
 
-  it("is not built without a version, and the build says so", async () => {
+  it("fails with an explanation if OPENNEBULA_VERSION is missing", async () => {
     const built = await tryDocker(["build", context]);
     expect(built.code).not.to.equal(0);
     expect(built.stdout + built.stderr).to.contain("OPENNEBULA_VERSION is empty");
   });
 
-  it("has every library that its programs are linked with", async () => {
-    const missing = await inImage(`
+  it("includes every shared library that its programs need", async () => {
+    const missing = await runInImage(`
       export LD_LIBRARY_PATH=/usr/share/one/guacd/lib
       files=$(find /usr /var/lib -xdev -type f \\( -perm -u=x -o -name '*.so*' \\))
       { xargs ldd <<<"$files" 2>/dev/null || true; } |

@@ -4,8 +4,8 @@ import { docker } from "../../support/docker";
 
 const library = "/usr/local/lib/opennebula-kubernetes/sqlite/changes.so";
 
-/** Asks SQLite as oned does, in one connection: a statement, then how many rows it changed. */
-const ask = `
+/** Runs statements on one SQLite connection, as oned does, and prints each result code and changed-row count. */
+const clientScript = `
   def sqlite(name, takes) = Fiddle::Function.new(Fiddle::Handle::DEFAULT[name], takes, Fiddle::TYPE_INT)
   POINTER = Fiddle::TYPE_VOIDP
   place = Fiddle::Pointer.malloc(Fiddle::SIZEOF_VOIDP, Fiddle::RUBY_FREE)
@@ -16,11 +16,14 @@ const ask = `
   end
   puts ENV['LD_PRELOAD'].inspect`;
 
-describe("What SQLite tells the oned of a member", () => {
+describe("changed-row count of SQLite in a replica's oned (changes.so)", () => {
   const image = imageForChapter();
 
-  /** Result and number of changed rows of each statement; then what children would load. */
-  async function told(...statements: string[]): Promise<string[]> {
+  /**
+   * Returns the result code and changed-row count of each statement, followed by the LD_PRELOAD that child processes
+   * inherit.
+   */
+  async function runStatements(...statements: string[]): Promise<string[]> {
     const load = ["--env", `LD_PRELOAD=${library} libsqlite3.so.0`];
     const ruby = [
       "--entrypoint",
@@ -29,14 +32,14 @@ describe("What SQLite tells the oned of a member", () => {
       "-r",
       "fiddle",
       "-e",
-      ask,
+      clientScript,
       ...statements,
     ];
     return (await docker(["run", "--rm", ...load, ...ruby])).trim().split("\n");
   }
 
-  it("is the number of rows of this statement, and none for a question", async () => {
-    const answers = await told(
+  it("counts only the rows of the last statement, and is 0 for a query", async () => {
+    const results = await runStatements(
       "CREATE TABLE log (record)",
       "INSERT INTO log VALUES (1), (2), (3)",
       "SELECT * FROM log WHERE record = 4",
@@ -45,10 +48,10 @@ describe("What SQLite tells the oned of a member", () => {
       "DELETE FROM log WHERE record = 4",
       "SELECT * FROM nowhere",
     );
-    expect(answers.slice(0, -1)).to.deep.equal(["0 0", "0 3", "0 0", "0 2", "0 0", "0 0", "1 0"]);
+    expect(results.slice(0, -1)).to.deep.equal(["0 0", "0 3", "0 0", "0 2", "0 0", "0 0", "1 0"]);
   });
 
-  it("isn't meant for what oned starts", async () => {
-    expect(await told()).to.deep.equal(["nil"]);
+  it("isn't preloaded into oned's child processes", async () => {
+    expect(await runStatements()).to.deep.equal(["nil"]);
   });
 });

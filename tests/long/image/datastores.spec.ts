@@ -5,20 +5,20 @@ import { fixture } from "../../support/projectFiles";
 
 const killedMoves = `contents() { ${contents}; }\n${fixture("killed-moves.sh")}`;
 
-describe("Datastores that move to a volume of their own", () => {
+describe("migration of the datastores to a dedicated volume", () => {
   const pod = podForChapter();
 
-  it("are whole wherever the move was killed, as soon as the next start has ended", async () => {
+  it("completes at the next start, at whichever step it was killed", async () => {
     await pod.complete("prepare");
     await pod.asRoot(images);
     const before = await pod.asRoot(`cd /pod/data/home/datastores && ${contents}`);
     await pod.giveDatastores();
     const { code, stdout, stderr } = await pod.asRole("prepare", killedMoves);
     expect(code, stderr).to.equal(0);
-    const [points = "0", ...ends] = stdout.trim().split("\n---\n");
-    expect(Number(points)).to.be.within(30, 200);
-    expect([...new Set(ends)].sort()).to.deep.equal(
-      ["moved", "there"].map((end) => `${end}\n${before.trim()}`),
+    const [killPoints = "0", ...outcomes] = stdout.trim().split("\n---\n");
+    expect(Number(killPoints)).to.be.within(30, 200);
+    expect([...new Set(outcomes)].sort()).to.deep.equal(
+      ["moved", "there"].map((outcome) => `${outcome}\n${before.trim()}`),
     );
   });
 });

@@ -2,18 +2,18 @@ import { expect } from "chai";
 import type { BusyFrontEnd } from "../../image/busyFrontEnd";
 import { docker, eventually } from "../../support/docker";
 
-/** Something that goes wrong with a front-end, and what brings it back. */
+/** A fault that can be injected into a front-end, together with its recovery. */
 export interface Disturbance {
   readonly name: string;
-  /** Whether it can happen to this front-end. Default: yes. */
+  /** Whether the fault applies to this front-end. Default: always. */
   readonly fits?: (frontEnd: BusyFrontEnd) => boolean;
-  /** `chance` is between 0 and 1, and says when it happens. */
-  readonly happen: (frontEnd: BusyFrontEnd, chance: number) => Promise<void>;
+  /** Injects the fault and recovers. `timing`, between 0 and 1, selects the moment. */
+  readonly happen: (frontEnd: BusyFrontEnd, timing: number) => Promise<void>;
 }
 
 const ballast = "/pod/data/ballast";
 
-/** Everything from which no acknowledged write may be lost. */
+/** Faults that must not lose an acknowledged write. */
 export const disturbances: readonly Disturbance[] = [
   {
     name: "oned is killed",
@@ -31,16 +31,16 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "a start is killed",
-    happen: async (frontEnd, chance) => {
+    happen: async (frontEnd, timing) => {
       await frontEnd.down("killed");
-      await frontEnd.cut(chance < 0.5 ? "prepare" : "oned", chance * 3000);
+      await frontEnd.cut(timing < 0.5 ? "prepare" : "oned", timing * 3000);
       await frontEnd.up();
     },
   },
   {
-    name: "a backup is killed, and the next one is proven",
-    happen: async (frontEnd, chance) => {
-      await frontEnd.cut("backup", 500 + chance * 4000);
+    name: "a backup is killed, and the next backup is verified",
+    happen: async (frontEnd, timing) => {
+      await frontEnd.cut("backup", 500 + timing * 4000);
       await frontEnd.backUp();
       await frontEnd.verifyBackup();
     },
@@ -48,21 +48,21 @@ export const disturbances: readonly Disturbance[] = [
   {
     name: "an upgrade is killed",
     fits: ({ standin, server }) => standin && server === undefined,
-    happen: async (frontEnd, chance) => {
+    happen: async (frontEnd, timing) => {
       await frontEnd.down("ends");
       await frontEnd.makeOlder();
-      await frontEnd.cut("database", chance * 2000);
+      await frontEnd.cut("database", timing * 2000);
       await frontEnd.up();
     },
   },
   {
-    name: "the volume is full for a while",
+    name: "the volume is temporarily full",
     fits: ({ server }) => server === undefined,
-    happen: async (frontEnd, chance) => {
-      const left = Math.floor(chance * 20000);
-      // oned may take what was free a moment ago.
+    happen: async (frontEnd, timing) => {
+      const freeBytes = Math.floor(timing * 20000);
+      // Retry, because oned can allocate space between `df` and `fallocate`.
       await frontEnd.pod.asRoot(
-        `until fallocate -l $(($(df --output=avail -B1 /pod | tail -n 1) - ${left})) ${ballast}; do sleep 0.1; done`,
+        `until fallocate -l $(($(df --output=avail -B1 /pod | tail -n 1) - ${freeBytes})) ${ballast}; do sleep 0.1; done`,
       );
       await new Promise((resolve) => setTimeout(resolve, 3000));
       await frontEnd.pod.asRoot(`rm ${ballast}`);
@@ -72,19 +72,19 @@ export const disturbances: readonly Disturbance[] = [
   {
     name: "the database is killed",
     fits: ({ server }) => server !== undefined,
-    happen: (frontEnd) => withoutDatabase(frontEnd, ["kill"], 0),
+    happen: (frontEnd) => interruptDatabase(frontEnd, ["kill"], 0),
   },
   {
-    name: "the database is gone for a minute",
+    name: "the database is unavailable for a minute",
     fits: ({ server }) => server !== undefined,
-    happen: (frontEnd) => withoutDatabase(frontEnd, ["stop", "-t", "30"], 60_000),
+    happen: (frontEnd) => interruptDatabase(frontEnd, ["stop", "-t", "30"], 60_000),
   },
   {
-    name: "the volume is lost, and the backup at hand is restored",
+    name: "the volume is lost, and the latest backup is restored",
     fits: ({ server }) => server === undefined,
     happen: async (frontEnd) => {
       const { history } = frontEnd;
-      const promised = history.acknowledged.length;
+      const backedUpWrites = history.acknowledged.length;
       await frontEnd.backUp();
       await history.advance(3);
       await frontEnd.down("killed");
@@ -92,24 +92,24 @@ export const disturbances: readonly Disturbance[] = [
       await frontEnd.loseVolume();
       const { code, stderr } = await frontEnd.restore();
       expect(code, stderr).to.equal(0);
-      history.forgetAfter(promised);
+      history.forgetAfter(backedUpWrites);
       await frontEnd.up();
       await history.start();
     },
   },
 ];
 
-/** Takes the database away, and brings it back; an oned that ended meanwhile is started again, as by a kubelet. */
-async function withoutDatabase(
+/** Stops and restarts the database server. Like a kubelet, restarts oned if it exited in the meantime. */
+async function interruptDatabase(
   frontEnd: BusyFrontEnd,
-  how: readonly string[],
-  milliseconds: number,
+  dockerArgs: readonly string[],
+  downtimeMs: number,
 ): Promise<void> {
   const container = frontEnd.server?.container ?? "";
-  await docker([...how, container]);
-  await new Promise((resolve) => setTimeout(resolve, milliseconds));
+  await docker([...dockerArgs, container]);
+  await new Promise((resolve) => setTimeout(resolve, downtimeMs));
   await docker(["start", container]);
-  await eventually("the server takes connections", async () => {
+  await eventually("MariaDB accepts connections", async () => {
     return (await frontEnd.server?.run("healthcheck.sh"))?.code === 0;
   });
   if (!(await frontEnd.isUp())) await frontEnd.up();

@@ -14,28 +14,27 @@ import { Operator } from "../histories/operator";
 import { Owners } from "../histories/owners";
 import { disturbances } from "./disturbances";
 
-const former = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
-const names = Array.from({ length: 6 }, (_, number) => `kvm${number}`);
+const previousVersion = process.env["OPENNEBULA_TEST_FORMER_VERSION"];
+const names = Array.from({ length: 6 }, (_, index) => `kvm${index}`);
 const simulation = { OPENNEBULA_SIMULATION: "yes" };
-/** What runs is on the hypervisors, not on the volume that may be lost. */
-const truth = "data/home/datastores/.simulation";
+/** The state of the simulated hypervisors. A real hypervisor keeps its state when the front-end's volume is lost. */
+const hostState = "data/home/datastores/.simulation";
 
-/** A backup, and what it holds. */
 interface Backup {
   readonly snapshot: string;
   readonly image: string;
-  /** Users that were confirmed before it began. */
+  /** Number of user creations that were acknowledged before the backup started. */
   readonly users: number;
 }
 
-/** Something that people do to a front-end, or that happens to it. */
+/** An operation on the front-end, or a fault. */
 interface Step {
   readonly name: string;
   readonly fits?: () => boolean;
   readonly happen: (chance: () => number) => Promise<void>;
 }
 
-describe("A simulated cloud that is upgraded, restored and disturbed in any order", function () {
+describe("simulated cloud under random upgrades, restores and faults", function () {
   this.timeout(24 * 3_600_000);
   let frontEnd: BusyFrontEnd;
   const remains = new Remains();
@@ -46,10 +45,10 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
   before(async function () {
     await needDocker(this);
     const repository = namedRepository();
-    if (repository === undefined || former === undefined) {
+    if (repository === undefined || previousVersion === undefined) {
       skipBecause(this, "it needs OpenNebula's packages, and OPENNEBULA_TEST_FORMER_VERSION");
     }
-    images = [await imageWith(former), await imageWith(repository.version)];
+    images = [await imageWith(previousVersion), await imageWith(repository.version)];
     frontEnd = await BusyFrontEnd.begin({
       megabytes: 512,
       image: images[0],
@@ -59,7 +58,7 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
     const address = await frontEnd.pod.address();
     const asOneadmin = "setpriv --reuid=9869 --regid=9869 --clear-groups bash -euo pipefail -s";
     const run = async (script: string): Promise<string> =>
-      (await frontEnd.pod.asRoot(`cd /pod/${truth} && ${asOneadmin}`, script)).trim();
+      (await frontEnd.pod.asRoot(`cd /pod/${hostState} && ${asOneadmin}`, script)).trim();
     const check = async (): Promise<string> => (await frontEnd.pod.run("check")).stdout;
     cloud = new Cloud({ address, password: frontEnd.pod.password, run, check });
     await cloud.furnish(names, names.length);
@@ -74,14 +73,14 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
         name,
         happen: (chance: () => number) => happen(frontEnd, chance()),
       })),
-    { name: "a backup is made, and opens", happen: backUp },
+    { name: "a backup is created and verified", happen: backUp },
     {
-      name: "the version is raised",
+      name: "OpenNebula is upgraded",
       fits: () => frontEnd.pod.image === images[0],
       happen: upgrade,
     },
     { name: "a backup is restored", fits: () => backups.length > 0, happen: restore },
-    { name: "an `up` with a wrong setting fails", happen: failToStart },
+    { name: "an `up` with an invalid setting fails", happen: failToStart },
   ];
 
   async function backUp(): Promise<void> {
@@ -108,7 +107,7 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
     const backup = oneOf(backups.slice(-5), chance);
     await frontEnd.history.stop();
     await frontEnd.down("killed");
-    await frontEnd.pod.asRoot(`rm -rf /pod/truth && cp -a /pod/${truth} /pod/truth`);
+    await frontEnd.pod.asRoot(`rm -rf /pod/truth && cp -a /pod/${hostState} /pod/truth`);
     await frontEnd.loseVolume();
     frontEnd.pod.image = backup.image;
     const { code, stderr } = await frontEnd.pod.run("restore", {
@@ -117,14 +116,16 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
       OPENNEBULA_RESTORE_SNAPSHOT: backup.snapshot,
     });
     expect(code, stderr).to.equal(0);
-    await frontEnd.pod.asRoot(`mkdir -p /pod/${truth} && cp -a /pod/truth/. /pod/${truth}/`);
+    await frontEnd.pod.asRoot(
+      `mkdir -p /pod/${hostState} && cp -a /pod/truth/. /pod/${hostState}/`,
+    );
     frontEnd.history.forgetAfter(backup.users);
     await frontEnd.up();
     await frontEnd.history.start();
     await new Operator(cloud).reconcile();
   }
 
-  /** The start refuses a setting that OpenNebula doesn't have, and goes well without it. */
+  /** Starts the pod with a setting for a nonexistent file, which must fail, and then without the setting. */
   async function failToStart(): Promise<void> {
     await frontEnd.down("ends");
     await frontEnd.pod.write("settings/settings", "set /etc/one/none.conf NONE 1\n");
@@ -137,16 +138,19 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
   async function play(chance: () => number): Promise<Outcome> {
     const faults = 3;
     for (let fault = 0; fault < faults; fault++) {
-      const fitting = steps.filter(({ fits }) => fits?.() ?? true);
-      const step = oneOf(fitting, chance);
+      const applicable = steps.filter(({ fits }) => fits?.() ?? true);
+      const step = oneOf(applicable, chance);
       process.stdout.write(`${step.name}\n`);
-      await take(step, chance);
+      await runStep(step, chance);
     }
     return { faults };
   }
 
-  /** Owners go on with their machines meanwhile, unless a restore will forget that. */
-  async function take({ happen, name }: Step, chance: () => number): Promise<void> {
+  /**
+   * Runs a step and checks the invariants. Users keep operating their VMs, except during a restore, which would discard
+   * their changes.
+   */
+  async function runStep({ happen, name }: Step, chance: () => number): Promise<void> {
     const owners = new Owners(cloud, names, `h${Math.floor(chance() * 1e9)}`, chance);
     const operator = new Operator(cloud);
     if (!name.includes("restored")) owners.start();
@@ -160,6 +164,5 @@ describe("A simulated cloud that is upgraded, restored and disturbed in any orde
     await expectJudged(cloud, chance);
   }
 
-  it("loses nothing that it has confirmed, and runs no machine twice", () =>
-    playHistories("changes", 10, play));
+  it("loses no acknowledged write and runs no VM twice", () => playHistories("changes", 10, play));
 });

@@ -14,7 +14,7 @@ const databases: Readonly<Record<string, FrontEndOptions>> = {
 };
 
 for (const [database, options] of Object.entries(databases)) {
-  describe(`A history of acknowledged writes, with ${database},`, function () {
+  describe(`acknowledged writes with ${database}`, function () {
     this.timeout(24 * 3_600_000);
     let frontEnd: BusyFrontEnd;
     const remains = new Remains();
@@ -24,7 +24,7 @@ for (const [database, options] of Object.entries(databases)) {
       if (options.database !== undefined && process.env["OPENNEBULA_TEST_ROUNDS"] === undefined) {
         skipBecause(
           this,
-          "OPENNEBULA_TEST_ROUNDS asks for no rounds, and a minute without a database is long",
+          "it includes a minute of database downtime; set OPENNEBULA_TEST_ROUNDS to run it",
         );
       }
       frontEnd = await BusyFrontEnd.begin(options);
@@ -34,16 +34,16 @@ for (const [database, options] of Object.entries(databases)) {
     after(() => remains.remove());
 
     async function play(chance: () => number): Promise<Outcome> {
-      const all = disturbances.filter(({ fits }) => fits?.(frontEnd) ?? true);
-      for (const { name, happen } of someOf(all, all.length, chance)) {
+      const faults = disturbances.filter(({ fits }) => fits?.(frontEnd) ?? true);
+      for (const { name, happen } of someOf(faults, faults.length, chance)) {
         process.stdout.write(`${name}\n`);
         await happen(frontEnd, chance());
         await frontEnd.history.advance(5);
         expect(await frontEnd.history.findLost(), name).to.deep.equal([]);
       }
-      return { faults: all.length };
+      return { faults: faults.length };
     }
 
-    it("is whole after each disturbance", () => playHistories(`writes to ${database}`, 1, play));
+    it("survive every fault", () => playHistories(`writes to ${database}`, 1, play));
   });
 }

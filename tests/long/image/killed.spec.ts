@@ -19,21 +19,21 @@ async function bootOnce(pod: Pod, environment: Environment): Promise<void> {
   await pod.complete("prepare", environment);
 }
 
-async function server(pod: Pod, grants: string): Promise<void> {
+async function startServerWithGrants(pod: Pod, grants: string): Promise<void> {
   await administer(await startOldServer(pod), grants);
 }
 
-const stateOfServer = "$(state), $(left), $(databases | grep -c opennebula_)";
+const serverState = "$(state), $(left), $(databases | grep -c opennebula_)";
 
-const roles: readonly {
+const operations: readonly {
   readonly what: string;
   readonly begin: (pod: Pod) => Promise<void>;
   readonly script: string;
-  /** What there is after the next start, wherever it was killed. */
+  /** The expected state after the next start, at whichever step the command was killed. */
   readonly end: string;
 }[] = [
   {
-    what: "upgrades a file",
+    what: "a SQLite upgrade",
     begin: async (pod) => {
       await (await pod.boot()).end();
       const old = "UPDATE local_db_versioning SET version = '7.2.0'";
@@ -43,20 +43,23 @@ const roles: readonly {
     end: `ok 2 7.4.0, ${dump}.db`,
   },
   {
-    what: "upgrades a server's database by a second one",
-    begin: (pod) => server(pod, "GRANT ALL ON *.* TO oneadmin"),
-    script: upgradedServer + killed(400, 5, stateOfServer),
+    what: "a MariaDB upgrade in a staging database",
+    begin: (pod) => startServerWithGrants(pod, "GRANT ALL ON *.* TO oneadmin"),
+    script: upgradedServer + killed(400, 5, serverState),
     end: `2 7.4.0, ${dump}.sql, 0`,
   },
   {
-    what: "upgrades a server's database in its place",
+    what: "an in-place MariaDB upgrade",
     begin: (pod) =>
-      server(pod, "REVOKE ALL ON *.* FROM oneadmin; GRANT ALL ON opennebula.* TO oneadmin"),
-    script: upgradedServer + killed(400, 5, stateOfServer),
+      startServerWithGrants(
+        pod,
+        "REVOKE ALL ON *.* FROM oneadmin; GRANT ALL ON opennebula.* TO oneadmin",
+      ),
+    script: upgradedServer + killed(400, 5, serverState),
     end: `2 7.4.0, ${dump}.sql, 0`,
   },
   {
-    what: "moves a file to a server",
+    what: "a migration from SQLite to MariaDB",
     begin: async (pod) => {
       await (await pod.boot()).end();
       await startServer(pod);
@@ -66,22 +69,22 @@ const roles: readonly {
     end: "4, backups/before-move-<time>.db",
   },
   {
-    what: "changes serveradmin's password",
+    what: "a rotation of the serveradmin password",
     begin: (pod) => bootOnce(pod, { OPENNEBULA_SERVERADMIN_GENERATION: "2" }),
     script: changedPassword + killed(200, 5, "$(state)"),
     end: "same 1 new 2",
   },
 ];
 
-describe("The role database, killed at any of its steps,", () => {
+describe("entrypoint command database, killed at each step,", () => {
   const pod = podForChapter({ standin: true, each: true });
 
-  for (const { what, begin, script, end } of roles) {
-    it(`ends with its next start where it ${what}`, async () => {
+  for (const { what, begin, script, end } of operations) {
+    it(`completes ${what} at the next start`, async () => {
       await begin(pod);
-      const ends = await pod.lines(script);
-      expect(ends.length).to.be.within(5, 150);
-      expect([...new Set(ends)]).to.deep.equal([end]);
+      const outcomes = await pod.lines(script);
+      expect(outcomes.length).to.be.within(5, 150);
+      expect([...new Set(outcomes)]).to.deep.equal([end]);
     });
   }
 });

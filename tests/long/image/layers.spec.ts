@@ -6,41 +6,41 @@ import { docker, needDocker } from "../../support/docker";
 import { temporaryFolder } from "../../support/scratch";
 import { testImage } from "../../support/testImage";
 
-// Private keys and password files by name; public keys and configuration may stay.
+// File names of private keys and passwords. Public keys and configuration files are allowed.
 const secretName =
   /(^|\/)(one_auth|\w+_auth|one_key|fireedge_key|id_(rsa|ed25519|ecdsa)|ssh_host_\w+_key|one\.db)$/;
 
-describe("The layers of the image", () => {
-  const folder = temporaryFolder();
+describe("image layers", () => {
+  const directory = temporaryFolder();
   let layers: string[];
 
   before(async function () {
     await needDocker(this);
     const { reference } = await testImage();
-    await docker(["save", "-o", join(folder, "image.tar"), reference]);
-    await outputOf("tar", ["-xf", join(folder, "image.tar"), "-C", folder]);
-    const manifest: unknown = JSON.parse(await readFile(join(folder, "manifest.json"), "utf8"));
-    layers = (manifest as [{ Layers: string[] }])[0].Layers.map((layer) => join(folder, layer));
+    await docker(["save", "-o", join(directory, "image.tar"), reference]);
+    await outputOf("tar", ["-xf", join(directory, "image.tar"), "-C", directory]);
+    const manifest: unknown = JSON.parse(await readFile(join(directory, "manifest.json"), "utf8"));
+    layers = (manifest as [{ Layers: string[] }])[0].Layers.map((layer) => join(directory, layer));
   });
 
-  async function namesIn(layer: string): Promise<string[]> {
+  async function listFiles(layer: string): Promise<string[]> {
     const names = (await outputOf("tar", ["-tf", layer])).split("\n");
     return names.filter((name) => name !== "" && !name.endsWith("/"));
   }
 
-  it("have no file that is a secret by its name, not even a deleted one", async () => {
-    const names = (await Promise.all(layers.map(namesIn))).flat();
+  it("contain no file that is named like a secret, even if a later layer deletes it", async () => {
+    const names = (await Promise.all(layers.map(listFiles))).flat();
     expect(names.filter((name) => name.endsWith("usr/bin/tini"))).to.have.length(1);
     const secrets = names.filter((name) => secretName.test(name) && !name.includes("/remotes/"));
     expect(secrets).to.deep.equal([]);
   });
 
-  it("have no private key in the places of configuration and data", async () => {
-    const places =
+  it("contain no private key in configuration and data directories", async () => {
+    const sensitiveDirectories =
       /^(\.\/)?(etc|root|home|run|tmp|var\/lib\/one|usr\/share\/opennebula-kubernetes)\//;
     const options = { seconds: 300 };
     for (const layer of layers) {
-      const names = (await namesIn(layer)).filter((name) => places.test(name));
+      const names = (await listFiles(layer)).filter((name) => sensitiveDirectories.test(name));
       if (names.length === 0) continue;
       const list = { ...options, input: names.join("\n") };
       const content = await outputOf("tar", ["-xOf", layer, "-T", "-"], list);

@@ -7,7 +7,7 @@ import { projectFolder } from "../../support/projectFiles";
 const name = `opennebula-licenses-${process.pid}`;
 const tag = `opennebula-test:${name}`;
 
-// The module "either" may be passed on.
+// Only the module "either" is redistributable.
 const files = {
   "/usr/share/one/gems/specifications/odd-1.0.gemspec": "Gem::Specification.new",
   "/usr/lib/one/node_modules/closed/package.json":
@@ -30,13 +30,13 @@ describe("scripts/release/check-licenses", () => {
   const check = (image: string) =>
     runCommand("scripts/release/check-licenses", [image], { cwd: projectFolder, seconds: 120 });
 
-  it("counts the licenses of an image, and lets free software pass", async () => {
+  it("counts the licenses in an image, and accepts free software", async () => {
     const { code, stdout, stderr } = await check(image.reference);
     expect(code, stderr).to.equal(0);
     expect(stdout).to.match(/^packages +\d+ main$/m);
   });
 
-  it("names what may not be passed on, and fails", async () => {
+  it("lists the software that isn't redistributable, and fails", async () => {
     const script = Object.entries(files)
       .map(([path, text]) => `mkdir -p $(dirname ${path}) && echo '${text}' >${path}`)
       .join("\n");

@@ -5,12 +5,18 @@ import type { Running } from "../../image/running";
 import { memberOf, podForChapter } from "../../image/testPod";
 import { logColumns, storedSql } from "../../support/raftLog";
 
-const member = (ordinal: number): Environment => ({ ...serverEnvironment, ...memberOf(ordinal) });
+const buildEnvironment = (ordinal: number): Environment => ({
+  ...serverEnvironment,
+  ...memberOf(ordinal),
+});
 
-/** What the role oned has at hand when this pod joins a zone, whose other members are the same container. */
-const joining = `
+/**
+ * Script prefix with the environment of oned's container when a replica joins. The same container acts as the other
+ * replicas.
+ */
+const joinPrelude = `
 export HOME=/var/lib/one LIBRARY=/usr/local/lib/opennebula-kubernetes ROLE=oned TMPDIR=/tmp/oned
-${exported(member(1))}
+${exported(buildEnvironment(1))}
 rm -rf $TMPDIR && mkdir -p $TMPDIR $HOME/.opennebula-kubernetes $HOME/.one $HOME/.ssh $HOME/backups && cd
 . $LIBRARY/load raft/members raft/member-database raft/copy-database raft/log raft/catch-up
 use() { echo "$1" >/run/one/database.cnf.name; }
@@ -21,52 +27,52 @@ use opennebula_1
 
 const logdb = `CREATE OR REPLACE TABLE logdb ${logColumns};`;
 
-describe("A member's database on a server", () => {
+describe("per-replica databases on a MariaDB server", () => {
   const pod = podForChapter();
   let server: Running;
 
   before(async () => {
     server = await startServer(pod);
-    await pod.complete("prepare", member(0));
+    await pod.complete("prepare", buildEnvironment(0));
   });
 
   const asRoot = (statements: string): Promise<string> => administer(server, statements);
 
-  async function check(): Promise<string> {
-    const { code, stderr } = await pod.run("database-check", member(0));
+  async function runCheck(): Promise<string> {
+    const { code, stderr } = await pod.run("database-check", buildEnvironment(0));
     return `${code} ${stderr.trim().split("\n").at(-1) ?? ""}`;
   }
 
-  it("is missed before a pod is touched where the user has no right to make it", async () => {
-    expect(await check()).to.match(
-      /^1 .*opennebula_2: ERROR 1044.*: run GRANT ALL PRIVILEGES ON `opennebula\\_%`\.\* TO that user/,
+  it("are created by database-check, which reports missing privileges", async () => {
+    expect(await runCheck()).to.match(
+      /^1 .*opennebula_2: ERROR 1044.*: run GRANT ALL PRIVILEGES ON `opennebula\\_%`\.\* TO this user/,
     );
     await asRoot("GRANT ALL PRIVILEGES ON `opennebula\\_%`.* TO oneadmin");
-    expect(await check()).to.match(/^0 .*can log in to the database .*opennebula/);
-    const made = await asRoot("SHOW DATABASES LIKE 'opennebula%'");
-    expect(made.split("\n")).to.have.members(["opennebula", "opennebula_1", "opennebula_2"]);
+    expect(await runCheck()).to.match(/^0 .*can log in to the database .*opennebula/);
+    const databases = await asRoot("SHOW DATABASES LIKE 'opennebula%'");
+    expect(databases.split("\n")).to.have.members(["opennebula", "opennebula_1", "opennebula_2"]);
   });
 
-  it("needs connections of its own, which a server is asked for", async () => {
+  it("require enough max_connections for all replicas", async () => {
     await asRoot("SET GLOBAL max_connections = 139");
-    const { stderr } = await pod.run("database-check", member(0));
-    expect(stderr).to.contain("max_connections of the database's server is 139");
-    expect(stderr).to.contain("raise it to 140 or more");
+    const { stderr } = await pod.run("database-check", buildEnvironment(0));
+    expect(stderr).to.contain("max_connections is 139 on the database server");
+    expect(stderr).to.contain("Increase it to at least 140");
   });
 
-  it("has the declared name in the first pod, and the pod's number after it in others", async () => {
+  it("use the configured name in the first pod, and append the ordinal in other pods", async () => {
     for (const [ordinal, name] of ["opennebula", "opennebula_1", "opennebula_2"].entries()) {
-      await pod.complete("prepare", member(ordinal));
+      await pod.complete("prepare", buildEnvironment(ordinal));
       expect(await pod.read("etc/oned.conf")).to.match(new RegExp(`DB_NAME\\s*=\\s*"${name}"`));
       expect(await pod.read("run/one/database.cnf.name")).to.equal(`${name}\n`);
     }
   });
 
-  const lines = (script: string): Promise<string[]> => pod.lines(joining + script);
+  const runScript = (script: string): Promise<string[]> => pod.lines(joinPrelude + script);
 
-  it("has a log that is read, cut and carried out", async () => {
+  it("support reading, truncating and applying the Raft log", async () => {
     expect(
-      await lines(`
+      await runScript(`
       run_statements <<<"${logdb} CREATE OR REPLACE TABLE users (name VARCHAR(9) UNIQUE);
         INSERT INTO logdb VALUES (0, 0, '', 0, 0, 1), (9, 2, '', 0, 0, 1), (10, 2, '', 0, 0, 0), (11, 3, '', 0, 0, 0);"
       open_records
@@ -83,9 +89,9 @@ describe("A member's database on a server", () => {
     ).to.deep.equal(["9 2 1", "10 2 0", "11 3 0", "3 11", "9 2", "it's", "passed"]);
   });
 
-  it("gets what its log lacks", async () => {
+  it("catch up on missing log records", async () => {
     expect(
-      await lines(`
+      await runScript(`
       call_oned() { :; }
       for each in opennebula opennebula_1; do
         use $each
@@ -105,7 +111,7 @@ describe("A member's database on a server", () => {
     ).to.deep.equal(["7 3 1 1", "8 4 1 1", "9 4 0 1", "é"]);
   });
 
-  const leaders = `
+  const createLeaderData = `
     cloud_of ours
     run_statements <<<"CREATE TABLE former (a INTEGER)"
     use opennebula
@@ -114,10 +120,10 @@ describe("A member's database on a server", () => {
     use opennebula_1
   `;
 
-  it("gets the leader's content beside what isn't OpenNebula's, and is kept as it was", async () => {
+  it("receive the leader's tables, keep unrelated tables, and save their previous contents", async () => {
     await asRoot("DROP DATABASE opennebula_1; CREATE DATABASE opennebula_1 CHARACTER SET utf8mb4");
     expect(
-      await lines(`${leaders}
+      await runScript(`${createLeaderData}
       run_statements <<<"CREATE TABLE opennebula_kubernetes_cloud SELECT '$(cloud)' AS cloud"
       { copy_from 0 && use_copy 12ab; } 2>/dev/null
       ask_live "SHOW TABLES"
@@ -139,9 +145,9 @@ describe("A member's database on a server", () => {
     ]);
   });
 
-  it("isn't taken from another front-end", async () => {
+  it("aren't overwritten if they belong to another front-end", async () => {
     await asRoot("DROP DATABASE opennebula_1; CREATE DATABASE opennebula_1 CHARACTER SET utf8mb4");
-    const { code, stderr } = await pod.script(`${joining}${leaders}
+    const { code, stderr } = await pod.script(`${joinPrelude}${createLeaderData}
       copy_from 0 && use_copy 12ab`);
     expect(code).to.equal(1);
     expect(stderr).to.contain("opennebula_1, which this pod is to have, has another front-end's");

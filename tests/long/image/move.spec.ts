@@ -3,9 +3,9 @@ import { startServer } from "../../image/databaseServer";
 import { movedFile, moving } from "../../image/homes";
 import { podForChapter } from "../../image/testPod";
 
-const kept = "backups/before-move-<time>.db";
+const savedFile = "backups/before-move-<time>.db";
 
-describe("The move of SQLite's database to a server", () => {
+describe("database migration from SQLite to MariaDB", () => {
   const pod = podForChapter({ standin: true });
 
   before(async () => {
@@ -14,79 +14,79 @@ describe("The move of SQLite's database to a server", () => {
     await pod.complete("prepare", moving);
   });
 
-  const lines = (script: string): Promise<string[]> => pod.lines(movedFile + script);
+  const runScript = (script: string): Promise<string[]> => pod.lines(movedFile + script);
 
-  it("brings every row over as it was, and keeps the file aside", async () => {
-    const [name, body, none, largest, monitored, json, left, same, log] = await lines(`
+  it("copies every row unchanged, and keeps the SQLite file", async () => {
+    const [name, body, isNull, largest, monitored, json, files, comparison, log] = await runScript(`
       role || cat /tmp/log >&2; ask opennebula <<<"SELECT name FROM user_pool WHERE oid = 7; SELECT HEX(body) FROM user_pool WHERE oid = 7;
         SELECT body IS NULL FROM user_pool WHERE oid = 8; SELECT MAX(fed_index) FROM logdb;
         SELECT COUNT(*) FROM vm_monitoring; SELECT body_json FROM vm_pool WHERE oid = 0"
       left; cmp /tmp/old.db $HOME/backups/*.db && echo same; paste -sd ' ' /tmp/log`);
-    expect([name, none, largest]).to.deep.equal(["jürgen", "1", "18446744073709551615"]);
+    expect([name, isNull, largest]).to.deep.equal(["jürgen", "1", "18446744073709551615"]);
     expect(Buffer.from(body ?? "", "hex").toString()).to.equal('<U>a\'b\\c "d" 🙂\n</U>');
     expect([monitored, json]).to.deep.equal(["500", '{"VM":{"ID":"0"}}']);
-    expect([left, same]).to.deep.equal([kept, "same"]);
-    expect(log).to.contain("user_pool: 4 rows, the same on both sides");
+    expect([files, comparison]).to.deep.equal([savedFile, "same"]);
+    expect(log).to.contain("user_pool: verified 4 identical rows");
   });
 
-  it("does nothing more when it is done, and oned works with what it has brought", async () => {
-    const [again, left] = await lines(`role; role; cat /tmp/log | paste -sd ' '; left`);
-    expect(again).to.contain("migrateFrom has nothing to do");
-    expect(left).to.equal(kept);
+  it("isn't repeated after it has completed", async () => {
+    const [secondLog, files] = await runScript(`role; role; cat /tmp/log | paste -sd ' '; left`);
+    expect(secondLog).to.contain("skipping migrateFrom");
+    expect(files).to.equal(savedFile);
   });
 
-  for (const [what, broken, told] of [
+  for (const [problem, sql, expected] of [
     [
-      "two names that the server takes for one",
+      "two names that are equal in the server's collation",
       "INSERT INTO user_pool VALUES (9, 'JÜRGEN', '')",
-      /user_pool doesn't take the rows: .*Duplicate entry 'JÜRGEN'/,
+      /failed to insert the rows into table user_pool: .*Duplicate entry 'JÜRGEN'/,
     ],
     [
-      "a text where a number belongs",
+      "a string in a numeric column",
       "INSERT INTO logdb VALUES (9, 1, '', 0, 'many', 1)",
-      /logdb doesn't take the rows: .*fed_index/,
+      /failed to insert the rows into table logdb: .*fed_index/,
     ],
   ] as const) {
-    it(`stops at ${what}, with the file as it was`, async () => {
-      const [code, message, left, same] = await lines(`
-        sqlite3 $HOME/one.db "${broken}" && cp $HOME/one.db /tmp/with
+    it(`fails on ${problem}, and leaves the file unchanged`, async () => {
+      const [code, message, files, comparison] = await runScript(`
+        sqlite3 $HOME/one.db "${sql}" && cp $HOME/one.db /tmp/with
         role || echo $?; tail -n 1 /tmp/log; left; cmp /tmp/with $HOME/one.db && echo same`);
       expect(code).to.equal("1");
-      expect(message).to.match(told).and.to.contain("The file is as it was");
-      expect([left, same]).to.deep.equal(["one.db upgrade", "same"]);
+      expect(message).to.match(expected).and.to.contain("The file is unchanged");
+      expect([files, comparison]).to.deep.equal(["one.db upgrade", "same"]);
     });
   }
 
-  it("upgrades an old file on the way", async () => {
-    const [version, left] = await lines(`
+  it("upgrades an outdated SQLite database first", async () => {
+    const [version, files] = await runScript(`
       sqlite3 $HOME/one.db "UPDATE local_db_versioning SET version = '7.2.0'"
       role; ask opennebula <<<"SELECT MAX(version) FROM local_db_versioning"; left`);
     expect(version).to.equal("7.4.0");
-    expect(left).to.equal(`${kept} backups/before-upgrade-7.2.0-to-7.4.0.db`);
+    expect(files).to.equal(`${savedFile} backups/before-upgrade-7.2.0-to-7.4.0.db`);
   });
 
-  it("takes nobody's rows away, and begins no new cloud beside a file", async () => {
-    const [filled, foreign, unasked, back] = await lines(`
+  it("neither overwrites existing data nor starts an empty cloud next to it", async () => {
+    const [filled, foreign, withoutMigrateFrom, withoutDatabase] = await runScript(`
       role; cp $HOME/backups/*.db $HOME/one.db; role || tail -n 1 /tmp/log
       empty; ask opennebula <<<"CREATE TABLE theirs (a INT)"; role || tail -n 1 /tmp/log
       empty; OPENNEBULA_DB_MIGRATE_FROM= role || tail -n 1 /tmp/log
       rm $HOME/one.db; OPENNEBULA_DB_BACKEND= role || tail -n 1 /tmp/log`);
-    expect(filled).to.contain("has users already, and so has");
-    expect(foreign).to.contain("has tables that aren't OpenNebula's (theirs)");
-    expect(unasked).to.contain('set database.migrateFrom to "sqlite"');
-    expect(back).to.match(
-      /declare database again\. To go back .* cp .*before-move-\S+\.db \S+one\.db$/,
+    expect(filled).to.contain("already have users");
+    expect(foreign).to.contain("has tables that don't belong to OpenNebula (theirs)");
+    expect(withoutMigrateFrom).to.contain('set database.migrateFrom to "sqlite"');
+    expect(withoutDatabase).to.match(
+      /Configure the database setting again\. To roll back .* cp .*before-move-\S+\.db \S+one\.db$/,
     );
   });
 
-  it("lets another front-end's database alone", async () => {
-    const [told, same] = await lines(`
+  it("doesn't modify another front-end's database", async () => {
+    const [message, comparison] = await runScript(`
       role; echo another >$HOME/.one/one_key
       ask opennebula <<<"SELECT * FROM user_pool" | sha256sum >/tmp/before
       role || tail -n 1 /tmp/log; ask opennebula <<<"SELECT * FROM user_pool" | sha256sum | cmp - /tmp/before && echo same`);
-    expect(told).to.contain(
-      "is another front-end's: it isn't encrypted with the one_key of this volume",
+    expect(message).to.contain(
+      "belongs to another front-end: it isn't encrypted with this volume's one_key",
     );
-    expect(same).to.equal("same");
+    expect(comparison).to.equal("same");
   });
 });

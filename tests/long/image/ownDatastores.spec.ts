@@ -2,10 +2,10 @@ import { expect } from "chai";
 import { contents, images } from "../../image/images";
 import { podForChapter } from "../../image/testPod";
 
-describe("Datastores with a volume of their own", () => {
+describe("dedicated datastores volume", () => {
   const pod = podForChapter({ each: true });
 
-  it("are there for OpenNebula, on a new front-end", async () => {
+  it("is used by a new front-end", async () => {
     await pod.giveDatastores();
     const oned = await pod.boot();
     expect((await oned.run("touch", "/var/lib/one/datastores/1")).code).to.equal(0);
@@ -14,7 +14,7 @@ describe("Datastores with a volume of their own", () => {
     await pod.complete("prepare");
   });
 
-  it("get what was on the data volume, as it was, which is kept aside there", async () => {
+  it("receives an exact copy of the existing datastores, which stay on the data volume as a backup", async () => {
     await pod.complete("prepare");
     await pod.asRoot(images);
     const before = await pod.asRoot(`cd /pod/data/home/datastores && ${contents}`);
@@ -22,7 +22,7 @@ describe("Datastores with a volume of their own", () => {
     const { code, stderr } = await pod.run("prepare");
     expect(code, stderr).to.equal(0);
     expect(stderr).to.match(
-      /are on the volume of storage\.datastores now; delete \S+backups\/datastores-/,
+      /are now on the storage\.datastores volume\. Delete \S+backups\/datastores-/,
     );
     expect(await pod.asRoot(`cd /pod/datastores && ${contents}`)).to.equal(before);
     expect(await pod.asRoot(`cd /pod/data/home/backups/datastores-* && ${contents}`)).to.equal(
@@ -32,11 +32,13 @@ describe("Datastores with a volume of their own", () => {
     expect((await pod.run("prepare")).stderr).not.to.contain("copying");
   });
 
-  it("say who may not write the volume", async () => {
+  it("fails the start with a hint if it isn't writable", async () => {
     await pod.giveDatastores();
     await pod.asRoot("chmod 0755 /pod/datastores");
     const { code, stderr } = await pod.run("prepare");
     expect(code).to.equal(1);
-    expect(stderr).to.contain("can't be written: give its root to user or group 9869");
+    expect(stderr).to.contain(
+      "isn't writable. Make user or group 9869 the owner of its root directory",
+    );
   });
 });

@@ -6,18 +6,18 @@ import { podForChapter } from "../../image/testPod";
 
 const dump = "before-upgrade-7.2.0-to-7.4.0.sql";
 
-/** Whether the user may make a second database, and what then is said. */
-const ways = [
-  ["a second database", "GRANT ALL ON *.* TO oneadmin", ""],
-  // Nor has this one the privilege PROCESS, which a dump asks for unless told otherwise.
+/** The upgrade methods, each with the grants that select it and the expected log line. */
+const methods = [
+  ["in a staging database", "GRANT ALL ON *.* TO oneadmin", ""],
+  // This user also lacks the PROCESS privilege, which mysqldump requires by default.
   [
-    "the live database",
+    "in place",
     "REVOKE ALL ON *.* FROM oneadmin; GRANT ALL ON opennebula.* TO oneadmin",
-    "no second database can be made (ERROR 1044",
+    "failed to create a staging database (ERROR 1044",
   ],
 ] as const;
 
-describe("An upgrade of a database on a server", () => {
+describe("MariaDB database upgrade", () => {
   const pod = podForChapter({ standin: true });
   let server: Running;
 
@@ -25,42 +25,44 @@ describe("An upgrade of a database on a server", () => {
     server = await startOldServer(pod);
   });
 
-  const lines = (script: string): Promise<string[]> => pod.lines(upgradedServer + script);
+  const runScript = (script: string): Promise<string[]> => pod.lines(upgradedServer + script);
 
-  for (const [way, grants, said] of ways) {
-    describe(`on ${way}`, () => {
+  for (const [method, grants, expectedLog] of methods) {
+    describe(method, () => {
       before(() => administer(server, grants));
 
-      it("leaves nothing behind but the new schema and one dump of the old one", async () => {
-        const [state, left, there, migrated, log] = await lines(`
+      it("leaves only the new schema and one dump of the previous database", async () => {
+        const [state, files, databases, migrated, log] = await runScript(`
           role; state; left; databases; ask opennebula <<<"SELECT COUNT(*) FROM migrated"
           grep -q "'7.2.0'" $HOME/backups/${dump}; paste -sd ' ' /tmp/log`);
-        expect([state, left, migrated]).to.deep.equal(["2 7.4.0", `backups/${dump}`, "2"]);
-        expect(there).not.to.contain("opennebula_");
-        expect(log).to.contain(said);
+        expect([state, files, migrated]).to.deep.equal(["2 7.4.0", `backups/${dump}`, "2"]);
+        expect(databases).not.to.contain("opennebula_");
+        expect(log).to.contain(expectedLog);
       });
 
-      it("that fails half-way says why, and leaves the database as it was", async () => {
-        const [told, same, left, there] = await lines(`
+      it("reports a failed migration, and leaves the database unchanged", async () => {
+        const [message, comparison, files, databases] = await runScript(`
           ask opennebula <<<"INSERT INTO user_pool VALUES (9, 'kill', '')"
           content >/tmp/before; role || role || tail -n 1 /tmp/log
           content | cmp - /tmp/before && echo same; left; databases`);
-        expect(told).to.match(/the upgrade of the database from 7\.2\.0 to 7\.4\.0 failed: onedb/);
-        expect([same, left]).to.deep.equal(["same", `backups/${dump}`]);
-        expect(there).not.to.contain("opennebula_before");
+        expect(message).to.match(
+          /the upgrade of the database from 7\.2\.0 to 7\.4\.0 failed: onedb/,
+        );
+        expect([comparison, files]).to.deep.equal(["same", `backups/${dump}`]);
+        expect(databases).not.to.contain("opennebula_before");
       });
     });
   }
 
-  it("leaves a second database alone that somebody else has made", async () => {
+  it("doesn't modify an existing database with the staging database's name", async () => {
     await administer(
       server,
       "GRANT ALL ON *.* TO oneadmin; CREATE DATABASE opennebula_upgrade; CREATE TABLE opennebula_upgrade.theirs (a INT)",
     );
-    const [state, theirs, log] = await lines(`
+    const [state, foreignTables, log] = await runScript(`
       ask <<<"CREATE TABLE IF NOT EXISTS opennebula_upgrade.theirs (a INT)"
       role; state; ask <<<"SHOW TABLES IN opennebula_upgrade"; paste -sd ' ' /tmp/log`);
-    expect([state, theirs]).to.deep.equal(["2 7.4.0", "theirs"]);
-    expect(log).to.contain("no second database can be made (ERROR 1007");
+    expect([state, foreignTables]).to.deep.equal(["2 7.4.0", "theirs"]);
+    expect(log).to.contain("failed to create a staging database (ERROR 1007");
   });
 });

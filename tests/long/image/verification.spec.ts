@@ -8,10 +8,10 @@ import { projectFolder } from "../../support/projectFiles";
 const remotes = "/usr/share/opennebula-kubernetes/remotes";
 const changeLvmDriver = `sed -i s/conv=sparse/oflag=direct/ ${remotes}/tm/lib/lvm.rb`;
 
-describe("The verification of the image build", () => {
+describe("image build verification", () => {
   const image = imageForChapter();
 
-  /** Runs a verification stage in the image, after a script has damaged it. */
+  /** Runs a verification stage in the image, after the `damage` script has broken it. */
   function verifyAfter(stage: string, damage: string): Promise<CommandResult> {
     const mount = ["-v", `${join(projectFolder, "docker", "verify")}:/source:ro`];
     const script = `cp -r /source /verify && ${damage} && bash /verify/${stage}`;
