@@ -48,7 +48,7 @@ describe("oned's handling of MySQL server failures (failures.so)", () => {
 
   // SIGNAL makes the server return any error code.
   const buildSignal = (errorCode: number): string =>
-    `SIGNAL SQLSTATE '45000' SET MYSQL_ERRNO = ${errorCode}, MESSAGE_TEXT = 'told'`;
+    `SIGNAL SQLSTATE '45000' SET MYSQL_ERRNO = ${errorCode}, MESSAGE_TEXT = 'injected'`;
 
   it("continues after an invalid statement", async () => {
     expect(await runStatements("DO 1", "DO nothing(", buildSignal(1062), "DO 1")).to.equal(
@@ -60,7 +60,7 @@ describe("oned's handling of MySQL server failures (failures.so)", () => {
     it(`kills oned after the transient server error ${errorCode}`, async () => {
       expect(await runStatements("DO 1", buildSignal(errorCode), "DO 1")).to.match(
         new RegExp(
-          `^0 ended with 137oned: the database has failed, .* error ${errorCode}: told\n$`,
+          `^0 ended with 137oned: the database has failed, .* error ${errorCode}: injected\n$`,
         ),
       );
     });

@@ -120,7 +120,7 @@ describe("disk repair of a VM under real libvirt and QEMU", function () {
       repair '{"merge":[["0/7"]]}'
       kill -KILL "$(pgrep -x qemu-system-x86)"; while pgrep -x qemu-system-x86 >&2; do sleep 0.1; done
       repair '{"merge":[["0/7"]]}'
-      for place in 1M 2M; do qemu-io -r -c "read -v $place 16" disk.0 | sed -n 's/^0.*:.*  //p'; done`);
+      for offset in 1M 2M; do qemu-io -r -c "read -v $offset 16" disk.0 | sed -n 's/^0.*:.*  //p'; done`);
     const [running = "", off, ...texts] = output.trimEnd().split("\n");
     expect(running).to.contain("a snapshot was taken on top of the overlay");
     expect([off, ...texts]).to.deep.equal(["{}", "A".repeat(16), "B".repeat(16)]);

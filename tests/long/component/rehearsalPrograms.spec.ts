@@ -34,7 +34,9 @@ describe("offline evaluation of a TypeScript ES module", () => {
 describe("offline evaluation of a broken program", () => {
   const waiting = `const k8s = require("@pulumi/kubernetes");
     new k8s.core.v1.ConfigMap("a", { data: { b: new Promise(() => {}) } });`;
-  const cases: Readonly<Record<string, readonly [files: Record<string, string>, told: string]>> = {
+  const cases: Readonly<
+    Record<string, readonly [files: Record<string, string>, expected: string]>
+  > = {
     "never finishes": [
       { "index.js": waiting },
       '"a" [kubernetes:core/v1:ConfigMap] was waiting for',

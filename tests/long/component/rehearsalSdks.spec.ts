@@ -40,18 +40,21 @@ ${publish}
 `;
 const forms = {
   "a CommonJS module": {
-    "index.js": buildProgram('const pulumi = require("@pulumi/pulumi");', 'exports.told = "yes";'),
+    "index.js": buildProgram(
+      'const pulumi = require("@pulumi/pulumi");',
+      'exports.greeting = "yes";',
+    ),
   },
   "an ES module": {
     "index.js": buildProgram(
       'import * as pulumi from "@pulumi/pulumi";',
-      'export const told = "yes";',
+      'export const greeting = "yes";',
     ),
     "package.json": '{ "type": "module" }',
   },
   // Pulumi's runner compiles TypeScript, and connects to the mock monitor over gRPC.
   TypeScript: {
-    "index.ts": `// @ts-nocheck\n${buildProgram('import * as pulumi from "@pulumi/pulumi";', 'export const told: string = "yes";')}`,
+    "index.ts": `// @ts-nocheck\n${buildProgram('import * as pulumi from "@pulumi/pulumi";', 'export const greeting: string = "yes";')}`,
   },
 };
 
@@ -78,7 +81,7 @@ for (const version of [range.replace("^", ""), "latest"]) {
         symlinkSync(modules, project.at("node_modules"));
         const { code, stdout, stderr } = await project.rehearse();
         expect(code, stderr).to.equal(0);
-        expect(stdout).to.contain("told: yes").and.not.to.contain("ConfigMap found");
+        expect(stdout).to.contain("greeting: yes").and.not.to.contain("ConfigMap found");
         expect(stdout + stderr).to.contain("mind the gap");
         const text = JSON.stringify(project.manifests());
         expect(text).to.contain("seen").and.to.contain("placeholder-for-settings-hidden");

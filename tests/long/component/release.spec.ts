@@ -98,7 +98,7 @@ describe("release with Changesets", function () {
 
   it("creates the Git tag and reports it to the GitHub action", async () => {
     const [tool = ""] = /@changesets\/cli@\S+/.exec(read("package.json")) ?? [];
-    const outputFile = join(directory, "told.ndjson");
+    const outputFile = join(directory, "output.ndjson");
     const withOutput = { ...env, CHANGESETS_OUTPUT: outputFile };
     await run(directory, "npx", ["--yes", tool, "git-tag"], withOutput);
     expect(await git("tag", "--list", "v1*")).to.equal("v1.0.0");

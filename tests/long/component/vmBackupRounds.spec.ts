@@ -62,19 +62,19 @@ describe("repeated VM backups with injected faults", function () {
       printf '#!/bin/bash\\n[[ $* != *" ruby "* ]] || exec echo "$HOST"\\nhostname; ps -C restic -o pid= || true\\n' >/tmp/bin/ssh
       chmod +x /tmp/bin/* && export PATH=/tmp/bin:$PATH LIBRARY=${library}
       cat >/tmp/settings
-      place=/var/lib/one/vm-backup/repositories/job_100
+      repository=/var/lib/one/vm-backup/repositories/job_100
       for ((round = 1; round <= ${schedule.rounds}; round++)); do
         echo "== round $round"
-        ((round != ${schedule.away})) || mv $place /tmp/away
+        ((round != ${schedule.away})) || mv $repository /tmp/away
         if ((round == ${schedule.locked})); then
-          RESTIC_PASSWORD=${password} restic -q -r $place check --read-data >/dev/null 2>&1 &
-          until compgen -G "$place/locks/*" >/dev/null; do sleep 0.01; done
+          RESTIC_PASSWORD=${password} restic -q -r $repository check --read-data >/dev/null 2>&1 &
+          until compgen -G "$repository/locks/*" >/dev/null; do sleep 0.01; done
           kill -KILL $!
         fi
         sleep 1.1
         ruby -r socket -r "$FIXTURE" -e 'def Socket.gethostname = "one-0"
           load "${library}/caretaker.rb"' -- back-up run "$(date +%s)" </tmp/settings 2>&1 || true
-        ((round != ${schedule.away})) || mv /tmp/away $place
+        ((round != ${schedule.away})) || mv /tmp/away $repository
       done`,
       JSON.stringify(settings),
       {

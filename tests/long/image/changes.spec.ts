@@ -8,11 +8,11 @@ const library = "/usr/local/lib/opennebula-kubernetes/sqlite/changes.so";
 const clientScript = `
   def sqlite(name, takes) = Fiddle::Function.new(Fiddle::Handle::DEFAULT[name], takes, Fiddle::TYPE_INT)
   POINTER = Fiddle::TYPE_VOIDP
-  place = Fiddle::Pointer.malloc(Fiddle::SIZEOF_VOIDP, Fiddle::RUBY_FREE)
-  sqlite('sqlite3_open', [POINTER, POINTER]).call(':memory:', place)
+  handle = Fiddle::Pointer.malloc(Fiddle::SIZEOF_VOIDP, Fiddle::RUBY_FREE)
+  sqlite('sqlite3_open', [POINTER, POINTER]).call(':memory:', handle)
   ARGV.each do |statement|
-    code = sqlite('sqlite3_exec', [POINTER] * 5).call(place.ptr, statement, nil, nil, nil)
-    puts "#{code} #{sqlite('sqlite3_changes', [POINTER]).call(place.ptr)}"
+    code = sqlite('sqlite3_exec', [POINTER] * 5).call(handle.ptr, statement, nil, nil, nil)
+    puts "#{code} #{sqlite('sqlite3_changes', [POINTER]).call(handle.ptr)}"
   end
   puts ENV['LD_PRELOAD'].inspect`;
 

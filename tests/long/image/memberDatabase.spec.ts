@@ -113,7 +113,7 @@ describe("per-replica databases on a MariaDB server", () => {
 
   const createLeaderData = `
     cloud_of ours
-    run_statements <<<"CREATE TABLE former (a INTEGER)"
+    run_statements <<<"CREATE TABLE custom (a INTEGER)"
     use opennebula
     run_statements <<<"CREATE OR REPLACE TABLE user_pool (name VARCHAR(9)) CHARACTER SET utf8mb3; DELETE FROM user_pool;
       ALTER DATABASE CHARACTER SET utf8mb3; INSERT INTO user_pool VALUES ('é')"
@@ -129,17 +129,17 @@ describe("per-replica databases on a MariaDB server", () => {
       ask_live "SHOW TABLES"
       ask_live "SELECT name, @@character_set_database FROM user_pool"
       cat .opennebula-kubernetes/raft
-      grep -o 'TABLE .former.' backups/set-aside/database.sql | sort -u
+      grep -o 'TABLE .custom.' backups/set-aside/database.sql | sort -u
       has_database && echo "it belongs here"
       echo elsewhere >$IN_USE
       has_database || echo "it doesn't"`),
     ).to.deep.equal([
-      "former",
+      "custom",
       "opennebula_kubernetes_cloud",
       "user_pool",
       "é utf8mb3",
       "joined 12ab",
-      "TABLE `former`",
+      "TABLE `custom`",
       "it belongs here",
       "it doesn't",
     ]);
@@ -151,6 +151,6 @@ describe("per-replica databases on a MariaDB server", () => {
       copy_from 0 && use_copy 12ab`);
     expect(code).to.equal(1);
     expect(stderr).to.contain("opennebula_1, which this pod is to have, has another front-end's");
-    expect(await asRoot("SHOW TABLES IN opennebula_1")).to.equal("former");
+    expect(await asRoot("SHOW TABLES IN opennebula_1")).to.equal("custom");
   });
 });
