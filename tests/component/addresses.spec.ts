@@ -5,7 +5,7 @@ import type { Ingress } from "../support/providerAnswers";
 
 type Args = Partial<OpenNebulaArgs>;
 
-/** What `prepare` gets: the hostname, the address for monitoring, OneGate's endpoint, and the proxy's entries. */
+/** Expected environment of `prepare`: hostname, monitoring address, OneGate endpoint and transparent proxy entries. */
 interface Addresses {
   readonly host?: string;
   readonly monitor?: string;
@@ -13,28 +13,30 @@ interface Addresses {
   readonly proxy?: string;
 }
 
-const balanced = { expose: { type: "LoadBalancer" } } as const;
+const loadBalancer = { expose: { type: "LoadBalancer" } } as const;
 const external = { externalIPs: ["192.0.2.5", "192.0.2.6"] };
 const ipv6 = { ip: "fd00::1" };
 const pod = "one-0.one-headless.one.svc.cluster.local";
 const hostname = "one.example.net";
 const hypervisors = [{ name: "kvm1", address: "192.0.2.10" }];
 const tproxy = { enabled: true };
-const past = { enabled: true, onegate: false };
-const nothing = pulumi.output<string | null | undefined>(undefined) as pulumi.Output<string>;
+const tproxyWithoutOneGate = { enabled: true, onegate: false };
+const undefinedOutput = pulumi.output<string | null | undefined>(
+  undefined,
+) as pulumi.Output<string>;
 
-const atProxy = "http://169.254.16.9:5030";
-const to = (remote_addr: string): string =>
+const proxyEndpoint = "http://169.254.16.9:5030";
+const buildProxyEntries = (remote_addr: string): string =>
   JSON.stringify([{ service_port: 5030, remote_addr, remote_port: 5030 }]);
 const entries = [{ servicePort: 5030, remoteAddr: "192.0.2.7", remotePort: 5030 }];
 
 const cases: Record<string, readonly [args: Args, expected: Addresses, balancer?: Ingress]> = {
-  "none outside": [{}, { host: pod, monitor: "", gate: "", proxy: "" }],
-  "hypervisors that are nodes": [
+  "no external address": [{}, { host: pod, monitor: "", gate: "", proxy: "" }],
+  "hypervisors that are cluster nodes": [
     { hypervisors },
     { host: "10.43.0.9", monitor: "10.43.0.9", gate: "", proxy: "" },
   ],
-  "hypervisors that know another way": [
+  "hypervisors and an explicit hostname": [
     { hypervisors, hostname },
     { host: hostname, monitor: "" },
   ],
@@ -42,71 +44,77 @@ const cases: Record<string, readonly [args: Args, expected: Addresses, balancer?
     { hypervisors, expose: { type: "NodePort" }, monitorPort: 31124 },
     { host: pod, monitor: "" },
   ],
-  "another namespace and domain": [
+  "a custom namespace and cluster domain": [
     { namespace: "cloud", clusterDomain: "k8s.example" },
     { host: "one-0.one-headless.cloud.svc.k8s.example" },
   ],
   "node ports": [{ expose: { type: "NodePort" }, monitorPort: 31124 }, { host: pod }],
   "a load balancer": [
-    balanced,
+    loadBalancer,
     { host: "192.0.2.1", monitor: "192.0.2.1", gate: "http://192.0.2.1:5030" },
   ],
-  "a balancer with a name": [
-    balanced,
+  "a load balancer that has a DNS name": [
+    loadBalancer,
     { host: "lb.example.net", monitor: "lb.example.net" },
     { hostname: "lb.example.net" },
   ],
-  "a laptop's balancer": [balanced, { host: "localhost" }, { hostname: "localhost" }],
-  "a balancer of IPv6": [
-    { ...balanced, hostname },
+  "a load balancer on localhost": [loadBalancer, { host: "localhost" }, { hostname: "localhost" }],
+  "an IPv6 load balancer": [
+    { ...loadBalancer, hostname },
     { host: hostname, monitor: "fd00::1", gate: "http://[fd00::1]:5030" },
     ipv6,
   ],
-  "OpenNebula's own choice": [
-    { ...balanced, hostname: "auto", monitorAddress: "auto" },
+  "automatic detection by OpenNebula": [
+    { ...loadBalancer, hostname: "auto", monitorAddress: "auto" },
     { host: "", monitor: "" },
   ],
-  "what the user says": [
-    { ...balanced, hostname, monitorAddress: "192.0.2.9" },
+  "an explicit hostname and monitoring address": [
+    { ...loadBalancer, hostname, monitorAddress: "192.0.2.9" },
     { host: hostname, monitor: "192.0.2.9" },
   ],
-  "a final dot that comes late": [{ hostname: pulumi.output(`${hostname}.`) }, { host: hostname }],
-  "external addresses": [
-    { expose: external, tproxy },
-    { host: "192.0.2.5", monitor: "192.0.2.5", proxy: to("192.0.2.5") },
+  "a hostname Output that ends in a dot": [
+    { hostname: pulumi.output(`${hostname}.`) },
+    { host: hostname },
   ],
-  "external addresses without proxy": [{ expose: external }, { gate: "http://192.0.2.5:5030" }],
-  "external addresses behind a balancer": [
-    { expose: { ...external, ...balanced.expose } },
+  "external IPs and the transparent proxy": [
+    { expose: external, tproxy },
+    { host: "192.0.2.5", monitor: "192.0.2.5", proxy: buildProxyEntries("192.0.2.5") },
+  ],
+  "external IPs and no transparent proxy": [
+    { expose: external },
+    { gate: "http://192.0.2.5:5030" },
+  ],
+  "external IPs and a load balancer": [
+    { expose: { ...external, ...loadBalancer.expose } },
     { monitor: "192.0.2.1" },
   ],
-  "external addresses behind what the user says": [
+  "external IPs and explicit addresses": [
     { expose: external, hostname, monitorAddress: "auto" },
     { host: hostname, monitor: "" },
   ],
-  "external addresses that come late": [
+  "an external IP in an Output": [
     { expose: { externalIPs: [pulumi.output("192.0.2.5")] } },
     { host: "192.0.2.5" },
   ],
-  "the proxy": [
-    { ...balanced, tproxy },
-    { gate: atProxy, proxy: to("192.0.2.1") },
+  "the transparent proxy": [
+    { ...loadBalancer, tproxy },
+    { gate: proxyEndpoint, proxy: buildProxyEntries("192.0.2.1") },
   ],
-  "a proxy to where the user says": [
+  "an explicit transparent proxy target": [
     { tproxy: { ...tproxy, onegateRemoteAddr: "gate.example.net" } },
-    { proxy: to("gate.example.net") },
+    { proxy: buildProxyEntries("gate.example.net") },
   ],
-  "an endpoint of the user's, past the proxy": [
-    { ...balanced, onegateEndpoint: "https://gate.example.net", tproxy: past },
+  "a custom OneGate endpoint that bypasses the proxy": [
+    { ...loadBalancer, onegateEndpoint: "https://gate.example.net", tproxy: tproxyWithoutOneGate },
     { gate: "https://gate.example.net" },
   ],
-  "no OneGate": [
-    { ...balanced, tproxy: past, services: { onegate: { enabled: false } } },
+  "OneGate disabled": [
+    { ...loadBalancer, tproxy: tproxyWithoutOneGate, services: { onegate: { enabled: false } } },
     { gate: "", proxy: "" },
   ],
-  "another OneGate behind the proxy": [
-    { tproxy: { ...past, entries } },
-    { gate: atProxy, proxy: to("192.0.2.7") },
+  "an external OneGate behind the proxy": [
+    { tproxy: { ...tproxyWithoutOneGate, entries } },
+    { gate: proxyEndpoint, proxy: buildProxyEntries("192.0.2.7") },
   ],
 };
 for (const [monitorAddress, address] of [
@@ -114,47 +122,57 @@ for (const [monitorAddress, address] of [
   ["auto", "192.0.2.1"],
   ["fd00::9", "192.0.2.1"],
 ] as const) {
-  const args = { ...balanced, monitorAddress, tproxy };
-  cases[`the proxy and monitoring at ${monitorAddress}`] = [args, { proxy: to(address) }];
+  const args = { ...loadBalancer, monitorAddress, tproxy };
+  cases[`the transparent proxy and monitoring address ${monitorAddress}`] = [
+    args,
+    { proxy: buildProxyEntries(address) },
+  ];
 }
-for (const [index, later] of [pulumi.output(""), Promise.resolve(""), nothing].entries()) {
-  const empty = { hostname: later, monitorAddress: later, onegateEndpoint: later };
-  cases[`an empty text that comes late (${index})`] = [empty, { host: pod, monitor: "" }];
-  cases[`the same with a balancer (${index})`] = [{ ...balanced, ...empty }, { host: "192.0.2.1" }];
+for (const [index, deferred] of [
+  pulumi.output(""),
+  Promise.resolve(""),
+  undefinedOutput,
+].entries()) {
+  const empty = { hostname: deferred, monitorAddress: deferred, onegateEndpoint: deferred };
+  cases[`empty deferred addresses (${index})`] = [empty, { host: pod, monitor: "" }];
+  cases[`empty deferred addresses and a load balancer (${index})`] = [
+    { ...loadBalancer, ...empty },
+    { host: "192.0.2.1" },
+  ];
 }
 
-describe("the addresses of a front-end follow", () => {
+describe("the front-end's addresses are resolved with", () => {
   for (const [title, [args, expected, ingress = { ip: "192.0.2.1" }]] of Object.entries(cases)) {
     const { host, monitor, gate, proxy } = expected;
     const variables = { HOSTNAME: host, MONITOR_ADDRESS: monitor, ONEGATE_ENDPOINT: gate };
-    const places = Object.entries({ ...variables, TPROXY: proxy })
+    const fields = Object.entries({ ...variables, TPROXY: proxy })
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => [`containers.prepare.env.OPENNEBULA_${name}`, value] as const);
-    // The outputs say what the pod gets, and "auto" where that is nothing.
+    // The outputs equal the pod's variables, with "auto" for an empty value.
     const outputs = {
       ...(host === undefined ? {} : { hostname: host || "auto" }),
       ...(monitor === undefined ? {} : { monitorAddress: monitor || "auto" }),
     };
-    const objects = { "StatefulSet one": Object.fromEntries(places) };
+    const objects = { "StatefulSet one": Object.fromEntries(fields) };
     itDeploys({ [title]: { args, where: { balancer: [ingress] }, objects, outputs } });
   }
 });
 
-describe("the pod isn't made", () => {
+describe("IPv6 addresses", () => {
   const objects = { "StatefulSet one": undefined };
   const where = { balancer: [ipv6] };
   itDeploys({
-    "with a hostname of IPv6": {
-      args: balanced,
+    "are rejected as the hostname before the StatefulSet is created": {
+      args: loadBalancer,
       where,
       objects,
-      refusal: /hostname: "fd00::1" is neither a DNS name nor an IPv4.*; give/,
+      refusal: /hostname: "fd00::1" is not a DNS name or IPv4 address/,
     },
-    "with a proxy to IPv6": {
-      args: { ...balanced, hostname, tproxy },
+    "are rejected as the proxy target before the StatefulSet is created": {
+      args: { ...loadBalancer, hostname, tproxy },
       where,
       objects,
-      refusal: /tproxy\.onegateRemoteAddr: "fd00::1" .*only IPv4: g/,
+      refusal: /tproxy\.onegateRemoteAddr: "fd00::1" .*only IPv4/,
     },
   });
 });

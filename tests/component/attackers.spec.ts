@@ -12,11 +12,12 @@ import { scratchForEach } from "../support/scratch";
 import { skipWithout } from "../support/skip";
 import { at, opened } from "../support/wire";
 
-// The table of docs/security/security-model.md says who can read, change and delete what. secrecy.spec.ts proves what the role `view` can't read.
-describe("somebody who isn't the cloud's administrator", () => {
-  const folder = scratchForEach();
+// Checks the access table in docs/security/security-model.md. The secret handling spec covers what the `view` role
+// can't read.
+describe("the documented security model", () => {
+  const directory = scratchForEach();
 
-  it("is one if he may read Secrets or change ConfigMaps of the namespace", async () => {
+  it("equates reading Secrets or editing ConfigMaps in the namespace with administrator access", async () => {
     const { resources } = await deploy({
       ...minimal,
       hypervisors: [{ name: "kvm1" }],
@@ -29,11 +30,11 @@ describe("somebody who isn't the cloud's administrator", () => {
     const scripts = inputs("kubernetes:core/v1:ConfigMap", "one-remotes");
     expect(JSON.stringify(scripts["data"])).to.contain("#!/bin/sh");
     const plan = at(inputs("kubernetes:core/v1:ConfigMap", "one-hypervisors"), "data");
-    // The Job runs it as root.
+    // The enrollment Job runs this script as root on the hypervisors.
     expect(JSON.stringify(plan)).to.contain("apt-get");
   });
 
-  it("gets no credential by a pull request that is run as the manual says", async () => {
+  it("exposes no credentials to a pull request in the documented workflow", async () => {
     const page = readFileSync(join(projectFolder, "docs/guides/pull-requests.md"), "utf8");
     const [, example = ""] = /```yaml\n(on: pull_request\n.*?)```/s.exec(page) ?? [];
     const workflow = load(example) as {
@@ -45,36 +46,36 @@ describe("somebody who isn't the cloud's administrator", () => {
       "with.persist-credentials",
       false,
     );
-    folder.write("Pulumi.yaml", "name: cloud\nruntime: nodejs\n");
+    directory.write("Pulumi.yaml", "name: cloud\nruntime: nodejs\n");
     const program =
       "throw new Error(process.env.GITHUB_TOKEN + process.env.AWS_SECRET_ACCESS_KEY);";
-    folder.write("index.js", program);
-    symlinkSync(join(projectFolder, "node_modules"), folder.at("node_modules"));
+    directory.write("index.js", program);
+    symlinkSync(join(projectFolder, "node_modules"), directory.at("node_modules"));
     Object.assign(process.env, { GITHUB_TOKEN: "the-token", AWS_SECRET_ACCESS_KEY: "the-key" });
-    const failure = await evaluateProgram({ cwd: folder.path, key: "a" }).catch(String);
+    const failure = await evaluateProgram({ cwd: directory.path, key: "a" }).catch(String);
     expect(failure).to.contain("undefinednot-shown-to-this-program");
   });
 
-  describe("with the key of a bucket", () => {
+  describe("for a holder of the bucket credentials", () => {
     skipWithout("restic");
 
-    it("reads no backup without its password, and can delete all", async () => {
+    it("keeps backups unreadable without the backup password", async () => {
       const text = "oneadmin's password";
-      const restic = (password: string, ...words: string[]) => {
+      const restic = (password: string, ...args: string[]) => {
         const env = {
           ...process.env,
           RESTIC_PASSWORD: password,
-          RESTIC_CACHE_DIR: folder.at("cache"),
+          RESTIC_CACHE_DIR: directory.at("cache"),
         };
-        return runCommand("restic", ["-r", folder.at("bucket"), ...words], { env });
+        return runCommand("restic", ["-r", directory.at("bucket"), ...args], { env });
       };
       await restic("right", "init");
-      await restic("right", "backup", folder.write("one_auth", text));
-      expect((await restic("right", "dump", "latest", folder.at("one_auth"))).stdout).to.equal(
+      await restic("right", "backup", directory.write("one_auth", text));
+      expect((await restic("right", "dump", "latest", directory.at("one_auth"))).stdout).to.equal(
         text,
       );
       expect((await restic("wrong", "snapshots")).stderr).to.contain("wrong password");
-      const files = readdirSync(folder.at("bucket"), { recursive: true, withFileTypes: true });
+      const files = readdirSync(directory.at("bucket"), { recursive: true, withFileTypes: true });
       const stored = files.filter((file) => file.isFile());
       for (const { parentPath, name } of stored) {
         expect(readFileSync(join(parentPath, name)).includes(text)).to.equal(false);

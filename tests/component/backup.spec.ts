@@ -7,59 +7,61 @@ import { canaries, minimal } from "../support/scenarios";
 import { textAt } from "../support/wire";
 
 const [caCertificate = ""] = rootCertificates;
-const login = { accessKeyId: "canary-key-id", secretAccessKey: "canary-key" };
+const credentials = { accessKeyId: "canary-key-id", secretAccessKey: "canary-key" };
 const s3 = {
   endpoint: "https://s3.example.net",
   bucket: "backups",
   region: "eu",
-  ...login,
+  ...credentials,
   caCertificate,
 };
 const keyless = { bucket: "backups", existingServiceAccount: "backups" };
 const env = "containers.backup.env.OPENNEBULA_BACKUP";
-const claimed = "pod.volumes.repository.persistentVolumeClaim.claimName";
-const written = { time: "2026-01-02T03:04:05Z", snapshot: "0a1b2c3d", size: 7 };
+const repositoryPvc = "pod.volumes.repository.persistentVolumeClaim.claimName";
+const lastBackup = { time: "2026-01-02T03:04:05Z", snapshot: "0a1b2c3d", size: 7 };
 
-describe("backups", () => {
-  it("leave every object of the front-end as it is without them", async () => {
+describe("front-end backups", () => {
+  it("don't change any other object of the front-end", async () => {
     const [without, { resources }] = [
       await deploy(minimal),
       await deploy({ ...minimal, backup: {} }),
     ];
     const frontEnd = resources.filter(({ name }) => !/-(last-)?backup/.test(name));
-    const shown = (list: readonly Recorded[]) =>
+    const getKubernetesInputs = (list: readonly Recorded[]) =>
       list.filter(({ type }) => type.startsWith("kubernetes:")).map(({ inputs }) => inputs);
-    expect(shown(frontEnd)).to.deep.equal(shown(without.resources));
+    expect(getKubernetesInputs(frontEnd)).to.deep.equal(getKubernetesInputs(without.resources));
   });
 
-  it("have CronJobs with names that Kubernetes takes, however long the front-end's is", async () => {
+  it("have valid CronJob names for the longest front-end name", async () => {
     const args = { ...minimal, backup: { include: ["datastores"] } };
-    const names = async (name: string): Promise<string[]> =>
+    const listCronJobNames = async (name: string): Promise<string[]> =>
       allOf(await deploy(args, {}, name), "kubernetes:batch/v1:CronJob")
         .map(({ inputs }) => textAt(inputs, "metadata.name"))
-        .filter((found) => found.includes("-backup"))
+        .filter((cronJobName) => cronJobName.includes("-backup"))
         .sort();
-    const ends = ["-backup", "-backup-datastores", "-backup-verify", "-backup-watchdog"];
+    const suffixes = ["-backup", "-backup-datastores", "-backup-verify", "-backup-watchdog"];
     const [fitting, longest] = ["o".repeat(34), "o".repeat(42)];
-    expect(await names(fitting)).to.deep.equal(ends.map((end) => `${fitting}${end}`));
-    const shortened = (await names(longest)).filter((name) => name.length <= 52);
-    for (const end of ends) {
-      expect(shortened.filter((name) => name.endsWith(end))).to.have.length(1);
+    expect(await listCronJobNames(fitting)).to.deep.equal(
+      suffixes.map((suffix) => `${fitting}${suffix}`),
+    );
+    const shortened = (await listCronJobNames(longest)).filter((name) => name.length <= 52);
+    for (const suffix of suffixes) {
+      expect(shortened.filter((name) => name.endsWith(suffix))).to.have.length(1);
     }
   });
 
   itDeploys({
-    "go to a claim of their own, and are tried out once a day": {
+    "use a dedicated PVC and a daily restore test by default": {
       args: { backup: {} },
       objects: {
         "PersistentVolumeClaimPatch one-backup": { "metadata.name": "one-backup" },
         "CronJob one-backup": {
-          // By this name one can be started by hand.
+          // A fixed name lets users start a backup manually.
           "metadata.name": "one-backup",
           "spec.concurrencyPolicy": "Forbid",
           "containers.backup.args": ["backup"],
           "containers.backup.image": minimal.image.reference,
-          [claimed]: "one-backup",
+          [repositoryPvc]: "one-backup",
           [`${env}_REPOSITORY`]: "/repository",
           [`${env}_HOST`]: "one/one",
         },
@@ -78,7 +80,7 @@ describe("backups", () => {
         },
       },
     },
-    "are made and tried out when the user says": {
+    "use custom backup and verification schedules": {
       args: { backup: { schedule: "@hourly", verify: { schedule: "@daily" } } },
       objects: {
         "CronJob one-backup": { "spec.schedule": "@hourly" },
@@ -89,7 +91,7 @@ describe("backups", () => {
         },
       },
     },
-    "wish for the front-end's node while they are on a volume, beside the user's affinity": {
+    "prefer the front-end's node for a volume repository, and keep the user's affinity": {
       args: { backup: {}, scheduling: { affinity: { podAffinity: {}, nodeAffinity: {} } } },
       objects: {
         "CronJob one-backup": {
@@ -99,14 +101,14 @@ describe("backups", () => {
         },
       },
     },
-    "go to a claim of the user's own, where there is one": {
+    "use an existing PVC": {
       args: { backup: { repository: { volume: { existingClaim: "nas" } } } },
       objects: {
         "PersistentVolumeClaimPatch one-backup": undefined,
-        "CronJob one-backup": { [claimed]: "nas" },
+        "CronJob one-backup": { [repositoryPvc]: "nas" },
       },
     },
-    "go to a bucket, from any node": {
+    "write to an S3 bucket from any node": {
       args: { backup: { repository: { s3 }, host: "prod" } },
       objects: {
         "PersistentVolumeClaimPatch one-backup": undefined,
@@ -126,7 +128,7 @@ describe("backups", () => {
         },
       },
     },
-    "go to a bucket that a ServiceAccount of the user's may use, without a key": {
+    "access a bucket through an existing ServiceAccount, without an access key": {
       args: { backup: { repository: { s3: keyless } } },
       objects: {
         "ServiceAccount one-backup": undefined,
@@ -139,7 +141,7 @@ describe("backups", () => {
         "StatefulSet one": { "pod.serviceAccountName": undefined },
       },
     },
-    "have the front-end's pod use the account where it writes images": {
+    "give that ServiceAccount to the front-end pod if they include datastores": {
       args: { backup: { repository: { s3: keyless }, include: ["datastores"] } },
       objects: {
         "CronJob one-backup-datastores": { "pod.serviceAccountName": "backups" },
@@ -149,16 +151,16 @@ describe("backups", () => {
         },
       },
     },
-    "may have a password that is given": {
+    "accept a user-supplied password": {
       args: { backup: { password: canaries.oneadminPassword } },
-      // An earlier password may be the one that opens the repository.
+      // The generated password is kept, because the repository may still be encrypted with it.
       objects: { "RandomPassword one-backup-password": {}, "SecretPatch one-backup-passwords": {} },
       outputs: { backupPassword: canaries.oneadminPassword },
     },
-    "are shown as they were written last": {
+    "are reported in the `lastBackup` output": {
       args: { backup: {} },
-      where: { written: JSON.stringify(written) },
-      outputs: { lastBackup: written },
+      where: { written: JSON.stringify(lastBackup) },
+      outputs: { lastBackup },
     },
   });
 });

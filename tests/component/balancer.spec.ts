@@ -12,13 +12,13 @@ const split = scenarios["split"] ?? minimal;
 const ipv4 = { ip: "192.0.2.1" };
 const ipv6 = { ip: "fd00::1" };
 
-/** A balancer that gives each Service addresses of its own. */
-function givesEach(addresses: Readonly<Record<string, readonly Ingress[]>>): Circumstances {
+/** Simulates a load balancer that assigns the given addresses to each Service. */
+function withAddresses(addresses: Readonly<Record<string, readonly Ingress[]>>): Circumstances {
   return { balancer: (service) => addresses[service] ?? [] };
 }
 
-describe("the address of the balancer", () => {
-  it("is the first of IPv4, else the first there is", () => {
+describe("the load balancer address", () => {
+  it("is the first IPv4 address, or else the first entry", () => {
     const named = { hostname: "lb.example.net" };
     for (const [ingress, chosen] of [
       [[ipv6, named, ipv4, { ip: "192.0.2.2" }], "192.0.2.1"],
@@ -33,12 +33,12 @@ describe("the address of the balancer", () => {
   });
 
   const objects = { "StatefulSet one": undefined };
-  const standIn = "Pod one-first-endpoint";
+  const placeholderPod = "Pod one-first-endpoint";
   itDeploys({
-    "is waited for with a pod behind the Service, which has none of its ports": {
+    "is awaited with a placeholder pod that exposes none of the Service's ports": {
       args: single,
       objects: {
-        [standIn]: {
+        [placeholderPod]: {
           "metadata.annotations": { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" },
           "metadata.labels.app.kubernetes.io/component": undefined,
           "spec.containers.0.ports": undefined,
@@ -46,66 +46,67 @@ describe("the address of the balancer", () => {
         },
       },
     },
-    "is waited for with one that says that it leads, for several replicas": {
+    "is awaited with a placeholder pod that has the leader label if there are several replicas": {
       args: scenarios["replicas"] ?? minimal,
-      objects: { [standIn]: { "spec.containers.0.env": /component.*front-end.*leader.*true/ } },
+      objects: {
+        [placeholderPod]: { "spec.containers.0.env": /component.*front-end.*leader.*true/ },
+      },
     },
-    "is no reason for another pod where there is no balancer": {
+    "needs no placeholder pod for a NodePort Service": {
       args: scenarios["node-ports"] ?? minimal,
-      objects: { [standIn]: undefined },
+      objects: { [placeholderPod]: undefined },
     },
-    "is the one that the Service had, while no pod is ready and the balancer has taken it back": {
+    "keeps its previous value if the load balancer withdraws it while no pod is ready": {
       args: single,
       where: { balancer: (_, isRead) => (isRead ? [] : [ipv4]) },
       outputs: { hostname: "192.0.2.1" },
     },
-    "is the one that the Service has now, if the balancer has changed it": {
+    "follows a change by the load balancer": {
       args: single,
       where: { balancer: (_, isRead) => [{ ip: isRead ? "192.0.2.9" : "192.0.2.1" }] },
       outputs: { hostname: "192.0.2.9" },
     },
-    "is known at a preview of a Service that has one": {
+    "is known in a preview if the Service already has one": {
       args: single,
       where: { preview: true },
       outputs: { hostname: "192.0.2.1", endpoints: /"ssh:\/\/oneadmin@192\.0\.2\.1:22"/ },
     },
-    "is the one that both Services have, by protocol": {
+    "is the address that the TCP and UDP Services share": {
       args: split,
-      where: givesEach({ one: [ipv6, ipv4], "one-udp": [ipv4] }),
+      where: withAddresses({ one: [ipv6, ipv4], "one-udp": [ipv4] }),
       outputs: { hostname: "192.0.2.1", monitorAddress: "192.0.2.1" },
     },
-    "is asked for, and nothing runs, where no balancer gave one": {
+    "is required before the StatefulSet is created": {
       args: single,
       where: { balancer: [] },
       objects,
-      refusal:
-        /expose\.type: "LoadBalancer" needs a load balancer, and the Service one got no.*; install one/,
+      refusal: /expose\.type: "LoadBalancer" .*Service one\. Install one/,
     },
-    "is asked for where one of two Services has none": {
+    "is required for both Services of the split layout": {
       args: split,
-      where: givesEach({ one: [ipv4] }),
+      where: withAddresses({ one: [ipv4] }),
       objects,
-      refusal: / and the Service one-udp got no address from one; install/,
+      refusal: /expose\.type: "LoadBalancer" .*Service one-udp\. Install one/,
     },
-    "is to be the same for both Services, since hypervisors know a single one": {
+    "must be the same for both Services, because hypervisors use a single address": {
       args: split,
-      where: givesEach({ one: [ipv4], "one-udp": [{ ip: "192.0.2.2" }] }),
+      where: withAddresses({ one: [ipv4], "one-udp": [{ ip: "192.0.2.2" }] }),
       objects,
       refusal:
-        /expose\.layout: "split" needs one address for both Services, and one has 192\.0\.2\.1, one-udp 192\.0\.2\.2; ask your load balancer for a shared one in expose\.annotations\./,
+        /expose\.layout: "split" .*one has 192\.0\.2\.1 and one-udp has 192\.0\.2\.2.*`expose\.annotations`/,
     },
   });
 
-  // A Service without one is only about to become a LoadBalancer.
+  // In a preview, a Service without an address may be about to become a LoadBalancer.
   for (const [args, known] of [
     [single, []],
     [split, []],
     [split, ["one"]],
     [split, ["one-udp"]],
   ] as const) {
-    it(`is unknown at a preview where ${known.join() || "no Service"} has one`, async () => {
+    it(`is unknown in a preview if ${known.join() || "no Service"} has one`, async () => {
       const addresses = Object.fromEntries(known.map((service) => [service, [ipv4]]));
-      const { errors, result } = await deploy(args, { preview: true, ...givesEach(addresses) });
+      const { errors, result } = await deploy(args, { preview: true, ...withAddresses(addresses) });
       expect(errors).to.deep.equal([]);
       for (const output of [result.hostname, result.monitorAddress, result.endpoints]) {
         expect(await isKnown(output)).to.equal(false);

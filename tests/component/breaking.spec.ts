@@ -6,81 +6,94 @@ import { dump, load } from "js-yaml";
 import { readSchema } from "../../scripts/docs/schema";
 import { deployedScenarios } from "../support/invariants";
 import type { Recorded } from "../support/mocks";
+import { projectFolder } from "../support/projectFiles";
 import { at, textAt } from "../support/wire";
 
-/** What deployments of users rely on, each thing by its name. */
-type Promises = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+/** Released names and values that existing deployments depend on, by section. */
+type Contract = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-const file = join(__dirname, "..", "promises.yaml");
-const head = `# What deployments of users rely on: a change or a line less breaks them. tests/component/breaking.spec.ts compares.\n`;
+const file = join(projectFolder, "tests", "compatibility-contract.yaml");
+const header =
+  "# Names and values that existing deployments depend on. Changing or removing a line is a breaking change.\n";
 
 const consequences: Readonly<Record<string, string>> = {
-  outputs: "Programs that read it don't compile or get nothing. Keep it beside the new one",
+  outputs:
+    "Programs that read the output fail to compile or get no value. Keep it alongside the new one",
   resources:
-    "Pulumi deletes what was deployed and makes another one. Keep its type, name and parent, or give the old ones in `aliases`",
-  objects: "Kubernetes deletes what has the old name, data included. Keep the name",
-  selectors: "Kubernetes refuses to change it, or traffic and tools miss the pod. Keep it",
+    "Pulumi deletes the deployed resource and creates a new one. Keep its type, name and parent, or list the old ones in `aliases`",
+  objects: "The object with the old name is deleted, including its data. Keep the name",
+  selectors:
+    "Kubernetes rejects the change, or traffic and tools no longer find the pod. Keep the selector",
 };
 
-async function currentPromises(): Promise<Promises> {
+async function buildCurrentContract(): Promise<Contract> {
   const resources = [...(await deployedScenarios()).values()].flat();
-  const selecting = resources.filter(({ inputs }) => at(inputs, "spec.selector") !== undefined);
+  const withSelector = resources.filter(({ inputs }) => at(inputs, "spec.selector") !== undefined);
   const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
   return {
-    outputs: byKey(
+    outputs: toSortedRecord(
       Object.entries(readSchema().outputs).map(([name, { type, $ref }]) => [name, type ?? $ref]),
     ),
-    resources: byKey(resources.map((each) => [nameOf(each), parentOf(each)])),
-    objects: byKey(objects.map((each) => [nameOf(each), objectName(each)])),
-    selectors: byKey(selecting.map((each) => [nameOf(each), at(each.inputs, "spec.selector")])),
+    resources: toSortedRecord(
+      resources.map((resource) => [getResourceKey(resource), getParentKey(resource)]),
+    ),
+    objects: toSortedRecord(
+      objects.map((resource) => [getResourceKey(resource), getObjectName(resource)]),
+    ),
+    selectors: toSortedRecord(
+      withSelector.map((resource) => [
+        getResourceKey(resource),
+        at(resource.inputs, "spec.selector"),
+      ]),
+    ),
   };
 }
 
-function nameOf({ type, name }: Recorded): string {
+function getResourceKey({ type, name }: Recorded): string {
   return `${type} ${name}`;
 }
 
-/** Types and name of the parent, as in the URN. */
-function parentOf({ parent }: Recorded): string {
+/** Returns the parent's qualified type and name, as they appear in its URN. */
+function getParentKey({ parent }: Recorded): string {
   return parent === "" ? "none" : parent.split("::").slice(2).join(" ");
 }
 
-function objectName({ inputs }: Recorded): string {
-  return textAt(inputs, "metadata.name") || "by Pulumi, from the resource's name";
+function getObjectName({ inputs }: Recorded): string {
+  return textAt(inputs, "metadata.name") || "auto-named by Pulumi";
 }
 
-function byKey(entries: [string, unknown][]): Record<string, unknown> {
+function toSortedRecord(entries: [string, unknown][]): Record<string, unknown> {
   return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-describe("a breaking change", () => {
-  const promised = load(readFileSync(file, "utf8")) as Promises;
-  let current: Promises;
+describe("the compatibility contract", () => {
+  const released = load(readFileSync(file, "utf8")) as Contract;
+  let current: Contract;
 
   before(async () => {
-    current = await currentPromises();
-    if (process.env["UPDATE_PROMISES"] === "1") {
+    current = await buildCurrentContract();
+    if (process.env["UPDATE_CONTRACT"] === "1") {
       writeFileSync(
         file,
-        head + dump(current, { noRefs: true, lineWidth: -1, quoteStyle: "double" }),
+        header + dump(current, { noRefs: true, lineWidth: -1, quoteStyle: "double" }),
       );
     }
   });
 
-  for (const [chapter, consequence] of Object.entries(consequences)) {
-    it(`would be one of ${chapter}`, () => {
-      const names = Object.entries(promised[chapter] ?? {})
-        .filter(([name, value]) => !isDeepStrictEqual(current[chapter]?.[name], value))
+  for (const [section, consequence] of Object.entries(consequences)) {
+    it(`keeps all released ${section}`, () => {
+      const names = Object.entries(released[section] ?? {})
+        .filter(([name, value]) => !isDeepStrictEqual(current[section]?.[name], value))
         .map(([name]) => name);
-      const advice = `${consequence}; or note it in CHANGELOG.md as breaking, and run with UPDATE_PROMISES=1`;
-      expect(names, `BREAKING CHANGE of ${chapter}. ${advice}`).to.deep.equal([]);
+      const hint = `${consequence}, or record the breaking change in CHANGELOG.md and run with UPDATE_CONTRACT=1`;
+      expect(names, `BREAKING CHANGE of ${section}. ${hint}`).to.deep.equal([]);
     });
 
-    it(`can't pass by in ${chapter}: all of them are listed`, () => {
+    it(`lists all current ${section}`, () => {
       expect(
-        Object.keys(current[chapter] ?? {}),
-        "This is new, and from now on users rely on it: run with UPDATE_PROMISES=1",
-      ).to.have.members(Object.keys(promised[chapter] ?? {}));
+        Object.keys(current[section] ?? {}),
+        "New entries become part of the contract. Run with UPDATE_CONTRACT=1 to add them",
+      ).to.have.members(Object.keys(released[section] ?? {}));
     });
   }
 });

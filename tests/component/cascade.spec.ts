@@ -5,15 +5,15 @@ import { sideInProcess } from "../support/inProcess";
 import { stepNames, texts } from "../support/plans";
 import { cascadingProgram, replacements } from "../support/replacements";
 
-describe("the plan for objects of a program's own", () => {
-  it("names what is replaced together with a Secret that keeps its name, and why", async () => {
-    const sideWith = (text: string): Promise<StackSnapshot> =>
+describe("the plan for a custom program", () => {
+  it("lists the resources that are replaced along with a fixed-name Secret, and the reason", async () => {
+    const evaluateWith = (text: string): Promise<StackSnapshot> =>
       sideInProcess(cascadingProgram, { "cloud:args": { text } });
-    const deployed = await sideWith("a");
-    const plan = computePlan(deployed, await sideWith("bc"));
+    const deployed = await evaluateWith("a");
+    const plan = computePlan(deployed, await evaluateWith("bc"));
     expect(stepNames(plan)).to.deep.equal(replacements.cascading);
     expect(texts(plan)).to.include(
-      "!StatefulSet set is replaced (takes spec from Secret kept, which is deleted first).",
+      "!StatefulSet set is replaced (spec depends on Secret kept, which is deleted first).",
     );
   });
 });

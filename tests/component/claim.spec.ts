@@ -1,102 +1,107 @@
 import { expect } from "chai";
 import { rejectShrinking } from "../../components/storage/claim";
 import { itDeploys } from "../support/deploys";
+import { expectError } from "../support/errors";
 
-const asked = (storage: string, accessMode = "ReadWriteOnce") => ({
+const buildPvcSpec = (storage: string, accessMode = "ReadWriteOnce") => ({
   accessModes: [accessMode],
   resources: { requests: { storage } },
 });
-const takenOver = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };
-const mounted = (volume: string) => `pod.volumes.${volume}.persistentVolumeClaim.claimName`;
+const patchAnnotations = { "pulumi.com/patchForce": "true", "pulumi.com/skipAwait": "true" };
+const getClaimNamePath = (volume: string) =>
+  `pod.volumes.${volume}.persistentVolumeClaim.claimName`;
 const datastores = { size: "1Ti", storageClass: "nfs", accessMode: "ReadWriteMany" } as const;
-const ofDatastores = {
+const datastoresPvc = {
   "metadata.name": "one-datastores",
-  spec: { ...asked("1Ti", "ReadWriteMany"), storageClassName: "nfs" },
+  spec: { ...buildPvcSpec("1Ti", "ReadWriteMany"), storageClassName: "nfs" },
 };
 
-describe("the claim of the data volume", () => {
+describe("the data PVC", () => {
   itDeploys({
-    "is taken over by the next `up`, and comes back by its template": {
+    "is managed as a patch, and recreated from `volumeClaimTemplates`": {
       objects: {
         "PersistentVolumeClaimPatch one-data": {
           "metadata.name": "data-one-0",
-          "metadata.annotations": takenOver,
-          spec: asked("20Gi"),
+          "metadata.annotations": patchAnnotations,
+          spec: buildPvcSpec("20Gi"),
         },
         "StatefulSet one": {
-          "spec.volumeClaimTemplates": [{ metadata: { name: "data" }, spec: asked("20Gi") }],
+          "spec.volumeClaimTemplates": [{ metadata: { name: "data" }, spec: buildPvcSpec("20Gi") }],
         },
       },
     },
-    "goes with `pulumi destroy` when the user wants it so": {
+    "is deleted by `destroy` with `retain: false`": {
       args: { storage: { size: "5Gi", storageClass: "fast", retain: false } },
       objects: {
         "PersistentVolumeClaimPatch one-data": undefined,
         "PersistentVolumeClaim one-data": {
-          // Else an update waits for a claim that isn't bound yet.
+          // Without `waitFor`, an update would block until the PVC is bound.
           "metadata.annotations": {
             "pulumi.com/patchForce": "true",
             "pulumi.com/waitFor": "jsonpath={.metadata.uid}",
           },
-          spec: { ...asked("5Gi"), storageClassName: "fast" },
+          spec: { ...buildPvcSpec("5Gi"), storageClassName: "fast" },
         },
-        "StatefulSet one": { [mounted("data")]: "data-one-0" },
+        "StatefulSet one": { [getClaimNamePath("data")]: "data-one-0" },
       },
     },
-    "may be the user's own": {
+    "can be an existing PVC": {
       args: { storage: { existingClaim: "mine" } },
       objects: {
         "PersistentVolumeClaimPatch one-data": undefined,
-        "StatefulSet one": { [mounted("data")]: "mine", "spec.volumeClaimTemplates": undefined },
+        "StatefulSet one": {
+          [getClaimNamePath("data")]: "mine",
+          "spec.volumeClaimTemplates": undefined,
+        },
       },
     },
   });
 });
 
-describe("the claim of the datastores", () => {
+describe("the datastores PVC", () => {
   itDeploys({
-    "has a class and a mode of its own": {
+    "has a separate StorageClass and access mode": {
       args: { storage: { datastores } },
       objects: {
-        "PersistentVolumeClaimPatch one-datastores": ofDatastores,
-        "StatefulSet one": { [mounted("datastores")]: "one-datastores" },
+        "PersistentVolumeClaimPatch one-datastores": datastoresPvc,
+        "StatefulSet one": { [getClaimNamePath("datastores")]: "one-datastores" },
       },
     },
-    "goes with the data volume's": {
+    "follows the `retain` setting of the data PVC": {
       args: { storage: { datastores, retain: false } },
-      objects: { "PersistentVolumeClaim one-datastores": ofDatastores },
+      objects: { "PersistentVolumeClaim one-datastores": datastoresPvc },
     },
-    "may be the user's own": {
+    "can be an existing PVC": {
       args: { storage: { datastores: { existingClaim: "nfs" } } },
       objects: {
         "PersistentVolumeClaimPatch one-datastores": undefined,
-        "StatefulSet one": { [mounted("datastores")]: "nfs" },
+        "StatefulSet one": { [getClaimNamePath("datastores")]: "nfs" },
       },
     },
   });
 });
 
-describe("a smaller claim", () => {
+describe("the guard against shrinking a PVC", () => {
   const inputs = (storage: unknown) => ({ spec: { resources: { requests: { storage } } } });
-  const step = (from: unknown, to: unknown) => () => {
+  const resize = (from: unknown, to: unknown) => () => {
     rejectShrinking({ oldInputs: inputs(from), newInputs: inputs(to) });
   };
 
-  it("is refused with a sentence that names the argument and what to do", () => {
-    expect(step("20Gi", "10Gi")).to.throw(
-      'storage.size: "10Gi" is smaller than the 20Gi of the existing claim, and a volume can\'t shrink; give 20Gi or more, or restore a backup into a new front-end.',
+  it("rejects a smaller size, and names the input and the remedy", () => {
+    expect(expectError(resize("20Gi", "10Gi"), "VolumeShrinks").message).to.match(
+      /^storage\.size: "10Gi" .*Use 20Gi or more, or restore a backup/,
     );
     for (const sizes of ["1Ti 1000Gi", "20Gi 20G", "1.5Gi 1Gi", "1Ki 1000", "1E 999P"]) {
       const [from = "", to = ""] = sizes.split(" ");
-      expect(step(from, to)).to.throw(`is smaller than the ${from}`);
-      step(to, from)();
+      expect(expectError(resize(from, to), "VolumeShrinks").message).to.contain(`(${from})`);
+      resize(to, from)();
     }
   });
 
-  it("isn't suspected where the size is only written otherwise, or not known", () => {
-    step("1Gi", "1024Mi")();
-    step("1G", "1000M")();
-    step("20Gi", undefined)();
+  it("accepts an equal size in another unit, and an unknown size", () => {
+    resize("1Gi", "1024Mi")();
+    resize("1G", "1000M")();
+    resize("20Gi", undefined)();
     rejectShrinking({ oldInputs: {}, newInputs: inputs("1Gi") });
     rejectShrinking({ oldInputs: undefined, newInputs: undefined });
   });

@@ -14,43 +14,43 @@ import { executableOnPath } from "../support/searchPath";
 
 const canaries = ["canary-of-the-base", "canary-of-the-head"] as const;
 
-describe("a comparison of two commits", function () {
+describe("the comparison of two Git revisions", function () {
   this.timeout(120_000);
   const { PATH, TMPDIR } = process.env;
   let project: DiffProject;
-  let temporary: string;
+  let tempDir: string;
 
-  // Its temporary files are apart from those of others, and no engine is on its PATH.
+  // Use a dedicated TMPDIR to detect leftover files, and a PATH without the Pulumi CLI.
   before(() => {
     project = new DiffProject();
-    temporary = temporaryFolder();
-    symlinkSync(executableOnPath("git", process.env) ?? "", join(temporary, "git"));
-    Object.assign(process.env, { TMPDIR: temporary, PATH: temporary });
+    tempDir = temporaryFolder();
+    symlinkSync(executableOnPath("git", process.env) ?? "", join(tempDir, "git"));
+    Object.assign(process.env, { TMPDIR: tempDir, PATH: tempDir });
   });
   afterEach(() => {
     expect(project.worktrees()).to.have.lengthOf(1);
-    expect(readdirSync(temporary)).to.deep.equal(["git"]);
+    expect(readdirSync(tempDir)).to.deep.equal(["git"]);
   });
   after(() => {
     Object.assign(process.env, { PATH, TMPDIR: TMPDIR ?? "/tmp" });
   });
 
-  function compared(more: Partial<CompareOptions> = {}): Promise<StackPlan[]> {
+  function compare(overrides: Partial<CompareOptions> = {}): Promise<StackPlan[]> {
     return compareRevisions({
       cwd: project.folder,
       base: "first",
       stacks: [],
       engine: false,
-      ...more,
+      ...overrides,
     });
   }
 
-  function config(oneadminPassword: string, secure: string, more: object = {}): string {
-    const args = { ...minimal, credentials: { oneadminPassword }, ...more };
+  function config(oneadminPassword: string, secure: string, overrides: object = {}): string {
+    const args = { ...minimal, credentials: { oneadminPassword }, ...overrides };
     return JSON.stringify({ config: { "cloud:args": args, "cloud:unused": { secure } } });
   }
 
-  describe("with a plan of each stack", () => {
+  describe("with two stacks", () => {
     let plans: StackPlan[];
 
     before(async () => {
@@ -66,37 +66,35 @@ describe("a comparison of two commits", function () {
         "index.js",
         `${project.read("index.js")}\nnew pulumi.ComponentResource("cloud:index:Cloud", "cloud");`,
       );
-      plans = await compared({ program: "index.js", engine: true });
+      plans = await compare({ program: "index.js", engine: true });
     });
 
-    it("says what the working tree changes, with the program and the settings of each side", () => {
+    it("reports the working tree's changes, using each revision's program and configuration", () => {
       const [dev, second] = plans.map((plan) => texts(plan).join("\n"));
       expect(plans.map(({ stack }) => stack)).to.deep.equal(["dev", "second"]);
-      expect(dev).to.contain("`credentials.oneadminPassword` and `labels.team` change:");
-      expect(dev).to.contain("clients with oneadmin's former password are refused.");
+      expect(dev).to.contain("`credentials.oneadminPassword` and `labels.team` change.");
+      expect(dev).to.contain("Clients that use the old oneadmin password are rejected.");
       expect(dev).to.contain("Cloud cloud is created.");
-      expect(dev).to.contain("The encrypted value of cloud:unused differs");
-      expect(second).to.contain("A new front-end, one, is created");
+      expect(dev).to.contain("The ciphertext of cloud:unused differs");
+      expect(second).to.contain("Front-end one is created");
     });
 
-    for (const [format, textOf] of Object.entries({
+    for (const [format, render] of Object.entries({
       terminalText: renderPlanText,
       markdownText: renderPlanMarkdown,
       jsonText: renderPlanJson,
     })) {
-      it(`shows a secret as changed, and never its value (${format})`, () => {
-        const text = textOf(plans);
-        expect(text)
-          .to.contain("secret, changed")
-          .and.contain("there is no pulumi command on PATH");
+      it(`shows that a secret changed, without its value (${format})`, () => {
+        const text = render(plans);
+        expect(text).to.contain("secret, changed").and.contain("pulumi was not found on PATH");
         expect(text).not.to.match(/canary|v1:[abcd]:/);
       });
     }
   });
 
-  describe("of a program without a resource", () => {
-    const failure = async (more: Partial<CompareOptions> = {}): Promise<string> =>
-      String(await compared(more).catch((reason: unknown) => reason));
+  describe("with a program that has no resources", () => {
+    const getFailure = async (overrides: Partial<CompareOptions> = {}): Promise<string> =>
+      String(await compare(overrides).catch((reason: unknown) => reason));
 
     before(() => {
       project.git("checkout", "--quiet", "--force", "--orphan", "plain");
@@ -110,26 +108,26 @@ describe("a comparison of two commits", function () {
       project.git("checkout", "--quiet", "--force", "first");
     });
 
-    it("fails for a program that quotes a secret, without the secret", async () => {
+    it("redacts a secret from the program's error", async () => {
       const quoting = `new (require("@pulumi/pulumi").Config)().require("password")`;
       project.write("index.js", `throw new Error("bad: " + ${quoting});`);
       project.write("Pulumi.dev.yaml", `config: { "cloud:password": ${canaries[1]} }`);
-      expect(await failure()).to.contain(
-        "Stack dev of the working tree can't be rehearsed: bad: [secret]",
+      expect(await getFailure()).to.contain("stack dev at the working tree: bad: [secret]");
+    });
+
+    it("rejects a stack that exists in neither revision", async () => {
+      expect(await getFailure({ stacks: ["x"] })).to.contain(
+        "--stack x: Pulumi.x.yaml exists in neither revision",
       );
     });
 
-    it("fails for a stack that neither side has", async () => {
-      expect(await failure({ stacks: ["x"] })).to.contain("--stack x: neither side has a file");
-    });
-
-    it("takes all for new where the base doesn't have the project yet", async () => {
+    it("accepts a base revision that predates the project", async () => {
       project.git("rm", "--quiet", "Pulumi.yaml");
       project.commit();
       project.git("tag", "empty");
       project.git("checkout", "--quiet", "--force", "first");
-      const [plan] = await compared({ base: "empty" });
-      expect(plan).to.deep.equal({ stack: "dev", chapters: [], steps: [] });
+      const [plan] = await compare({ base: "empty" });
+      expect(plan).to.deep.equal({ stack: "dev", sections: [], steps: [] });
     });
   });
 });

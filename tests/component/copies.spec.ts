@@ -1,15 +1,19 @@
 import { itDeploys } from "../support/deploys";
 
-const first = { endpoint: "https://s3.example.net", accessKeyId: "id-1", secretAccessKey: "key-1" };
-const second = { endpoint: "https://s3.other.example", accessKeyId: "id-2" };
-const copy = { s3: { ...second, secretAccessKey: "canary-of-copies", bucket: "copies" } };
+const primary = {
+  endpoint: "https://s3.example.net",
+  accessKeyId: "id-1",
+  secretAccessKey: "key-1",
+};
+const secondary = { endpoint: "https://s3.other.example", accessKeyId: "id-2" };
+const copy = { s3: { ...secondary, secretAccessKey: "canary-of-copies", bucket: "copies" } };
 
-describe("copies of backups", () => {
+describe("backup copies in a secondary repository", () => {
   itDeploys({
-    "are made each hour by a Job that has the key to both places": {
+    "are created hourly by a Job with credentials for both repositories": {
       args: {
         backup: {
-          repository: { s3: { ...first, bucket: "backups" } },
+          repository: { s3: { ...primary, bucket: "backups" } },
           copy: { ...copy, days: 90 },
         },
       },
@@ -26,8 +30,8 @@ describe("copies of backups", () => {
         "Secret one-backup": { stringData: /^(?!.*canary-of-copies)/ },
       },
     },
-    "of virtual machines have a key that neither the front-end's pod nor a hypervisor gets": {
-      args: { vmBackup: { repository: { s3: { ...first, bucket: "machines" } }, copy } },
+    "of VMs use credentials that neither the front-end pod nor a hypervisor receives": {
+      args: { vmBackup: { repository: { s3: { ...primary, bucket: "machines" } }, copy } },
       objects: {
         "Secret one-vm-backup-copy": { stringData: /copies.*\\"prefix\\":\\"machines\\"/ },
         "Secret one-vm-backup": { stringData: /^(?!.*canary-of-copies)/ },
@@ -35,7 +39,7 @@ describe("copies of backups", () => {
         "CronJob one-backup-copy": undefined,
       },
     },
-    "read a volume of the front-end's own backups, and never write to it": {
+    "mount a volume repository read-only": {
       args: { backup: { copy } },
       objects: {
         "CronJob one-backup-copy": {
@@ -45,7 +49,7 @@ describe("copies of backups", () => {
         },
       },
     },
-    "are measured, and have alerts of their own": {
+    "have metrics and alerts": {
       args: { metrics: {}, vmBackup: { copy } },
       objects: {
         "StatefulSet one": { "containers.metrics.env.OPENNEBULA_COPIES": "vmBackup" },

@@ -7,18 +7,18 @@ const bundled = { bundled: {} };
 const external = { host: "db.example.net", existingSecret: "db-login" };
 const server = "containers.server";
 const resources = { limits: { memory: "1Gi" } };
-const mirrored = `mirror.example.net/mariadb@sha256:${"b".repeat(64)}`;
-const frontEnd = {
+const mirrorImage = `mirror.example.net/mariadb@sha256:${"b".repeat(64)}`;
+const frontEndLabels = {
   "app.kubernetes.io/name": "opennebula",
   "app.kubernetes.io/instance": "one",
   "app.kubernetes.io/component": "front-end",
 };
-const ofServer = { ...frontEnd, "app.kubernetes.io/component": "database" };
+const serverLabels = { ...frontEndLabels, "app.kubernetes.io/component": "database" };
 const [policy, job] = ["NetworkPolicy one-database", "Job one-database-check"];
 
-describe("a database of the front-end's own", () => {
+describe("the bundled database", () => {
   itDeploys({
-    "is set as OpenNebula asks for, and the front-end's pod reaches it, with the same login": {
+    "has the settings that OpenNebula requires, and shares its credentials with the front-end": {
       args: { database: bundled },
       objects: {
         "StatefulSet one-database": {
@@ -38,14 +38,14 @@ describe("a database of the front-end's own", () => {
           stringData: { username: "oneadmin", password: made.password },
         },
         [policy]: {
-          "spec.podSelector.matchLabels": ofServer,
-          "spec.ingress.0.from.0.podSelector.matchLabels": frontEnd,
+          "spec.podSelector.matchLabels": serverLabels,
+          "spec.ingress.0.from.0.podSelector.matchLabels": frontEndLabels,
         },
         "PersistentVolumeClaimPatch one-database": { "metadata.name": "data-one-database-0" },
         [job]: undefined,
       },
     },
-    "goes on while OpenNebula gets another version": {
+    "doesn't restart when the OpenNebula version changes": {
       args: { database: bundled },
       objects: {
         "StatefulSet one-database": {
@@ -53,31 +53,31 @@ describe("a database of the front-end's own", () => {
         },
       },
     },
-    "takes over what SQLite has, where that is asked for": {
+    "migrates the SQLite data with `migrateFrom`": {
       args: { database: { ...bundled, migrateFrom: "sqlite" } },
       objects: {
         "StatefulSet one": { "containers.prepare.env.OPENNEBULA_DB_MIGRATE_FROM": "sqlite" },
       },
     },
-    "has no policy where the front-end comes from the address of its node": {
+    "has no NetworkPolicy if the front-end uses the host network": {
       args: { database: bundled, expose: { hostNetwork: true }, hostname: "one.example.net" },
       objects: { [policy]: undefined },
     },
-    "keeps its claim only as long as the data volume's": {
+    "follows the `retain` setting of the data PVC": {
       args: { database: bundled, storage: { retain: false } },
       objects: {
         "PersistentVolumeClaim one-database": { "spec.resources.requests.storage": "10Gi" },
       },
     },
-    "takes a mirror's image, a size, a class and resources": {
+    "accepts a custom image, size, StorageClass and resources": {
       args: {
         database: {
-          bundled: { reference: mirrored, size: "30Gi", storageClass: "fast", resources },
+          bundled: { reference: mirrorImage, size: "30Gi", storageClass: "fast", resources },
         },
       },
       objects: {
         "StatefulSet one-database": {
-          [`${server}.image`]: mirrored,
+          [`${server}.image`]: mirrorImage,
           [`${server}.resources`]: resources,
         },
         "PersistentVolumeClaimPatch one-database": {
@@ -88,7 +88,7 @@ describe("a database of the front-end's own", () => {
     },
   });
 
-  it("brings in the passwords in use at its start, and grants only the database's names", () => {
+  it("sets the active passwords at startup, and grants privileges only on OpenNebula's databases", () => {
     const native = "mysql_native_password USING PASSWORD";
     const statements = buildDatabaseInitSql(["Pw1"]);
     expect(statements).to.contain(`ALTER USER 'oneadmin'@'%' IDENTIFIED VIA ${native}('Pw1');\n`);
@@ -103,7 +103,7 @@ describe("a database of the front-end's own", () => {
 describe("an external database", () => {
   const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
   itDeploys({
-    "is tried by a Job, which says itself that a Secret is missing": {
+    "is checked by a Job that mounts the Secret as optional, so that it can report a missing one": {
       args: { database: external },
       objects: {
         [job]: {
@@ -118,7 +118,7 @@ describe("an external database", () => {
         },
       },
     },
-    "is tried for each of several replicas": {
+    "is checked for each replica": {
       args: { database: external, replicas: 3, storage },
       objects: { [job]: { "pod.containers.0.env.OPENNEBULA_REPLICAS.value": "3" } },
     },

@@ -16,7 +16,7 @@ const build = { registry: "r", username: "u", password: "" };
 const inNamespace = ["PersistentVolumeClaimPatch", "Secret", "Service", "StatefulSet"];
 const hypervisors = [{ name: "kvm1" }];
 const scheduling = { tolerations: [{ operator: "Exists" }] };
-const balanced = { expose: { type: "LoadBalancer" } } as const;
+const loadBalancer = { expose: { type: "LoadBalancer" } } as const;
 const settings = [{ file: "/etc/one/oned.conf", path: "A", value: "" }];
 
 /** Cases grouped by the resources that use the value, none of which may be registered. */
@@ -55,7 +55,7 @@ const cases: readonly (readonly [gated: readonly string[], ...Case[]])[] = [
   ],
   [
     ["Service one", "StatefulSet one"],
-    ["expose.loadBalancerSourceRanges.0", "a/8", "not a CIDR range", balanced],
+    ["expose.loadBalancerSourceRanges.0", "a/8", "not a CIDR range", loadBalancer],
   ],
   [
     ["Job one-hypervisors"],

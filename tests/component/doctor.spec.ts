@@ -8,7 +8,7 @@ import { buildOf, frontEndStack, objectOf } from "../support/declaredStack";
 import { RegistryStub } from "../support/registryStub";
 import { minimal } from "../support/scenarios";
 
-describe("npm run doctor", () => {
+describe("the `doctor` command", () => {
   const { operation, cluster } = operationOnCluster();
   let registry: RegistryStub;
   let host: string;
@@ -36,61 +36,63 @@ describe("npm run doctor", () => {
     registry.stop();
   });
 
-  function look(line = "", env: NodeJS.ProcessEnv = {}, declared = stack): Promise<CommandResult> {
+  function runDoctor(
+    line = "",
+    env: NodeJS.ProcessEnv = {},
+    declared = stack,
+  ): Promise<CommandResult> {
     return operation.look(doctor, declared, line, env);
   }
 
-  it("ends with 0 where all is well, and asks of each kind that the stack has", async () => {
-    const { code, text } = await look();
+  it("exits with 0 on a healthy cluster, checks permissions for each kind, and changes nothing", async () => {
+    const { code, text } = await runDoctor();
     expect(code, text).to.equal(0);
     expect(text).not.to.match(/^(fails|warning)/m);
     for (const kind of ["Namespace", "PersistentVolumeClaim", "Secret", "Service", "StatefulSet"]) {
-      expect(text).to.contain(`Rights: ${kind}`);
+      expect(text).to.contain(`Permissions: ${kind}`);
     }
-    expect(text).to.contain("Docker: isn't needed").and.contain("Pulumi 3.270.0");
-    const changes = cluster.requests.filter((one) =>
-      /^(PUT|PATCH|DELETE)(?!.*dryRun=All)/.test(one),
+    expect(text).to.contain("Docker: Not needed").and.contain("Pulumi 3.270.0");
+    const changes = cluster.requests.filter((request) =>
+      /^(PUT|PATCH|DELETE)(?!.*dryRun=All)/.test(request),
     );
     expect(changes).to.deep.equal([]);
   });
 
-  it("shows its findings to a program", async () => {
-    const findings = JSON.parse((await look("--json")).text) as TitledFinding[];
+  it("prints its findings as JSON", async () => {
+    const findings = JSON.parse((await runDoctor("--json")).text) as TitledFinding[];
     expect(findings.map(({ subject, verdict }) => `${subject} ${verdict}`)).to.include("State ok");
   });
 
-  it("has the pod log in to LDAP servers only if it is asked to", async () => {
-    expect((await look()).text).not.to.contain("LDAP");
+  it("tests the LDAP login only with --ldap", async () => {
+    expect((await runDoctor()).text).not.to.contain("LDAP");
     for (const [line, env] of [
       ["--ldap", {}],
       ["", { npm_config_ldap: "true" }],
     ] as const) {
-      expect((await look(line, env)).text).to.match(
-        /^warning {2}LDAP: isn't checked, since one-0/m,
-      );
+      expect((await runDoctor(line, env)).text).to.match(/^warning {2}LDAP: Skipped: pod one-0/m);
     }
   });
 
-  it("says in one sentence each what isn't there, and goes on", async () => {
-    const { code, text } = await look(
+  it("reports a missing cluster and a missing Docker CLI, and runs the other checks", async () => {
+    const { code, text } = await runDoctor(
       "",
       { KUBECONFIG: "", PATH: "/nowhere" },
-      { ...stack, images: [buildOf("a/b")] },
+      { ...stack, images: [buildOf(`${host}/a/b`)] },
     );
     expect(code).to.equal(1);
-    expect(text).to.match(/^fails {4}Cluster: There is no cluster to connect to/m);
-    expect(text).to.match(/^fails {4}Docker: there is no docker command on PATH/m);
+    expect(text).to.match(/^fails {4}Cluster: No cluster to connect to/m);
+    expect(text).to.match(/^fails {4}Docker: .*docker was not found on PATH/m);
     expect(text).to.match(/^ok {7}Registry/m);
   });
 
-  it("goes on where the API server refuses one look", async () => {
+  it("continues if the API server denies a request", async () => {
     cluster.refuses = (request) =>
       request.endsWith("/storageclasses") ? { code: 403, message: "not for you" } : undefined;
-    const { code, text } = await look();
+    const { code, text } = await runDoctor();
     expect(code).to.equal(0);
-    expect(text).to.match(/^warning {2}Storage: can't be checked: not for you/m);
+    expect(text).to.match(/^warning {2}Storage: .*: not for you/m);
     expect(text)
-      .to.contain("Rights: StatefulSet")
+      .to.contain("Permissions: StatefulSet")
       .and.to.match(/^ok {7}Namespace/m);
   });
 });

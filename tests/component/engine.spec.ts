@@ -8,21 +8,21 @@ import { at, listAt, textAt } from "../support/wire";
 
 const kinds: Readonly<Record<string, string>> = { configmaps: "ConfigMap", secrets: "Secret" };
 
-function textsIn(list: unknown): string[] {
-  return [list].flat().filter((each) => typeof each === "string");
+function toStrings(list: unknown): string[] {
+  return [list].flat().filter((item) => typeof item === "string");
 }
 
 const checks: Readonly<Record<string, Check>> = {
-  "no two resources have one URN": (objects) =>
+  "no two resources have the same URN": (objects) =>
     twice(objects.map(({ type, name, parent }) => `${parent} ${type} ${name}`)),
-  // Each `up` would take back what they wrote, or be in conflict with them.
-  "what pods write into an object isn't declared": (objects) => {
+  // Otherwise each `up` would revert the pods' writes or cause a field conflict.
+  "objects that pods write to declare no data": (objects) => {
     const written = objects
       .flatMap(({ inputs }) => listAt(inputs, "rules"))
       .filter(({ verbs }) => Array.isArray(verbs) && verbs.includes("patch"))
       .flatMap(({ resources, resourceNames }) =>
-        textsIn(resources).flatMap((each) =>
-          textsIn(resourceNames).map((name) => `${kinds[each] ?? ""} ${name}`),
+        toStrings(resources).flatMap((resource) =>
+          toStrings(resourceNames).map((name) => `${kinds[resource] ?? ""} ${name}`),
         ),
       );
     return objects
@@ -30,7 +30,7 @@ const checks: Readonly<Record<string, Check>> = {
       .filter(({ inputs }) => "data" in inputs || "stringData" in inputs)
       .map(({ object }) => object);
   },
-  "a Job stays when it has ended, or an `up` that refreshes would run it again": (objects) =>
+  "finished Jobs have no TTL, which would make `up --refresh` run them again": (objects) =>
     objects
       .filter(({ kind }) => kind === "Job")
       .filter(({ inputs }) => at(inputs, "spec.ttlSecondsAfterFinished") !== undefined)
@@ -43,16 +43,16 @@ const checks: Readonly<Record<string, Check>> = {
         return !(Number(at(inputs, "spec.activeDeadlineSeconds")) <= Number(seconds));
       })
       .map(({ object }) => object),
-  "a port's name is as short as Kubernetes wants it": (_, pods) =>
+  "port names are valid in Kubernetes": (_, pods) =>
     portsOf(pods)
       .map((port) => textAt(port, "name"))
       .filter((name) => !/^(?=.*[a-z])[a-z0-9-]{1,15}$/.test(name)),
-  "a bundled database of an earlier release keeps its StatefulSet": (objects) =>
+  "the bundled database's StatefulSet from an earlier release isn't replaced": (objects) =>
     objects
       .filter(({ object }) => object === "StatefulSet one-database")
       .filter(({ lifecycle }) => !lifecycle?.ignoreChanges?.includes("spec.podManagementPolicy"))
       .map(({ object }) => object),
-  "a pod starts after its account has got its rights": (objects, pods) =>
+  "pods depend on the RoleBindings of their ServiceAccount": (objects, pods) =>
     objects
       .filter(({ kind }) => kind === "RoleBinding")
       .flatMap(({ name, inputs }) => {
@@ -66,15 +66,17 @@ const checks: Readonly<Record<string, Check>> = {
       }),
 };
 
-describe("what only an engine or a cluster refuses", () => {
+describe("constraints that only the Pulumi engine or a cluster enforces", () => {
   itHolds(checks);
 
-  it("an object is looked up below the component, and so in its cluster", () => {
-    const strays = [...lookedUp.values()].flat().filter(({ parent }) => !parent.endsWith("::one"));
-    expect(strays.map(({ name }) => name)).to.deep.equal([]);
+  it("resource reads are children of the component, so they use its provider", () => {
+    const outsideComponent = [...lookedUp.values()]
+      .flat()
+      .filter(({ parent }) => !parent.endsWith("::one"));
+    expect(outsideComponent.map(({ name }) => name)).to.deep.equal([]);
   });
 
-  it("no two hooks have one name, those of two front-ends neither", async () => {
+  it("hook names are unique, even across two front-ends", async () => {
     const { getEngine } = pulumi.runtime;
     const args = { ...scenarios["bundled-database"], ...minimal, hypervisors: [] };
     Object.assign(pulumi.runtime, { getEngine: () => ({}) });

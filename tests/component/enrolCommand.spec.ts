@@ -12,83 +12,84 @@ import { isKnown, unknownUntilUpdate, valueOf } from "../support/settle";
 const sshKey = made.publicKey("one-ssh-key");
 const knownHost = `one.example.net ${made.publicKey("one-host-key")}`;
 
-async function commandFor(args: Partial<OpenNebulaArgs> = {}): Promise<string> {
+async function getCommand(args: Partial<OpenNebulaArgs> = {}): Promise<string> {
   const { result } = await deploy({ ...minimal, hostname: "one.example.net", ...args });
   return valueOf(result.enrolCommand);
 }
 
-// Stands in for what only root may do, and notes what was asked.
-const asRoot = `
+// Stubs for the commands that require root. They record their arguments.
+const rootStubs = `
 install() { echo "install $*" >>"$NOTES"; mkdir -p "\${@: -1}"; }
 chown() { echo "chown $*" >>"$NOTES"; }
 `;
 
-describe("command that enrols a host", () => {
-  const folder = scratchForEach();
-  const textOf = (name: string): string => readFileSync(folder.at(name), "utf8");
-  const linesOf = (name: string): string[] => textOf(`.ssh/${name}`).split("\n").filter(Boolean);
+describe("the enrolCommand output", () => {
+  const home = scratchForEach();
+  const readText = (name: string): string => readFileSync(home.at(name), "utf8");
+  const readLines = (name: string): string[] =>
+    readText(`.ssh/${name}`).split("\n").filter(Boolean);
 
-  /** Runs the command in a home of oneadmin's that is a folder of this test. */
-  async function runIt(command: string): Promise<void> {
+  /** Runs the command with a temporary directory as oneadmin's home. */
+  async function runOnHost(command: string): Promise<void> {
     expect(command).not.to.contain("\n");
-    const script = asRoot + command.replace("~oneadmin", folder.path);
-    const env = { ...process.env, NOTES: folder.at("notes") };
+    const script = rootStubs + command.replace("~oneadmin", home.path);
+    const env = { ...process.env, NOTES: home.at("notes") };
     const { code, stdout, stderr } = await runCommand("bash", ["-c", script], { env });
     expect(stdout + stderr).to.equal("");
     expect(code).to.equal(0);
   }
 
-  it("lets oneadmin in and pins the front-end's key, as oneadmin's own files", async () => {
-    const command = await commandFor();
-    await runIt(command);
-    // A warning shows all of it.
+  it("authorizes the front-end's SSH key and pins its host key, in files that oneadmin owns", async () => {
+    const command = await getCommand();
+    await runOnHost(command);
+    // Warnings print the whole command, so it contains the long key only once.
     expect(command.split(sshKey)).to.have.length(2);
-    expect(linesOf("authorized_keys")).to.deep.equal([sshKey]);
-    expect(linesOf("known_hosts")).to.deep.equal([knownHost]);
-    expect(textOf("notes")).to.equal(
+    expect(readLines("authorized_keys")).to.deep.equal([sshKey]);
+    expect(readLines("known_hosts")).to.deep.equal([knownHost]);
+    expect(readText("notes")).to.equal(
       "install -d -m 0700 -o oneadmin -g oneadmin .ssh\nchown oneadmin:oneadmin authorized_keys known_hosts\n",
     );
   });
 
-  it("changes nothing when it runs again", async () => {
-    const command = await commandFor();
+  it("is idempotent", async () => {
+    const command = await getCommand();
     const files = (): string[] =>
-      ["authorized_keys", "known_hosts"].map((n) => textOf(`.ssh/${n}`));
-    await runIt(command);
+      ["authorized_keys", "known_hosts"].map((name) => readText(`.ssh/${name}`));
+    await runOnHost(command);
     const before = files();
-    await runIt(command);
+    await runOnHost(command);
     expect(files()).to.deep.equal(before);
   });
 
-  it("keeps what is there, even without a line break at its end", async () => {
-    folder.write(".ssh/authorized_keys", "ssh-ed25519 AAAA-admin admin");
-    await runIt(await commandFor());
-    expect(linesOf("authorized_keys")).to.deep.equal(["ssh-ed25519 AAAA-admin admin", sshKey]);
+  it("preserves existing keys, even without a trailing newline", async () => {
+    home.write(".ssh/authorized_keys", "ssh-ed25519 AAAA-admin admin");
+    await runOnHost(await getCommand());
+    expect(readLines("authorized_keys")).to.deep.equal(["ssh-ed25519 AAAA-admin admin", sshKey]);
   });
 
-  it("pins nothing where OpenNebula chooses the name itself", async () => {
-    await runIt(await commandFor({ hostname: "auto" }));
-    expect(linesOf("authorized_keys")).to.deep.equal([sshKey]);
-    expect(existsSync(folder.at(".ssh/known_hosts"))).to.equal(false);
+  it("pins no host key with `hostname: auto`", async () => {
+    await runOnHost(await getCommand({ hostname: "auto" }));
+    expect(readLines("authorized_keys")).to.deep.equal([sshKey]);
+    expect(existsSync(home.at(".ssh/known_hosts"))).to.equal(false);
   });
 
-  it("does nothing elsewhere when there is no oneadmin", async () => {
-    const command = (await commandFor()).replace("~oneadmin", folder.at("nobody"));
-    const { code } = await runCommand("bash", ["-c", asRoot + command], { cwd: folder.path });
+  it("fails without writing files if oneadmin doesn't exist", async () => {
+    const command = (await getCommand()).replace("~oneadmin", home.at("nobody"));
+    const { code } = await runCommand("bash", ["-c", rootStubs + command], { cwd: home.path });
     expect(code).not.to.equal(0);
-    expect(existsSync(folder.at(".ssh"))).to.equal(false);
+    expect(existsSync(home.at(".ssh"))).to.equal(false);
   });
 
-  it("is not broken by quotes in the comment of a user's own key", async () => {
+  it("ignores shell metacharacters in the comment of a user-supplied key", async () => {
     const key = sshpk.generatePrivateKey("ed25519");
     key.comment = 'it\'s; "$(touch broken)"';
-    const command = await commandFor({ credentials: { sshPrivateKey: key.toString("openssh") } });
+    const command = await getCommand({ credentials: { sshPrivateKey: key.toString("openssh") } });
     expect(command).not.to.contain("broken");
-    await runIt(command);
-    expect(linesOf("authorized_keys")).to.have.length(1);
+    await runOnHost(command);
+    expect(readLines("authorized_keys")).to.have.length(1);
   });
 
-  it("is unknown as long as a part of it is", async () => {
+  it("is unknown while the hostname is unknown", async () => {
     const args = { ...minimal, hostname: unknownUntilUpdate() };
     const { result } = await deploy(args, { preview: true });
     expect(await isKnown(result.enrolCommand)).to.equal(false);

@@ -7,33 +7,33 @@ import { sampleKeys } from "../support/sampleKeys";
 import { minimal, scenarios } from "../support/scenarios";
 import { at } from "../support/wire";
 
-const declared = scenarios["declared-hosts"] ?? minimal;
+const withHypervisors = scenarios["declared-hosts"] ?? minimal;
 const { scheduling = {} } = scenarios["everything"] ?? {};
 
-describe("the Job that enrols hypervisors", () => {
-  it("isn't there, nor anything of it, as long as they have nothing to know", async () => {
+describe("the hypervisor enrollment Job", () => {
+  it("isn't created if there is nothing to send to hypervisors", async () => {
     for (const name of ["minimal", "everything", "throw-away"]) {
       const { resources } = await deploy(scenarios[name] ?? minimal);
-      const found = resources.map(titleOf).filter((title) => title.includes("hypervisors"));
-      expect(found, name).to.deep.equal([]);
+      const titles = resources.map(titleOf).filter((title) => title.includes("hypervisors"));
+      expect(titles, name).to.deep.equal([]);
     }
   });
 
   for (const [reason, args] of Object.entries<Partial<OpenNebulaArgs>>({
     "hypervisors are listed": { hypervisors: [{ name: "kvm1" }] },
-    "the list has become empty": { hypervisors: [] },
-    "they are to have a proxy": proxied,
-    "they are to encrypt": { encryptMonitoring: true },
-    "they are to know a further key": { keyRotation: { sshKeyGenerations: [1, 2] } },
-    "they are told where to send": { monitorAddress: "192.0.2.1" },
-    "they reach the pod by an external address": { expose: { externalIPs: ["192.0.2.1"] } },
-    "they reach the node": { hostname: "node1", expose: { hostNetwork: true } },
+    "the hypervisor list is empty": { hypervisors: [] },
+    "the transparent proxy is enabled": proxied,
+    "monitoring is encrypted": { encryptMonitoring: true },
+    "an SSH key is being rotated": { keyRotation: { sshKeyGenerations: [1, 2] } },
+    "a monitoring address is set": { monitorAddress: "192.0.2.1" },
+    "the Service has an external IP": { expose: { externalIPs: ["192.0.2.1"] } },
+    "the front-end uses the host network": { hostname: "node1", expose: { hostNetwork: true } },
   })) {
-    it(`is there when ${reason}`, async () => {
+    it(`is created if ${reason}`, async () => {
       const { errors, resources } = await deploy({ ...minimal, ...args });
       expect(errors).to.deep.equal([]);
-      const found = resources.map(titleOf).filter((title) => title.includes("one-hypervisors"));
-      expect(found).to.have.members([
+      const titles = resources.map(titleOf).filter((title) => title.includes("one-hypervisors"));
+      expect(titles).to.have.members([
         ...["ConfigMap one-hypervisors", "ConfigMap one-hypervisors-result", "Job one-hypervisors"],
         ...["ServiceAccount one-hypervisors", "Role one-hypervisors"],
         "RoleBinding one-hypervisors",
@@ -41,9 +41,9 @@ describe("the Job that enrols hypervisors", () => {
     });
   }
 
-  it("has a CronJob beside it that patches hosts on demand, if there is a login for them", async () => {
+  it("has a suspended CronJob for patching hosts, if a host login is configured", async () => {
     const login = { user: "admin", privateKey: sampleKeys.openssh.privateKey };
-    const deployment = await deploy({ ...declared, enrolment: { login } });
+    const deployment = await deploy({ ...withHypervisors, enrolment: { login } });
     const { inputs } = oneOf(deployment, "kubernetes:batch/v1:CronJob", "one-patch");
     expect(at(inputs, "metadata.name")).to.equal("one-patch");
     expect(at(inputs, "spec.suspend")).to.equal(true);
@@ -51,13 +51,13 @@ describe("the Job that enrols hypervisors", () => {
     expect(at(inputs, `${pod}.containers.patch.env.OPENNEBULA_LOGIN_USER.value`)).to.equal("admin");
     const secret = "one-hypervisors-login-1a2b3c";
     expect(at(inputs, `${pod}.volumes.login.secret.secretName`)).to.equal(secret);
-    const { resources } = await deploy(declared);
+    const { resources } = await deploy(withHypervisors);
     expect(resources.map(titleOf)).not.to.include("CronJob one-patch");
   });
 
   itDeploys({
-    "knows front-end, namespace and ConfigMap by name, and has what it needs of the Secrets": {
-      args: { ...declared, scheduling, namespace: "cloud", clusterDomain: "k8s.net" },
+    "receives the front-end's address and object names, and mounts only the keys that it needs": {
+      args: { ...withHypervisors, scheduling, namespace: "cloud", clusterDomain: "k8s.net" },
       objects: {
         "Job one-hypervisors": {
           "containers.hypervisors.args": ["hypervisors"],
@@ -77,8 +77,8 @@ describe("the Job that enrols hypervisors", () => {
         },
       },
     },
-    "has more time than its hypervisors need": {
-      args: { ...declared, annotations: { owner: "cloud" } },
+    "has a deadline longer than the enrollment timeout": {
+      args: { ...withHypervisors, annotations: { owner: "cloud" } },
       objects: {
         "Job one-hypervisors": {
           "spec.activeDeadlineSeconds": 920,

@@ -9,18 +9,18 @@ import { minimal, scenarios } from "../support/scenarios";
 import { isKnown, valueOf } from "../support/settle";
 import { at, type JsonObject, opened } from "../support/wire";
 
-const declared = scenarios["declared-hosts"] ?? minimal;
+const withHypervisors = scenarios["declared-hosts"] ?? minimal;
 
-async function planOf(args: OpenNebulaArgs): Promise<JsonObject> {
+async function getPlan(args: OpenNebulaArgs): Promise<JsonObject> {
   return planIn(await deploy(args));
 }
 
-describe("the plan", () => {
-  it("manages hosts only with a list, even an empty one, and has every default in place", async () => {
-    expect(await planOf(proxied)).to.deep.include({ manage: false, hosts: [] });
+describe("the enrollment plan", () => {
+  it("manages hosts only if `hypervisors` is set, even to an empty list, and includes all defaults", async () => {
+    expect(await getPlan(proxied)).to.deep.include({ manage: false, hosts: [] });
     const empty = { ...minimal, hypervisors: [] };
-    expect(await planOf(empty)).to.deep.include({ manage: true, hosts: [] });
-    expect(await planOf({ ...minimal, hypervisors: [{ name: "kvm1" }] })).to.deep.equal({
+    expect(await getPlan(empty)).to.deep.include({ manage: true, hosts: [] });
+    expect(await getPlan({ ...minimal, hypervisors: [{ name: "kvm1" }] })).to.deep.equal({
       manage: true,
       hosts: [
         {
@@ -42,73 +42,75 @@ describe("the plan", () => {
     });
   });
 
-  it("has what the user says: addresses, pinned keys, drivers, clusters and policies", async () => {
-    const plan = await planOf(declared);
+  it("includes the configured addresses, host keys, drivers, clusters and policies", async () => {
+    const plan = await getPlan(withHypervisors);
     expect(plan["hosts"]).to.have.length(2);
-    expect(at(plan, "hosts.1")).to.deep.equal(getIfKnown(declared.hypervisors)?.[1]);
+    expect(at(plan, "hosts.1")).to.deep.equal(getIfKnown(withHypervisors.hypervisors)?.[1]);
     expect(plan).to.include({ onFailure: "warn", timeoutSeconds: 600, preflight: true });
   });
 
-  it("has what a login needs, and not its key", async () => {
+  it("includes the host login settings, but not the private key", async () => {
     const { privateKey } = sampleKeys.openssh;
     const enrolment = { login: { privateKey, user: "admin" }, updatesAtOnce: 5 };
-    const deployment = await deploy({ ...declared, enrolment });
+    const deployment = await deploy({ ...withHypervisors, enrolment });
     const { script, ...login } = at(planIn(deployment), "login") as JsonObject;
     expect(login).to.deep.equal({ user: "admin", updatesAtOnce: 5, version: "7.4.0" });
     expect(script).to.equal(await valueOf(deployment.result.hostScript));
     const { open } = oneOf(deployment, "kubernetes:core/v1:Secret", "one-hypervisors-login");
     expect(at(opened(open), "stringData.private-key")).to.equal(privateKey);
     const others = deployment.resources.filter(({ name }) => name !== "one-hypervisors-login");
-    expect(JSON.stringify(others.map((one) => one.inputs))).not.to.contain(
+    expect(JSON.stringify(others.map((resource) => resource.inputs))).not.to.contain(
       privateKey.slice(50, 90),
     );
   });
 
-  it("has the addresses that hypervisors know and the preflight tries", async () => {
+  it("includes the addresses that hypervisors use and the preflight check tests", async () => {
     const expose = { type: "LoadBalancer" } as const;
     const args = { ...minimal, expose, hypervisors: [{ name: "kvm1" }], hostname: "one.example" };
     const addresses = {
       monitor: { address: "192.0.2.1", port: 4124 },
       onegate: { address: "192.0.2.1", port: 5030 },
     };
-    expect(await planOf(args)).to.deep.include({ hostname: "one.example", ...addresses });
-    expect(await planOf({ ...args, hostname: "auto" })).to.deep.include({ hostname: "" });
+    expect(await getPlan(args)).to.deep.include({ hostname: "one.example", ...addresses });
+    expect(await getPlan({ ...args, hostname: "auto" })).to.deep.include({ hostname: "" });
   });
 });
 
-describe("the digest that makes another Job", () => {
-  async function digestOf(args: Partial<OpenNebulaArgs>): Promise<string> {
+describe("the settings digest that triggers a new enrollment Job", () => {
+  async function getDigest(args: Partial<OpenNebulaArgs>): Promise<string> {
     const deployment = await deploy({ ...proxied, ...args });
     return jobEnvironmentIn(deployment)["OPENNEBULA_SETTINGS_DIGEST"] ?? "";
   }
   const entry = { servicePort: 80, remoteAddr: "192.0.2.7", remotePort: 80 };
   const withEntry = { tproxy: { ...proxied.tproxy, enabled: true, entries: [entry] } };
 
-  it("is short, and the same each time", async () => {
-    expect(await digestOf({})).to.match(/^[0-9a-f]{16}$/);
-    expect(await digestOf({})).to.equal(await digestOf({}));
+  it("is short and deterministic", async () => {
+    expect(await getDigest({})).to.match(/^[0-9a-f]{16}$/);
+    expect(await getDigest({})).to.equal(await getDigest({}));
   });
 
-  for (const [what, args] of Object.entries<Partial<OpenNebulaArgs>>({
-    "an entry of the proxy": withEntry,
+  for (const [change, args] of Object.entries<Partial<OpenNebulaArgs>>({
+    "a transparent proxy entry": withEntry,
     "OneGate's address": { tproxy: { enabled: true, onegateRemoteAddr: "192.0.2.8" } },
-    "the lack of OneGate": { tproxy: { enabled: true, onegate: false, entries: [entry] } },
-    "the key of encrypted monitoring": { encryptMonitoring: true },
+    "OneGate being disabled in the proxy": {
+      tproxy: { enabled: true, onegate: false, entries: [entry] },
+    },
+    "the monitoring encryption key": { encryptMonitoring: true },
   })) {
-    it(`changes with ${what}`, async () => {
-      expect(await digestOf(args)).not.to.equal(await digestOf({}));
+    it(`changes with ${change}`, async () => {
+      expect(await getDigest(args)).not.to.equal(await getDigest({}));
     });
   }
 
   it("changes after each `up` that left hosts waiting", async () => {
     const written = JSON.stringify([{ name: "kvm1", waiting: true, attempt: 2 }]);
     const { OPENNEBULA_SETTINGS_DIGEST: digest } = jobEnvironmentIn(
-      await deploy(declared, { written }),
+      await deploy(withHypervisors, { written }),
     );
     expect(digest).to.match(/^[0-9a-f]{16}-2$/);
   });
 
-  it("stays with everything that hypervisors aren't told", async () => {
+  it("ignores inputs that don't affect hypervisors", async () => {
     const others: Partial<OpenNebulaArgs>[] = [
       { version: "7.2" },
       { labels: { team: "cloud" }, annotations: { owner: "cloud" } },
@@ -116,26 +118,30 @@ describe("the digest that makes another Job", () => {
       { credentials: sampleKeys.credentials },
       { settings: [{ file: "/etc/one/oned.conf", path: "LOG/DEBUG_LEVEL", value: "4" }] },
     ];
-    const digests = await Promise.all([digestOf({})]);
-    for (const args of others) digests.push(await digestOf(args));
+    const digests = [await getDigest({})];
+    for (const args of others) digests.push(await getDigest(args));
     expect(new Set(digests)).to.have.property("size", 1);
   });
 });
 
-describe("the states of hypervisors", () => {
+describe("the hypervisorStates output", () => {
   const hosts = [{ name: "kvm1", id: 0, state: "on" }];
   const where = { written: JSON.stringify(hosts) };
   itDeploys({
-    "are what the Job has written": { args: declared, where, outputs: { hypervisorStates: hosts } },
-    "are none where hosts aren't managed": {
+    "contains the states that the Job recorded": {
+      args: withHypervisors,
+      where,
+      outputs: { hypervisorStates: hosts },
+    },
+    "is empty if hosts aren't managed": {
       args: proxied,
       where,
       outputs: { hypervisorStates: [] },
     },
   });
 
-  it("are unknown before the Job is there", async () => {
-    const { errors, result } = await deploy(declared, { preview: true });
+  it("is unknown until the Job has run", async () => {
+    const { errors, result } = await deploy(withHypervisors, { preview: true });
     expect(errors).to.deep.equal([]);
     expect(await isKnown(result.hypervisorStates)).to.equal(false);
   });

@@ -1,14 +1,14 @@
 import { itDeploys } from "../support/deploys";
 
 const master = "http://192.0.2.10:2633/RPC2";
-const joins = {
+const zoneArgs = {
   federation: { mode: "slave", master, zone: "paris" },
   credentials: { oneadminPassword: "canary-of-the-master" },
 } as const;
 
-describe("a federation", () => {
+describe("federation", () => {
   itDeploys({
-    "has a master, whose oned only has another mode": {
+    "only sets the mode on the master": {
       args: { federation: { mode: "master" } },
       objects: {
         "StatefulSet one": {
@@ -17,8 +17,8 @@ describe("a federation", () => {
         },
       },
     },
-    "has zones that join before their oned starts, and may connect to the master": {
-      args: { ...joins, access: { networkPolicy: true, destinations: [] } },
+    "configures a zone to join before oned starts, and allows egress to the master": {
+      args: { ...zoneArgs, access: { networkPolicy: true, destinations: [] } },
       objects: {
         "StatefulSet one": {
           "containers.prepare.env.OPENNEBULA_ZONE": "paris",

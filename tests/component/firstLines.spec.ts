@@ -16,10 +16,10 @@ function readDemoCommands(): string[] {
   return block.trim().split("\n");
 }
 
-const address = "https://github.com/opennebula-kubernetes/opennebula-kubernetes.git";
+const repositoryUrl = "https://github.com/opennebula-kubernetes/opennebula-kubernetes.git";
 
-/** A laptop with git, Node, Docker and kind, whose cluster is a stand-in. */
-class Laptop {
+/** A simulated workstation with git and Node.js, stubs for npm, Docker and kind, and a fake cluster. */
+class Workstation {
   private readonly home = new Scratch(temporaryFolder());
   private readonly env: NodeJS.ProcessEnv;
 
@@ -28,7 +28,7 @@ class Laptop {
     const file = this.home.at("kubeconfig");
     this.home.write("kubeconfig", kubeconfig);
     const commands = {
-      // The packages are there already, and compiled. CI installs and compiles all of them in a clone of its own.
+      // Reuse the installed and compiled packages. CI tests a real `npm ci` in a separate clone.
       npm: `[ "$1" != ci ] || { ln -s "${modules}" node_modules && cp -a "${compiled}" bin; }`,
       docker: `[ "$1" != image ]`,
       kind: `[ "$1" != create ] || cp "${file}" "$KUBECONFIG"`,
@@ -46,23 +46,23 @@ class Laptop {
         GIT_CONFIG_KEY_0: `url.${projectFolder}.insteadOf`,
       },
       ...{
-        GIT_CONFIG_VALUE_0: address,
+        GIT_CONFIG_VALUE_0: repositoryUrl,
         npm_config_update_notifier: "false",
       },
     };
   }
 
-  /** Types a line, and answers with what it prints until it ends, or says `last` and is interrupted. */
-  async type(line: string, last?: string): Promise<string> {
+  /** Runs a shell command and returns its output. Sends SIGINT once the output contains `stopAt`. */
+  async type(line: string, stopAt?: string): Promise<string> {
     const cwd = line.startsWith("git clone")
       ? this.home.path
       : this.home.at("opennebula-kubernetes");
     const shell = spawn("bash", ["-c", line], { cwd, env: this.env, detached: true });
     let text = "";
     for (const stream of [shell.stdout, shell.stderr]) {
-      stream.on("data", (more: Buffer) => {
-        text += more.toString();
-        if (last !== undefined && text.includes(last)) interrupt(shell);
+      stream.on("data", (chunk: Buffer) => {
+        text += chunk.toString();
+        if (stopAt !== undefined && text.includes(stopAt)) interrupt(shell);
       });
     }
     await new Promise((resolve) => shell.on("close", resolve));
@@ -80,18 +80,18 @@ describe("the README's demo commands", function () {
 
   skipWithout("git", "bash");
 
-  it("lead from a clean clone to Sunstone, and back", async () => {
+  it("start Sunstone from a clean clone, and remove the demo", async () => {
     cluster.makesApplied = true;
     const ready = ["oned", "fireedge"].map((name) => ({ name, started: true }));
     const metadata = { namespace: "opennebula-demo" };
     cluster.objects.push(
       objectOf("Pod", "opennebula-0", { metadata, status: { containerStatuses: ready } }),
     );
-    const laptop = new Laptop(kubeconfigOf(cluster.address, "kind-opennebula-demo"));
+    const workstation = new Workstation(kubeconfigOf(cluster.address, "kind-opennebula-demo"));
     const [demo = "", remove = ""] = readDemoCommands();
-    await laptop.type(`git clone ${address} && cd opennebula-kubernetes && npm ci`);
-    const shown = await laptop.type(demo, "Ctrl+C closes");
-    expect(shown).to.match(/kind makes one[^]*Sunstone +http:\/\/localhost:\d+/);
-    expect(await laptop.type(remove)).to.contain("The demo is gone");
+    await workstation.type(`git clone ${repositoryUrl} && cd opennebula-kubernetes && npm ci`);
+    const output = await workstation.type(demo, "Press Ctrl+C");
+    expect(output).to.match(/Creating a local one with kind[^]*Sunstone +http:\/\/localhost:\d+/);
+    expect(await workstation.type(remove)).to.contain("Deleted the demo");
   });
 });

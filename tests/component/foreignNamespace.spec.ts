@@ -5,7 +5,7 @@ import type { JsonObject } from "../../cli/lib/util/json";
 import { operationOnCluster } from "../support/apiStub";
 import { rehearseFrontEnd } from "../support/declaredStack";
 
-describe("The first `up` of a front-end whose namespace `destroy` would delete", () => {
+describe("the first `up` with `retain: false` in an existing namespace", () => {
   const { operation, cluster } = operationOnCluster();
   let stack: DesiredState;
 
@@ -13,22 +13,26 @@ describe("The first `up` of a front-end whose namespace `destroy` would delete",
     stack = await rehearseFrontEnd({ backup: undefined, storage: { retain: false } });
   });
 
-  const own = { "app.kubernetes.io/managed-by": "opennebula-kubernetes" };
+  const managedLabels = { "app.kubernetes.io/managed-by": "opennebula-kubernetes" };
 
-  async function textWith(labels: JsonObject): Promise<string> {
+  async function upWithNamespaceLabels(labels: JsonObject): Promise<string> {
     const metadata = { name: "one", labels };
     cluster.objects.splice(0, Infinity, { apiVersion: "v1", kind: "Namespace", metadata });
     operation.pulumi.backends["https://cloud"] = { dev: {} };
     return (await operation.look(up, structuredClone(stack), "--yes")).text;
   }
 
-  it("leaves a namespace of others alone", async () => {
-    expect(await textWith({ team: "shop" })).to.contain("this stack hasn't made it");
-    const labels = { ...own, "app.kubernetes.io/instance": "two" };
-    expect(await textWith(labels)).to.contain("this stack hasn't made it");
+  it("rejects a namespace that this front-end didn't create", async () => {
+    expect(await upWithNamespaceLabels({ team: "shop" })).to.contain(
+      "wasn't created by this stack",
+    );
+    const labels = { ...managedLabels, "app.kubernetes.io/instance": "two" };
+    expect(await upWithNamespaceLabels(labels)).to.contain("wasn't created by this stack");
   });
 
-  it("goes on in one that a front-end has made", async () => {
-    expect(await textWith(own)).not.to.contain("hasn't made it");
+  it("accepts a namespace that a front-end created", async () => {
+    expect(await upWithNamespaceLabels(managedLabels)).not.to.contain(
+      "wasn't created by this stack",
+    );
   });
 });

@@ -13,79 +13,84 @@ const contracts = join(projectFolder, "tests", "fixtures", "images");
 const manual = readFileSync(join(projectFolder, "contributing", "stored-formats.md"), "utf8");
 const releases = [...new Set(manual.match(/(?<=commit )[0-9a-f]{7}\b/g))];
 
-/** The files that the image reads as plans, and what does. */
+/** Maps each plan file to the Ruby library in the image that parses it. */
 const readers = new Map([
   ["hypervisors.json", "enrolment/plan"],
   ["settings.json", "vm-backup/plan"],
 ]);
 
-const words = (text = ""): string[] => text.split(" ").filter((word) => word !== "");
+const splitNames = (text = ""): string[] => text.split(" ").filter((name) => name !== "");
 
-describe("an image of a former release", () => {
-  let today: Readonly<Record<string, readonly JsonObject[]>>;
+describe("the image of a previous release", () => {
+  let current: Readonly<Record<string, readonly JsonObject[]>>;
 
   before(async () => {
-    today = await declaredObjects();
+    current = await declaredObjects();
   });
 
   for (const file of readdirSync(contracts)) {
     const commit = file.replace(".json", "");
-    const former = JSON.parse(readFileSync(join(contracts, file), "utf8")) as Record<string, Given>;
+    const previous = JSON.parse(readFileSync(join(contracts, file), "utf8")) as Record<
+      string,
+      Given
+    >;
 
-    it(`gets all that the component of ${commit} gave it`, () => {
-      const missing = Object.entries(former).flatMap(([deployment, roles]) => {
-        const given = givenBy(today[deployment] ?? []);
+    it(`still receives every variable and file that the component of ${commit} provided`, () => {
+      const missing = Object.entries(previous).flatMap(([deployment, roles]) => {
+        const given = givenBy(current[deployment] ?? []);
         return Object.entries(roles).flatMap(([role, names]) =>
-          words(names)
-            .filter((name) => !words(given[role]).includes(name))
+          splitNames(names)
+            .filter((name) => !splitNames(given[role]).includes(name))
             .map((name) => `${deployment}: ${role}: ${name}`),
         );
       });
       expect(missing).to.deep.equal([]);
     });
 
-    it(`isn't asked for a role that ${commit} lacks`, () => {
-      const added = Object.entries(former).flatMap(([deployment, roles]) =>
-        Object.keys(givenBy(today[deployment] ?? [])).filter((role) => !(role in roles)),
+    it(`isn't run with an entrypoint command that ${commit} lacks`, () => {
+      const added = Object.entries(previous).flatMap(([deployment, roles]) =>
+        Object.keys(givenBy(current[deployment] ?? [])).filter((role) => !(role in roles)),
       );
       expect(added).to.deep.equal([]);
     });
   }
 
-  describe("reads today's plans", () => {
+  describe("parses the current plan files", () => {
     skipWithout("git", "ruby", "tar");
 
     for (const commit of releases) {
       it(`with the scripts of ${commit}`, async function () {
-        const library = await libraryOf(commit);
+        const library = await extractLibrary(commit);
         if (library === undefined) {
-          skipBecause(this, "this clone lacks the commit; `git fetch --unshallow` brings it");
+          skipBecause(this, "this clone lacks the commit. Run `git fetch --unshallow`");
         }
-        const files = Object.values(today)
+        const files = Object.values(current)
           .flat()
           .flatMap((object) => Object.entries(filesIn(object)));
         for (const [file, text] of files) {
           const reader = join(library, readers.get(file) ?? "none");
-          if (typeof text === "string" && existsSync(`${reader}.rb`)) await read(reader, text);
+          if (typeof text === "string" && existsSync(`${reader}.rb`)) {
+            await expectReadable(reader, text);
+          }
         }
       });
     }
   });
 });
 
-/** The scripts of the image at a commit; undefined where the clone lacks it. */
-async function libraryOf(commit: string): Promise<string | undefined> {
-  const folder = temporaryFolder();
+/** Extracts the image scripts of a commit and returns their directory, or undefined if the clone lacks the commit. */
+async function extractLibrary(commit: string): Promise<string | undefined> {
+  const directory = temporaryFolder();
   const archive = `git archive ${commit} docker | tar -x -C "$0"`;
-  const bash = ["-o", "pipefail", "-c", archive, folder];
+  const bash = ["-o", "pipefail", "-c", archive, directory];
   const { code } = await runCommand("bash", bash, { cwd: projectFolder });
   if (code !== 0) return undefined;
-  copyImageScripts(join(folder, "installed"), join(folder, "docker"));
-  return join(folder, "installed");
+  copyImageScripts(join(directory, "installed"), join(directory, "docker"));
+  return join(directory, "installed");
 }
 
-async function read(reader: string, plan: string): Promise<void> {
-  // Images from before the modules have a Plan without one.
+async function expectReadable(reader: string, plan: string): Promise<void> {
+  // Older images define `Plan` outside of any module.
   const script = `
     plan = ObjectSpace.each_object(Class).find { |one| one.name.to_s.split("::").last == "Plan" }
     begin; plan.read($stdin.read); rescue Problem => e; abort e.message; end`;

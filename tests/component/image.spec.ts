@@ -11,12 +11,12 @@ const built = scenarios["build"] ?? minimal;
 const reference = `localhost:5000/cloud/opennebula@${made.digest}`;
 const image = "Image one-image";
 
-describe("an image", () => {
+describe("the container image", () => {
   for (const [title, args, expected] of [
-    ["that exists", minimal, minimal.image.reference],
-    ["that is built", built, reference],
+    ["prebuilt", minimal, minimal.image.reference],
+    ["built by the component", built, reference],
   ] as const) {
-    it(`${title} is what every container runs, by its digest`, async () => {
+    it(`is referenced by digest in every container (${title})`, async () => {
       const deployment = await deploy(args);
       const { inputs } = oneOf(deployment, "kubernetes:apps/v1:StatefulSet");
       for (const container of containersOf(templateOf(inputs))) {
@@ -27,9 +27,9 @@ describe("an image", () => {
   }
 
   itDeploys({
-    // None of its resources is there, so its provider isn't either.
-    "that exists needs no Docker": { objects: { [image]: undefined } },
-    "is built by BuildKit from the staged folder, with the Dockerfile's arguments": {
+    // Without an Image resource, Pulumi doesn't load the Docker provider.
+    "needs no Docker if it is prebuilt": { objects: { [image]: undefined } },
+    "is built by BuildKit from the staged directory, with the Dockerfile's build arguments": {
       args: built,
       objects: {
         [image]: {
@@ -53,26 +53,26 @@ describe("an image", () => {
         },
       },
     },
-    "is pushed with Docker's own login where none is given": {
+    "is pushed with Docker's stored credentials if none are configured": {
       args: { image: { build: { registry: "registry.example.net" } } },
       objects: { [image]: { registry: { server: "registry.example.net" } } },
     },
   });
 
-  it("runs by its tag where it stays on the engine that built it", async () => {
+  it("is referenced by tag with `skipPush`", async () => {
     const deployment = await deploy({ ...minimal, image: { build: { skipPush: true } } });
     const { inputs } = oneOf(deployment, "docker:index/image:Image");
     expect(inputs).to.include({ skipPush: true }).and.not.to.have.property("registry");
     expect(await valueOf(deployment.result.imageReference)).to.equal(inputs["imageName"]);
   });
 
-  it("has a name by its content that is known at preview, and a digest only when it is pushed", async () => {
+  it("has a content-based tag that is known in a preview, and a digest only after the push", async () => {
     const [preview, update] = [await deploy(built, { preview: true }), await deploy(built)];
-    const [name, later] = [preview, update].map((deployment) =>
+    const [name, updatedName] = [preview, update].map((deployment) =>
       textAt(oneOf(deployment, "docker:index/image:Image").inputs, "imageName"),
     );
     expect(name).to.match(/^localhost:5000\/cloud\/opennebula:7\.4\.0-[0-9a-f]{12}$/);
-    expect(later).to.equal(name);
+    expect(updatedName).to.equal(name);
     expect(await isKnown(preview.result.imageReference)).to.equal(false);
   });
 });

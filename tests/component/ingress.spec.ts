@@ -24,24 +24,24 @@ interface Options {
   readonly headers?: OutgoingHttpHeaders;
 }
 
-/** Says how many bytes came, and from whom. */
-async function receipt(message: IncomingMessage): Promise<string> {
+/** Returns the size of the request body and the forwarded client address. */
+async function describeRequest(message: IncomingMessage): Promise<string> {
   const { length } = await text(message);
   return `${length} from ${message.headers["x-forwarded-for"]?.toString() ?? "nobody"}`;
 }
 
-/** FireEdge's part: it leads from the root to Sunstone, takes uploads, and has consoles, which answer with an echo. */
+/** A FireEdge stub that redirects the root to Sunstone, accepts uploads, and echoes console WebSockets. */
 const sunstone = createServer((message, response) => {
   if (message.url === "/") response.writeHead(302, { location: "/fireedge/sunstone" }).end();
-  else receipt(message).then((line) => response.end(line), Boolean);
+  else describeRequest(message).then((line) => response.end(line), Boolean);
 }).on("upgrade", (_, socket: Duplex) => {
   const lines = ["HTTP/1.1 101 Switching Protocols", "Connection: Upgrade", "Upgrade: websocket"];
   socket.write(`${lines.join("\r\n")}\r\n\r\n`);
   socket.pipe(socket);
 });
 
-/** What the manual has people set for an entry point. */
-function settingsInManual(entryPoint: string): string[] {
+/** Returns the Traefik settings that the manual recommends for an entry point. */
+function readDocumentedSettings(entryPoint: string): string[] {
   const flags = readFileSync("docs/configuration/tls.md", "utf8").matchAll(
     /--entryPoints\.(\w+)\.([^`\s]+)/g,
   );
@@ -58,8 +58,8 @@ describe("Traefik in front of Sunstone", () => {
     traefik = new Traefik(new Scratch(temporaryFolder()));
     const limits = ["readTimeout", "writeTimeout", "idleTimeout"].map((name) => `${name}=2s`);
     await traefik.start(host, server, await authority.issue([host]), {
-      web: settingsInManual("web"),
-      websecure: ["http.tls=true", ...settingsInManual("websecure")],
+      web: readDocumentedSettings("web"),
+      websecure: ["http.tls=true", ...readDocumentedSettings("websecure")],
       hasty: ["http.tls=true", ...limits.map((each) => `transport.respondingTimeouts.${each}`)],
     });
   });
@@ -68,15 +68,15 @@ describe("Traefik in front of Sunstone", () => {
     shut(sunstone);
   });
 
-  /** A request to one of the entry points. */
-  function to(entryPoint: string, path: string, more: Options = {}): ClientRequest {
+  /** Starts a request to a Traefik entry point. */
+  function sendRequest(entryPoint: string, path: string, options: Options = {}): ClientRequest {
     const [address, port] = (traefik?.addresses[entryPoint] ?? "").split(":");
-    const headers = { host, ...more.headers };
-    const place = { host: address, port, path, servername: host, ca: authority.certificate };
-    return request({ ...place, ...more, headers });
+    const headers = { host, ...options.headers };
+    const target = { host: address, port, path, servername: host, ca: authority.certificate };
+    return request({ ...target, ...options, headers });
   }
 
-  async function responseTo(sent: ClientRequest): Promise<IncomingMessage> {
+  async function getResponse(sent: ClientRequest): Promise<IncomingMessage> {
     const [response] = (await once(sent, "response")) as [IncomingMessage];
     return response;
   }
@@ -90,21 +90,23 @@ describe("Traefik in front of Sunstone", () => {
         "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==",
       },
     };
-    const sent = to(entryPoint, "/fireedge/vnc", { headers }).end();
+    const sent = sendRequest(entryPoint, "/fireedge/vnc", { headers }).end();
     const [, socket] = (await once(sent, "upgrade")) as [IncomingMessage, Duplex];
     return socket;
   }
 
-  it("leads to its pages, and names the client instead of what that pretends to be", async () => {
+  it("routes Sunstone's paths, and overwrites a spoofed X-Forwarded-For header", async () => {
     const headers = { "x-forwarded-for": "192.0.2.1" };
-    const page = await responseTo(to("websecure", "/fireedge/sunstone", { headers }).end());
+    const page = await getResponse(
+      sendRequest("websecure", "/fireedge/sunstone", { headers }).end(),
+    );
     expect(await text(page)).to.equal("0 from 127.0.0.1");
-    const root = await responseTo(to("websecure", "/").end());
+    const root = await getResponse(sendRequest("websecure", "/").end());
     expect(root.headers.location).to.equal("/fireedge/sunstone");
-    expect((await responseTo(to("websecure", "/other").end())).statusCode).to.equal(404);
+    expect((await getResponse(sendRequest("websecure", "/other").end())).statusCode).to.equal(404);
   });
 
-  it("lets nobody in without TLS, as the manual sets it up", async () => {
+  it("redirects HTTP to HTTPS with the documented settings", async () => {
     const page = `http://${traefik?.addresses["web"] ?? ""}/fireedge/sunstone`;
     const [response] = (await once(get(page, { headers: { host } }), "response")) as [
       IncomingMessage,
@@ -112,24 +114,24 @@ describe("Traefik in front of Sunstone", () => {
     expect(response.headers.location).to.equal(`https://${host}/fireedge/sunstone`);
   });
 
-  it("keeps consoles open, and with the manual's setting uploads too", async () => {
+  it("keeps consoles open, and slow uploads too with the documented settings", async () => {
     const entryPoints = ["websecure", "hasty"];
     const consoles = await Promise.all(entryPoints.map(openConsole));
-    const [upload, late] = entryPoints.map((name) => {
-      const sent = to(name, "/fireedge/api/image/upload", { method: "POST" });
+    const [upload, timedOut] = entryPoints.map((name) => {
+      const sent = sendRequest(name, "/fireedge/api/image/upload", { method: "POST" });
       sent.write("begin");
       return sent;
     });
-    if (upload === undefined || late === undefined) throw new Error("there are two");
-    late.on("error", Boolean);
-    const isTaken = ({ statusCode }: IncomingMessage): boolean => statusCode === 200;
-    expect(await responseTo(late).then(isTaken, () => false)).to.equal(false);
+    if (upload === undefined || timedOut === undefined) throw new Error("expected two requests");
+    timedOut.on("error", Boolean);
+    const isAccepted = ({ statusCode }: IncomingMessage): boolean => statusCode === 200;
+    expect(await getResponse(timedOut).then(isAccepted, () => false)).to.equal(false);
     upload.end(Buffer.alloc(20e6));
-    expect(await text(await responseTo(upload))).to.equal("20000005 from 127.0.0.1");
-    for (const each of consoles) {
-      each.write("key");
-      expect(String(await once(each, "data"))).to.equal("key");
-      each.destroy();
+    expect(await text(await getResponse(upload))).to.equal("20000005 from 127.0.0.1");
+    for (const socket of consoles) {
+      socket.write("key");
+      expect(String(await once(socket, "data"))).to.equal("key");
+      socket.destroy();
     }
   });
 });

@@ -1,11 +1,11 @@
 import { itDeploys } from "../support/deploys";
-import { itJudges } from "../support/ruleTable";
+import { describeValidation } from "../support/validation";
 
 const url = "http://proxy.example.net:3128";
 
-describe("the proxy to the internet", () => {
+describe("the internetProxy input", () => {
   itDeploys({
-    "is for what oned downloads, and for nothing inside": {
+    "applies to oned's downloads, but not to traffic inside the cluster": {
       args: { internetProxy: { url, except: ["mirror.example.net"] }, hostname: "one.example.net" },
       objects: {
         "StatefulSet one": {
@@ -18,7 +18,7 @@ describe("the proxy to the internet", () => {
         "Pod one-trial": { "spec.containers.0.env.1": { name: "https_proxy", value: url } },
       },
     },
-    "isn't between several replicas, which call each other by short names": {
+    "excludes the short names that replicas use for each other": {
       args: {
         internetProxy: { url },
         hostname: "one.example.net",
@@ -32,7 +32,7 @@ describe("the proxy to the internet", () => {
         },
       },
     },
-    "is for the packages of an image that is built, too": {
+    "applies to the image build": {
       args: {
         image: { build: { registry: "registry.example.net" } },
         internetProxy: { url, except: ["mirror.example.net"] },
@@ -44,23 +44,26 @@ describe("the proxy to the internet", () => {
         },
       },
     },
-    "isn't there by itself": {
+    "is unset by default": {
       objects: { "StatefulSet one": { "containers.oned.env.http_proxy": undefined } },
     },
   });
 });
 
-itJudges("the proxy to the internet", (proxy) => ({ internetProxy: { url, ...proxy } }), {
-  allowed: [{ except: ["10.0.0.0/8", ".example.net", "192.0.2.1"] }],
-  refused: [
-    [{ url: "proxy.example.net:3128" }, "internetProxy.url: the value (not shown) has no scheme"],
-    [{ url: "https://proxy.example.net" }, 'begin it with "http:'],
-    [{ url: "http://me:canary@proxy.example.net" }, "holds a login"],
-    [{ except: ["*.corp.example.net"] }, 'write ".corp.example.net" for all names'],
-    [{ except: ["one.example.net,two.example.net"] }, "write each as an entry"],
-    [{ except: ["fd00::/8"] }, "write the names or addresses themselves"],
-    ...["10.0.0.0/40", "10.0.0.1-10.0.0.9", "10.*", "http://mirror"].map(
-      (wrong) => [{ except: [wrong] }, 'write one such as "mirror.example.net"'] as const,
-    ),
+describeValidation("internetProxy", (proxy) => ({ internetProxy: { url, ...proxy } }), {
+  valid: [{ except: ["10.0.0.0/8", ".example.net", "192.0.2.1"] }],
+  invalid: [
+    [{ url: "proxy.example.net:3128" }, "Invalid", "internetProxy.url"],
+    [{ url: "https://proxy.example.net" }, "Invalid", "internetProxy.url"],
+    [{ url: "http://me:canary@proxy.example.net" }, "Invalid", "internetProxy.url"],
+    ...[
+      "*.corp.example.net",
+      "one.example.net,two.example.net",
+      "fd00::/8",
+      "10.0.0.0/40",
+      "10.0.0.1-10.0.0.9",
+      "10.*",
+      "http://mirror",
+    ].map((entry) => [{ except: [entry] }, "Invalid", "internetProxy.except[0]"] as const),
   ],
 });

@@ -14,63 +14,67 @@ import {
 } from "../support/invariants";
 import { at, isObject, type JsonObject, listAt, textAt } from "../support/wire";
 
-const ofKind = (objects: readonly Applied[], ...kinds: readonly string[]): Applied[] =>
+const filterByKind = (objects: readonly Applied[], ...kinds: readonly string[]): Applied[] =>
   objects.filter(({ kind }) => kinds.includes(kind));
 
-/** Which objects don't pass. */
-const unless = (passes: (object: Applied) => boolean, objects: readonly Applied[]): string[] =>
-  objects.filter((each) => !passes(each)).map(({ object }) => object);
+/** Returns the names of the objects that fail a check. */
+const findViolations = (
+  passes: (object: Applied) => boolean,
+  objects: readonly Applied[],
+): string[] => objects.filter((object) => !passes(object)).map(({ object }) => object);
 
-/** Services that clients and the proxy of an Ingress connect to; pods find the others by DNS. */
-const withAddress = ["Service one", "Service one-udp", "Service one-fireedge"];
+/** Services with a cluster IP, for clients and Ingress controllers. The other Services only provide DNS names. */
+const addressedServices = ["Service one", "Service one-udp", "Service one-fireedge"];
 
 const network: Readonly<Record<string, Check>> = {
-  "a Service leads to ports that the pods it selects have": (objects, pods) =>
-    ofKind(objects, "Service").flatMap(({ object, inputs }) => {
+  "Services target only ports of the pods that they select": (objects, pods) =>
+    filterByKind(objects, "Service").flatMap(({ object, inputs }) => {
       const backends = selected(pods, objectAt(inputs, "spec.selector"));
-      const isThere = ({ targetPort, protocol }: JsonObject): boolean =>
+      const isResolved = ({ targetPort, protocol }: JsonObject): boolean =>
         resolvesPort(backends, targetPort, protocol);
-      const unknown = listAt(inputs, "spec.ports").filter((port) => !isThere(port));
+      const unknown = listAt(inputs, "spec.ports").filter((port) => !isResolved(port));
       return unknown.map((port) => `${object} ${JSON.stringify(port)}`);
     }),
-  "the pods' own Service has each of their ports but the exporter's": (objects, pods) => {
+  "the headless Service lists every front-end port except the exporter's": (objects, pods) => {
     const service = objects.find(({ object }) => object === "Service one-headless");
-    const own = portsOf(pods.filter(({ owner }) => owner.object === "StatefulSet one"));
-    const namesIn = (ports: readonly JsonObject[]) => ports.map((port) => textAt(port, "name"));
-    const names = namesIn(own).filter((name) => name !== "metrics");
-    const listed = namesIn(listAt(service?.inputs, "spec.ports"));
+    const podPorts = portsOf(pods.filter(({ owner }) => owner.object === "StatefulSet one"));
+    const getNames = (ports: readonly JsonObject[]) => ports.map((port) => textAt(port, "name"));
+    const names = getNames(podPorts).filter((name) => name !== "metrics");
+    const listed = getNames(listAt(service?.inputs, "spec.ports"));
     return listed.sort().join() === names.sort().join() ? [] : names;
   },
-  "a Service is headless, or leads to the pod that serves": (objects) => {
-    const several = objects.some(({ inputs }) => Number(at(inputs, "spec.replicas")) > 1);
-    const serving = several ? { [givenLater.leader]: "true" } : { [givenLater.podName]: "one-0" };
-    return ofKind(objects, "Service").flatMap(({ object, inputs }) =>
-      withAddress.includes(object)
+  "each Service is headless or selects the serving pod": (objects) => {
+    const isReplicated = objects.some(({ inputs }) => Number(at(inputs, "spec.replicas")) > 1);
+    const serving = isReplicated
+      ? { [givenLater.leader]: "true" }
+      : { [givenLater.podName]: "one-0" };
+    return filterByKind(objects, "Service").flatMap(({ object, inputs }) =>
+      addressedServices.includes(object)
         ? missing(object, objectAt(inputs, "spec.selector"), serving)
         : missing(object, objectAt(inputs, "spec"), { clusterIP: "None" }),
     );
   },
-  "a Service of the front-end leads to pods that aren't ready, too": (objects) =>
-    unless(
+  "front-end Services publish addresses of pods that aren't ready": (objects) =>
+    findViolations(
       ({ object, inputs }) =>
         object === "Service one-database" || at(inputs, "spec.publishNotReadyAddresses") === true,
-      ofKind(objects, "Service"),
+      filterByKind(objects, "Service"),
     ),
   "a Service or StatefulSet selects pods of one StatefulSet, and none of a Job": (objects, pods) =>
-    unless(
+    findViolations(
       ({ kind, inputs }) => {
         const path = kind === "Service" ? "spec.selector" : "spec.selector.matchLabels";
         const found = selected(pods, objectAt(inputs, path));
         return found.length === 1 && found[0]?.owner.kind === "StatefulSet";
       },
-      ofKind(objects, "Service", "StatefulSet"),
+      filterByKind(objects, "Service", "StatefulSet"),
     ),
-  "a StatefulSet's Service is there": (objects) =>
-    ofKind(objects, "StatefulSet")
+  "the governing Service of each StatefulSet exists": (objects) =>
+    filterByKind(objects, "StatefulSet")
       .map(({ inputs }) => `Service ${textAt(inputs, "spec.serviceName")}`)
       .filter((service) => !objects.some(({ object }) => object === service)),
-  "an Ingress or a route leads to a port that its Service has": (objects) =>
-    unless(
+  "Ingresses and HTTPRoutes refer to existing Service ports": (objects) =>
+    findViolations(
       ({ inputs }) => {
         const rules = listAt(inputs, "spec.rules");
         const paths = rules.flatMap((rule) => listAt(rule, "http.paths"));
@@ -78,96 +82,104 @@ const network: Readonly<Record<string, Check>> = {
           ...paths.map((path) => objectAt(path, "backend.service")),
           ...rules.flatMap((rule) => listAt(rule, "backendRefs")),
         ];
-        const leads = (backend: JsonObject): boolean => {
+        const isRoutable = (backend: JsonObject): boolean => {
           const name = `Service ${textAt(backend, "name")}`;
           const service = objects.find(({ object }) => object === name);
           const { port = null } = backend;
-          const wanted = at(port, "name") ?? at(port, "number") ?? port;
+          const targetPort = at(port, "name") ?? at(port, "number") ?? port;
           const ports = listAt(service?.inputs, "spec.ports");
-          return ports.some((own) => own["name"] === wanted || own["port"] === wanted);
+          return ports.some(
+            (servicePort) =>
+              servicePort["name"] === targetPort || servicePort["port"] === targetPort,
+          );
         };
-        return backends.length > 0 && backends.every(leads);
+        return backends.length > 0 && backends.every(isRoutable);
       },
-      ofKind(objects, "Ingress", "HTTPRoute"),
+      filterByKind(objects, "Ingress", "HTTPRoute"),
     ),
-  "a policy guards pods that there are, at ports that they have": (objects, pods) =>
-    unless(
+  "NetworkPolicies select existing pods and ports": (objects, pods) =>
+    findViolations(
       ({ inputs }) => {
-        const guarded = selected(pods, objectAt(inputs, "spec.podSelector.matchLabels"));
+        const selectedPods = selected(pods, objectAt(inputs, "spec.podSelector.matchLabels"));
         const named = listAt(inputs, "spec.ingress").flatMap((rule) => listAt(rule, "ports"));
         return (
-          guarded.length > 0 &&
-          named.every(({ port, protocol }) => resolvesPort(guarded, port, protocol))
+          selectedPods.length > 0 &&
+          named.every(({ port, protocol }) => resolvesPort(selectedPods, port, protocol))
         );
       },
-      ofKind(objects, "NetworkPolicy"),
+      filterByKind(objects, "NetworkPolicy"),
     ),
 };
 
-const kept = /^(NamespacePatch|PersistentVolumeClaimPatch|SecretPatch) /;
+const retainedKinds = /^(NamespacePatch|PersistentVolumeClaimPatch|SecretPatch) /;
 
 const resources: Readonly<Record<string, Check>> = {
-  "a binding gives a role that there is to an account that there is": (objects) =>
-    ofKind(objects, "RoleBinding")
+  "RoleBindings refer to an existing Role and ServiceAccount": (objects) =>
+    filterByKind(objects, "RoleBinding")
       .flatMap(({ inputs }) => [
         `Role ${textAt(inputs, "roleRef.name")}`,
         ...listAt(inputs, "subjects").map((subject) => `ServiceAccount ${textAt(subject, "name")}`),
       ])
       .filter((name) => !objects.some(({ object }) => object === name)),
-  "a Secret's values are secret": (objects) =>
-    unless(
+  "all values of a Secret are Pulumi secrets": (objects) =>
+    findViolations(
       ({ inputs: { stringData = {}, data = {} } }) =>
         [stringData, data]
           .flatMap((values) => (isObject(values) ? Object.values(values) : [values]))
           .every((value) => value === "[secret]"),
-      ofKind(objects, "Secret"),
+      filterByKind(objects, "Secret"),
     ),
-  "a secret is marked wherever it stands, and of all objects only Secrets have it": (objects) => {
-    const shows = (values: JsonObject) => /canary|PRIVATE KEY/.test(JSON.stringify(values));
-    return unless(
-      ({ kind, inputs, open }) => !shows(inputs) && (["", "Secret"].includes(kind) || !shows(open)),
+  "secret values are marked, and appear in no Kubernetes object other than a Secret": (objects) => {
+    const containsSecret = (values: JsonObject) =>
+      /canary|PRIVATE KEY/.test(JSON.stringify(values));
+    return findViolations(
+      ({ kind, inputs, open }) =>
+        !containsSecret(inputs) && (["", "Secret"].includes(kind) || !containsSecret(open)),
       objects,
     );
   },
-  "what takes over an existing object leaves it in the cluster, and nothing else does": (objects) =>
-    unless(
+  "only patches of namespaces, PVCs and Secrets are retained on delete": (objects) =>
+    findViolations(
       ({ type, lifecycle }) =>
-        (lifecycle?.isRetained ?? false) === kept.test(`${type.split(":").at(-1) ?? ""} `),
+        (lifecycle?.isRetained ?? false) === retainedKinds.test(`${type.split(":").at(-1) ?? ""} `),
       objects,
     ),
-  "a new size of a claim doesn't replace the StatefulSet": (objects) =>
-    unless(
+  "a new PVC size doesn't replace the StatefulSet": (objects) =>
+    findViolations(
       ({ lifecycle }) => lifecycle?.ignoreChanges?.includes("spec.volumeClaimTemplates") ?? false,
       objects.filter(({ object }) => object === "StatefulSet one"),
     ),
-  "a pod that ended otherwise than declared is made again": (objects) =>
-    unless(
+  "a pod whose status differs from the declared one is replaced": (objects) =>
+    findViolations(
       ({ lifecycle }) => lifecycle?.replaceOnChanges?.includes("status") ?? false,
       objects.filter(({ inputs }) => inputs["status"] !== undefined),
     ),
-  "the next pod or Job has another name, so that it's made before the old one is gone": (objects) =>
-    unless(
+  "pods and Jobs are auto-named, so that a replacement is created before the old one is deleted": (
+    objects,
+  ) =>
+    findViolations(
       ({ inputs, lifecycle }) =>
         at(inputs, "metadata.name") === undefined ||
         lifecycle?.ignoreChanges?.includes("spec") === true,
-      ofKind(objects, "Pod", "Job"),
+      filterByKind(objects, "Pod", "Job"),
     ),
-  // Pulumi replaces a Secret or ConfigMap that keeps its name when its content changes, and with it what takes from it.
-  "nothing takes a property from a Secret or ConfigMap that keeps its name": (objects) => {
-    const keeping = ofKind(objects, "Secret", "ConfigMap")
+  // Pulumi deletes and recreates a fixed-name Secret or ConfigMap when its content changes, along with every resource
+  // that depends on one of its properties.
+  "no input depends on a fixed-name Secret or ConfigMap": (objects) => {
+    const fixedName = filterByKind(objects, "Secret", "ConfigMap")
       .filter(({ inputs }) => at(inputs, "metadata.name") !== undefined)
       .filter(({ inputs: { data, stringData } }) => (data ?? stringData) !== undefined);
-    const ends = keeping.map(({ type, name }) => `${type}::${name}`);
-    return unless(
+    const urnSuffixes = fixedName.map(({ type, name }) => `${type}::${name}`);
+    return findViolations(
       ({ sources }) =>
         !Object.values(sources)
           .flat()
-          .some((urn) => ends.some((end) => urn.endsWith(end))),
+          .some((urn) => urnSuffixes.some((suffix) => urn.endsWith(suffix))),
       objects,
     );
   },
-  "an object stands in the front-end's namespace and has its labels": (objects) =>
-    unless(
+  "every object is in the front-end's namespace and has the managed-by label": (objects) =>
+    findViolations(
       ({ inputs }) =>
         at(inputs, "metadata.labels.app.kubernetes.io/managed-by") === "opennebula-kubernetes" &&
         ["one", "cloud"].includes(textAt(inputs, "metadata.namespace")),
@@ -179,24 +191,24 @@ describe("in every scenario", () => {
   itHolds({ ...network, ...resources });
 });
 
-describe("over all scenarios", () => {
+describe("across all scenarios", () => {
   let deployed: Awaited<ReturnType<typeof deployedScenarios>>;
 
   before(async () => {
     deployed = await deployedScenarios();
   });
 
-  it("the StatefulSet keeps what Kubernetes can't change", () => {
-    const fixed = [...deployed.values()].map((objects) => {
+  it("the StatefulSet's immutable fields are identical", () => {
+    const immutableFields = [...deployed.values()].map((objects) => {
       const { inputs } = objects.find(({ object }) => object === "StatefulSet one") ?? {};
       const paths = ["spec.selector", "spec.serviceName", "spec.podManagementPolicy"];
       return JSON.stringify(paths.map((path) => at(inputs, path)));
     });
-    expect([...new Set(fixed)]).to.have.length(1);
+    expect([...new Set(immutableFields)]).to.have.length(1);
   });
 
-  // A preview would read nothing where another resource is to be replaced, and pods that take the value would look changed.
-  it("an object is looked up without waiting for another resource", () => {
+  // A preview skips a read whose dependency will be replaced, so pods that use the value would appear to change.
+  it("resource reads have no dependencies", () => {
     const waiting = [...lookedUp.values()].flat().filter(({ dependencies }) => dependencies.length);
     expect(waiting.map(({ name }) => name)).to.deep.equal([]);
   });
@@ -205,22 +217,25 @@ describe("over all scenarios", () => {
     ["declared-hosts", "one-hypervisor-states", "Job one-hypervisors"],
     ["restored", "one-restored-credentials", "Job one-restore"],
   ] as const) {
-    it(`${name} is read when ${job} has ended`, () => {
-      const lookup = lookedUp.get(scenario)?.find((each) => each.name === name);
+    it(`${name} is read after ${job} has finished`, () => {
+      const lookup = lookedUp.get(scenario)?.find((resource) => resource.name === name);
       expect(lookup?.made).to.include(job);
     });
   }
 
-  it("each account may do what it must, and nothing else", () => {
-    const rights = new Map<string, readonly string[]>();
-    for (const { name, inputs } of [...deployed.values()].flatMap((all) => ofKind(all, "Role"))) {
-      const rules = listAt(inputs, "rules").map(({ resources: of, resourceNames = "all", verbs }) =>
-        [verbs, of, resourceNames].map(String).join(" "),
+  it("each Role grants exactly the required permissions", () => {
+    const permissions = new Map<string, readonly string[]>();
+    for (const { name, inputs } of [...deployed.values()].flatMap((all) =>
+      filterByKind(all, "Role"),
+    )) {
+      const rules = listAt(inputs, "rules").map(
+        ({ resources: kinds, resourceNames = "all", verbs }) =>
+          [verbs, kinds, resourceNames].map(String).join(" "),
       );
-      rights.set(name, rules);
+      permissions.set(name, rules);
     }
     const events = ["create events all", "get statefulsets one"];
-    expect(Object.fromEntries(rights)).to.deep.equal({
+    expect(Object.fromEntries(permissions)).to.deep.equal({
       "one-backup": ["get,patch configmaps one-backup-result-1a2b3c", ...events],
       "one-backup-watchdog": [
         "list pods all",
@@ -246,16 +261,18 @@ describe("over all scenarios", () => {
     });
   });
 
-  for (const [scenario, later, earlier] of [
+  for (const [scenario, dependent, dependency] of [
     ["tls", "StatefulSet one", "Secret::one-tls"],
     ["everything", "StatefulSet one", "Job::one-database-check"],
     ["minimal", "Job one-start", "StatefulSet::one"],
     ["declared-hosts", "Job one-hypervisors", "Job::one-start"],
     ["backups", "CronJob one-backup", "Job::one-start"],
   ] as const) {
-    it(`${later} comes after ${earlier} (${scenario})`, () => {
-      const found = deployed.get(scenario)?.find(({ kind, name }) => `${kind} ${name}` === later);
-      expect(found?.dependencies.some((urn) => urn.endsWith(earlier))).to.equal(true);
+    it(`${dependent} depends on ${dependency} (${scenario})`, () => {
+      const found = deployed
+        .get(scenario)
+        ?.find(({ kind, name }) => `${kind} ${name}` === dependent);
+      expect(found?.dependencies.some((urn) => urn.endsWith(dependency))).to.equal(true);
     });
   }
 });

@@ -9,17 +9,17 @@ import { minimal } from "../support/scenarios";
 import { valueOf } from "../support/settle";
 import { at } from "../support/wire";
 
-const rotated = (keyRotation: KeyRotation) => deploy({ ...minimal, keyRotation });
+const deployWithRotation = (keyRotation: KeyRotation) => deploy({ ...minimal, keyRotation });
 const [firstKey, secondKey] = [made.publicKey("one-ssh-key"), made.publicKey("one-ssh-key-2")];
 const serveradmin = "env.OPENNEBULA_SERVERADMIN_GENERATION";
 
-describe("a password that changes", () => {
+describe("password rotation", () => {
   itDeploys({
-    "is another one for oneadmin": {
+    "generates a new oneadmin password": {
       args: { keyRotation: { oneadminPasswordGeneration: 2 } },
       objects: { "RandomPassword one-password-2": {}, "RandomPassword one-password": undefined },
     },
-    "is made by the pod for serveradmin, when its number is new": {
+    "passes the serveradmin generation to the pod, which generates the password": {
       args: { keyRotation: { serveradminGeneration: 2 } },
       objects: {
         "StatefulSet one": {
@@ -28,7 +28,7 @@ describe("a password that changes", () => {
         },
       },
     },
-    "is valid beside the former one at the database, and at the repository of backups": {
+    "keeps the previous database and backup passwords valid alongside the new ones": {
       args: {
         database: { bundled: {} },
         backup: {},
@@ -43,7 +43,7 @@ describe("a password that changes", () => {
         "Secret one-backup": { "stringData.former-password": made.password },
       },
     },
-    "may be one that is given, of a repository that knows another": {
+    "accepts a user-supplied previous backup password": {
       args: {
         backup: { password: "canary-new-password" },
         keyRotation: { formerBackupPassword: "canary-old-password" },
@@ -53,9 +53,9 @@ describe("a password that changes", () => {
   });
 });
 
-describe("a key that changes in two steps", () => {
+describe("two-step key rotation", () => {
   itDeploys({
-    "is made beside the one in use first": {
+    "first generates the new SSH key alongside the active one": {
       args: { keyRotation: { sshKeyGenerations: [1, 2] } },
       objects: {
         "PrivateKey one-ssh-key": {},
@@ -64,7 +64,7 @@ describe("a key that changes in two steps", () => {
           "stringData.ssh-private-key": made.privateKey("one-ssh-key"),
           "stringData.further-ssh-public-keys": `${secondKey}\n`,
         },
-        // An update that fails may leave the front-end with this one only.
+        // After a failed update, this may be the only key that the front-end accepts.
         "Secret one-next-keys": {
           "stringData.next-ssh-private-key-0": made.privateKey("one-ssh-key-2"),
         },
@@ -72,7 +72,7 @@ describe("a key that changes in two steps", () => {
       },
       outputs: { sshPublicKey: firstKey },
     },
-    "is then the only one": {
+    "then removes the old SSH key": {
       args: { keyRotation: { sshKeyGenerations: [2] } },
       objects: {
         "PrivateKey one-ssh-key": undefined,
@@ -82,7 +82,7 @@ describe("a key that changes in two steps", () => {
         },
       },
     },
-    "may be the host key, of which the front-end shows the first": {
+    "serves the first listed host key generation": {
       args: { keyRotation: { hostKeyGenerations: [2, 1] } },
       objects: {
         "Secret one-host-key": {
@@ -93,13 +93,13 @@ describe("a key that changes in two steps", () => {
         },
       },
     },
-    "may be the key of encrypted monitoring, at once": {
+    "replaces the monitoring encryption key in a single step": {
       args: { encryptMonitoring: true, keyRotation: { monitorKeyGeneration: 2 } },
       objects: { "PrivateKey one-monitor-key-2": {}, "PrivateKey one-monitor-key": undefined },
     },
   });
 
-  // The comment of a key that a user makes goes nowhere.
+  // The comment of a user-supplied key must not reach the enrollment command.
   const comment = `it's "$(touch broken)"`;
   for (const [keyRotation, ssh, host] of [
     [{ sshKeyGenerations: [1, 2] }, [secondKey], []],
@@ -114,8 +114,8 @@ describe("a key that changes in two steps", () => {
       [publicKeyNamed("host")],
     ],
   ] satisfies readonly (readonly [KeyRotation, string[], string[]])[]) {
-    it(`is known to hypervisors beside the one in use: ${JSON.stringify(keyRotation)}`, async () => {
-      const deployment = await rotated(keyRotation);
+    it(`sends the additional keys to hypervisors: ${JSON.stringify(keyRotation)}`, async () => {
+      const deployment = await deployWithRotation(keyRotation);
       expect(at(planIn(deployment), "furtherKeys")).to.deep.equal({ ssh, host });
       const command = await valueOf(deployment.result.enrolCommand);
       for (const key of ssh) expect(command).to.contain(key);

@@ -10,18 +10,18 @@ const { core } = require("@pulumi/kubernetes");
 new core.v1.ServiceAccount("one", { metadata: { name: "one" } });
 `;
 
-describe("the plan for what a program says of replacements", () => {
+describe("the plan for resource options that control replacement", () => {
   let deployed: StackSnapshot;
 
-  const sideWith = (text: string, folder = "files"): Promise<StackSnapshot> =>
-    sideInProcess(lifecycleProgram, { "cloud:args": { text, cwd: folder } });
+  const evaluateWith = (text: string, directory = "files"): Promise<StackSnapshot> =>
+    sideInProcess(lifecycleProgram, { "cloud:args": { text, folder: directory } });
 
   before(async () => {
-    deployed = await sideWith("a");
+    deployed = await evaluateWith("a");
   });
 
-  it("names what is replaced, and what isn't, and why", async () => {
-    const plan = computePlan(deployed, await sideWith("b"));
+  it("lists the replaced and retained resources, with reasons", async () => {
+    const plan = computePlan(deployed, await evaluateWith("b"));
     expect(stepNames(plan)).to.deep.equal([...replacements.lifecycle].sort());
     expect(texts(plan)).to.include.members([
       "!Provider cluster is replaced (activeCluster).",
@@ -29,13 +29,13 @@ describe("the plan for what a program says of replacements", () => {
       "!Role companion is replaced (replaceWith Deployment field, which is replaced).",
       "!Role guest is replaced (deletedWith Deployment field, which is replaced).",
       "ConfigMap triggered is replaced (replacementTrigger).",
-      "ConfigMap kept is replaced (data.text), and the former one stays.",
-      "The stack no longer manages Role gone, which stays in the cluster.",
+      "ConfigMap kept is replaced (data.text), and the old object is retained.",
+      "The stack no longer manages Role gone, which remains in the cluster.",
     ]);
   });
 
-  it("says of a provider that leads elsewhere what is made there", async () => {
-    const plan = computePlan(deployed, await sideWith("a", "others"));
+  it("replaces the resources of a provider whose target changes", async () => {
+    const plan = computePlan(deployed, await evaluateWith("a", "others"));
     expect(stepNames(plan)).to.deep.equal([...replacements.moved].sort());
     expect(texts(plan)).to.include.members([
       "!Provider files is replaced (renderYamlToDirectory).",
@@ -43,14 +43,17 @@ describe("the plan for what a program says of replacements", () => {
     ]);
   });
 
-  it("is empty where nothing changes", async () => {
-    expect(computePlan(deployed, await sideWith("a")).steps).to.deep.equal([]);
+  it("is empty if nothing changes", async () => {
+    expect(computePlan(deployed, await evaluateWith("a")).steps).to.deep.equal([]);
   });
 
-  it("takes the settings of the provider that nobody declares from the stack's file", async () => {
-    const sideFor = (folder: string): Promise<StackSnapshot> =>
-      sideInProcess(plainProgram, { "kubernetes:renderYamlToDirectory": folder });
-    const plan = computePlan(await sideFor("files"), await sideFor("others"));
+  it("reads the default provider's settings from the stack configuration file", async () => {
+    const evaluateWithDirectory = (directory: string): Promise<StackSnapshot> =>
+      sideInProcess(plainProgram, { "kubernetes:renderYamlToDirectory": directory });
+    const plan = computePlan(
+      await evaluateWithDirectory("files"),
+      await evaluateWithDirectory("others"),
+    );
     expect(texts(plan)).to.deep.equal([
       "!ServiceAccount one is replaced (its provider default differs in renderYamlToDirectory).",
     ]);

@@ -7,7 +7,7 @@ const base = "dc=example,dc=net";
 const hosts = ["a.example.net", pulumi.output("b.example.net")];
 const reader = { user: "cn=r,dc=a", password: pulumi.secret("12") };
 const file = "/etc/one/auth/ldap_auth.conf";
-const own = { file, action: "set", value: "9" } as const;
+const customSetting = { file, action: "set", value: "9" } as const;
 
 const tls =
   '":port":636,":timeout":5,":encryption":{":method":":simple_tls",":tls_options":{":verify_mode":1,' +
@@ -40,11 +40,13 @@ const samlLines = [
   "/etc/one/fireedge/sunstone/sunstone-server.conf set enforce_2fa true",
 ];
 
-const lines = (all: readonly string[]) => ({ settings: all.map((line) => `${line}\n`).join("") });
+const toSettingsData = (all: readonly string[]) => ({
+  settings: all.map((line) => `${line}\n`).join(""),
+});
 
-describe("users who are kept elsewhere", () => {
+describe("external authentication", () => {
   itDeploys({
-    "log in by LDAP, and the user's settings for the same servers come last": {
+    "configures LDAP, and applies custom settings for the same servers last": {
       args: {
         login: {
           ldap: [
@@ -60,14 +62,14 @@ describe("users who are kept elsewhere", () => {
           ],
         },
         settings: [
-          { ...own, path: "server 1/:timeout" },
-          { ...own, path: "server 9/:timeout" },
+          { ...customSetting, path: "server 1/:timeout" },
+          { ...customSetting, path: "server 9/:timeout" },
         ],
         access: { destinations: [] },
       },
       objects: {
-        "Secret one-secret-settings": { stringData: lines(ldapLines) },
-        "ConfigMap one-settings": { data: lines([`${file} set "server 9/:timeout" 9`]) },
+        "Secret one-secret-settings": { stringData: toSettingsData(ldapLines) },
+        "ConfigMap one-settings": { data: toSettingsData([`${file} set "server 9/:timeout" 9`]) },
         "Secret one-ldap": { stringData: { "directory-1.pem": caCertificate } },
         "StatefulSet one": {
           "containers.oned.volumeMounts.ldap.mountPath": "/etc/ssl/ldap",
@@ -76,7 +78,7 @@ describe("users who are kept elsewhere", () => {
         "NetworkPolicy one": { "spec.egress": /389.*192.0.2.1\/32/ },
       },
     },
-    "log in by SAML, and others with a second factor": {
+    "configures SAML and enforces two-factor authentication": {
       args: {
         login: {
           saml: {
@@ -89,7 +91,7 @@ describe("users who are kept elsewhere", () => {
         publicUrl: "https://cloud.example.net",
       },
       objects: {
-        "Secret one-secret-settings": { stringData: lines(samlLines) },
+        "Secret one-secret-settings": { stringData: toSettingsData(samlLines) },
         "Secret one-ldap": undefined,
       },
     },

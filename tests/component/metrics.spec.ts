@@ -3,9 +3,9 @@ import { itDeploys } from "../support/deploys";
 const storage = { datastores: { accessMode: "ReadWriteMany" } } as const;
 const scrape = "metadata.annotations.prometheus.io/scrape";
 
-describe("a front-end that is measured", () => {
+describe("the metrics input", () => {
   itDeploys({
-    "has an exporter in its pod, and a Service that Prometheus finds by itself": {
+    "adds an exporter container and a Service with Prometheus scrape annotations": {
       args: { metrics: {} },
       objects: {
         "StatefulSet one": {
@@ -13,13 +13,13 @@ describe("a front-end that is measured", () => {
           "containers.metrics.resources.requests": { cpu: "10m", memory: "48Mi" },
         },
         "Service one-metrics": { [scrape]: "true", "spec.ports.metrics.port": 9925 },
-        // Without backups and elections there is nothing to be said of them.
+        // Backup and leader election alerts are omitted if those features are off.
         "ConfigMap one-alerts": { data: /^(?!.*(BackupLate|LeaderRestless)).*HostSilent/ },
         "ConfigMap one-dashboard": { "metadata.labels.grafana_dashboard": "1" },
         "ServiceMonitor one-servicemonitor": undefined,
       },
     },
-    "has objects of Prometheus Operator where that is there": {
+    "creates a ServiceMonitor and a PrometheusRule with `operator: true`": {
       args: { metrics: { operator: true, operatorLabels: { release: "prometheus" } } },
       objects: {
         "ServiceMonitor one-servicemonitor": {
@@ -31,14 +31,14 @@ describe("a front-end that is measured", () => {
         "ConfigMap one-alerts": undefined,
       },
     },
-    "has an alert of late backups by their schedule": {
+    "derives the threshold of the late backup alert from the backup schedule": {
       args: { metrics: {}, backup: { schedule: "0 * * * *" } },
       objects: {
         "ConfigMap one-alerts": { data: /> 7200/ },
         "StatefulSet one": { "containers.metrics": /\/etc\/opennebula\/backup-result/ },
       },
     },
-    "has an alert of elections where there are some": {
+    "adds the leader election alert for several replicas": {
       args: { metrics: {}, replicas: 3, storage },
       objects: { "ConfigMap one-alerts": { data: /LeaderRestless/ } },
     },

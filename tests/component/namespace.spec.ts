@@ -2,11 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { rejectUnmanagedNamespace } from "../../components/kubernetes/namespace";
 import { itDeploys } from "../support/deploys";
+import { expectError } from "../support/errors";
 import { deploy, oneOf } from "../support/mocks";
 import { minimal } from "../support/scenarios";
 import { at } from "../support/wire";
 
-/** Labels of a namespace that this front-end made. */
+/** Labels of a namespace that this front-end created. */
 const labels = {
   "app.kubernetes.io/managed-by": "opennebula-kubernetes",
   "app.kubernetes.io/instance": "one",
@@ -14,12 +15,12 @@ const labels = {
 const enforce = "metadata.labels.pod-security.kubernetes.io/enforce";
 
 describe("the namespace", () => {
-  const stays = { "NamespacePatch one-namespace": {}, "Namespace one-namespace": undefined };
-  const goes = { "NamespacePatch one-namespace": undefined, "Namespace one-namespace": {} };
+  const retained = { "NamespacePatch one-namespace": {}, "Namespace one-namespace": undefined };
+  const deleted = { "NamespacePatch one-namespace": undefined, "Namespace one-namespace": {} };
   const storage = { retain: false };
   const key = { accessKeyId: "id", secretAccessKey: "key" };
   itDeploys({
-    "is called like the front-end by default, and stays with the data in it": {
+    "is named after the front-end and retained by default": {
       objects: {
         "NamespacePatch one-namespace": {
           "metadata.name": "one",
@@ -27,28 +28,28 @@ describe("the namespace", () => {
         },
       },
     },
-    "goes with `pulumi destroy` when the data may go": { args: { storage }, objects: goes },
-    "stays when only the data may go, and backups have a volume in it": {
+    "is deleted by `destroy` with `retain: false`": { args: { storage }, objects: deleted },
+    "is retained if it contains the backup PVC": {
       args: { storage, backup: {} },
-      objects: { ...stays, "PersistentVolumeClaim one-data": {} },
+      objects: { ...retained, "PersistentVolumeClaim one-data": {} },
     },
-    "stays when backups of virtual machines have a volume in it": {
+    "is retained if it contains the VM backup PVC": {
       args: { storage, vmBackup: { repository: { volume: {} } } },
-      objects: { ...stays, "PersistentVolumeClaimPatch one-vm-backup": {} },
+      objects: { ...retained, "PersistentVolumeClaimPatch one-vm-backup": {} },
     },
-    "stays with a claim that the user made": {
+    "is retained if it contains a user-supplied PVC": {
       args: { storage: { ...storage, datastores: { existingClaim: "images" } } },
-      objects: stays,
+      objects: retained,
     },
-    "goes when backups are elsewhere": {
+    "is deleted if backups are in a bucket": {
       args: { storage, backup: { repository: { s3: { bucket: "backups", ...key } } } },
-      objects: goes,
+      objects: deleted,
     },
-    "enforces nothing that the node's network would break": {
+    'enforces Pod Security "privileged" with the host network': {
       args: { hostname: "node1", expose: { hostNetwork: true } },
       objects: { "NamespacePatch one-namespace": { [enforce]: "privileged" } },
     },
-    "enforces Pod Security restricted, whatever a label of the user says": {
+    'enforces Pod Security "restricted" regardless of custom labels': {
       args: { labels: { "pod-security.kubernetes.io/enforce": "privileged", team: "cloud" } },
       objects: {
         "NamespacePatch one-namespace": {
@@ -57,7 +58,7 @@ describe("the namespace", () => {
         },
       },
     },
-    "stays as it is when it is the user's own": {
+    "isn't modified with `createNamespace: false`": {
       args: { namespace: "cloud", createNamespace: false },
       objects: {
         "NamespacePatch one-namespace": undefined,
@@ -68,13 +69,13 @@ describe("the namespace", () => {
   });
 });
 
-describe("what `destroy` is to leave from now on, or to delete", () => {
-  // Without aliases the engine would delete the old resource, and the data with it.
-  for (const [retain, now, before] of [
+describe("a change of `storage.retain`", () => {
+  // Without aliases, the engine would delete the old resource and its data.
+  for (const [retain, suffix, previousSuffix] of [
     [true, "Patch", ""],
     [false, "", "Patch"],
   ] as const) {
-    it(`is taken over with \`retain: ${retain}\``, async () => {
+    it(`keeps the namespace and PVCs through aliases (retain: ${retain})`, async () => {
       const storage = { retain, datastores: { size: "1Gi" } };
       const deployment = await deploy({ ...minimal, storage });
       for (const [type, name] of [
@@ -82,14 +83,14 @@ describe("what `destroy` is to leave from now on, or to delete", () => {
         ["PersistentVolumeClaim", "one-data"],
         ["PersistentVolumeClaim", "one-datastores"],
       ] as const) {
-        const { aliases, parent } = oneOf(deployment, `kubernetes:core/v1:${type}${now}`, name);
-        const former = { name: "", type: `kubernetes:core/v1:${type}${before}`, parent };
-        expect(aliases).to.deep.equal([former]);
+        const { aliases, parent } = oneOf(deployment, `kubernetes:core/v1:${type}${suffix}`, name);
+        const alias = { name: "", type: `kubernetes:core/v1:${type}${previousSuffix}`, parent };
+        expect(aliases).to.deep.equal([alias]);
       }
     });
   }
 
-  it("isn't a namespace that somebody else made", () => {
+  it("is rejected for a namespace that this front-end didn't create", () => {
     rejectUnmanagedNamespace("one", { metadata: { labels } });
     rejectUnmanagedNamespace("one", { metadata: { labels: pulumi.output(labels) } });
     for (const metadata of [
@@ -97,27 +98,28 @@ describe("what `destroy` is to leave from now on, or to delete", () => {
       { labels: {} },
       { labels: { ...labels, "app.kubernetes.io/instance": "two" } },
     ]) {
-      expect(() => {
+      const { message } = expectError(() => {
         rejectUnmanagedNamespace("one", { metadata });
-      }).to.throw("`destroy` would delete it with everything in it. Set `createNamespace: false`");
+      }, "NamespaceNotOwned");
+      expect(message).to.match(/`destroy` would delete .*`createNamespace: false`/);
     }
   });
 });
 
-describe("namespace that exists, when the data may go", () => {
+describe("an existing namespace with `retain: false`", () => {
   const args = { ...minimal, namespace: "team", storage: { retain: false } };
   const namespace = { name: "team", labels: { team: "cloud" } };
 
-  // The provider refuses to make an object that exists, so a namespace that isn't ours never gets into the state, and
-  // `destroy` never deletes it.
-  it("is never adopted: it is to be made, not patched, imported or read", async () => {
+  // The provider fails to create an object that already exists. A foreign namespace therefore never enters the state,
+  // and `destroy` never deletes it.
+  it("is declared for creation, and never patched, imported or read", async () => {
     const deployment = await deploy(args, { namespace });
-    const touching = deployment.resources.filter(({ type }) => type.includes("/v1:Namespace"));
-    const seen = touching.map(({ type, importId }) => [type, importId]);
+    const namespaces = deployment.resources.filter(({ type }) => type.includes("/v1:Namespace"));
+    const seen = namespaces.map(({ type, importId }) => [type, importId]);
     expect(seen).to.deep.equal([["kubernetes:core/v1:Namespace", ""]]);
   });
 
-  it("holds nothing before it is made, so that a refused one stays as it was", async () => {
+  it("is a dependency of every namespaced object, so a rejected namespace stays unchanged", async () => {
     const deployment = await deploy(args, { namespace });
     const inside = deployment.resources.filter(
       ({ inputs, type }) => type.startsWith("kubernetes:") && at(inputs, "metadata.namespace"),
@@ -130,16 +132,16 @@ describe("namespace that exists, when the data may go", () => {
   });
 });
 
-describe("namespace that exists", () => {
+describe("an existing namespace", () => {
   const team = { name: "team", labels: { team: "cloud" } };
   const args = { ...minimal, namespace: "team" };
 
-  function enforcing(level: string): object {
+  function buildNamespace(level: string): object {
     return { name: "team", labels: { "pod-security.kubernetes.io/enforce": level } };
   }
 
   for (const preview of [true, false]) {
-    describe(preview ? "at preview" : "at update", () => {
+    describe(preview ? "in a preview" : "in an update", () => {
       const name = { "kubernetes.io/metadata.name": "team" };
       itDeploys({
         "keeps its labels and annotations": {
@@ -150,33 +152,37 @@ describe("namespace that exists", () => {
             "NamespacePatch one-namespace-exists": { metadata: { name: "team", labels: name } },
           },
         },
-        "is labelled when an earlier `destroy` left it": {
+        "is labeled if an earlier `destroy` retained it": {
           args,
           where: { preview, namespace: { name: "team", labels } },
           objects: { "NamespacePatch one-namespace": { [enforce]: "restricted" } },
         },
       });
 
-      it("is worth a warning when its Pod Security is looser", async () => {
-        for (const namespace of [team, enforcing("baseline"), enforcing("privileged")]) {
+      it("causes a warning if its Pod Security level is looser", async () => {
+        for (const namespace of [team, buildNamespace("baseline"), buildNamespace("privileged")]) {
           const { warnings } = await deploy(args, { preview, namespace });
           expect(warnings.join()).to.match(
-            /^namespace: "team" exists and isn't this stack's.*would keep "restricted"/,
+            /^namespace: "team" wasn't created by this stack.*complies with "restricted"/,
           );
         }
-        const { warnings } = await deploy(args, { preview, namespace: enforcing("restricted") });
+        const { warnings } = await deploy(args, {
+          preview,
+          namespace: buildNamespace("restricted"),
+        });
         expect(warnings).to.deep.equal([]);
       });
 
       for (const level of ["baseline", "restricted"]) {
         itDeploys({
-          [`is refused when it can't take the pod, before the pod is made (${level})`]: {
-            args: { ...args, hostname: "node1.example.net", expose: { hostNetwork: true } },
-            where: { preview, namespace: enforcing(level) },
-            objects: { "StatefulSet one": undefined },
-            refusal:
-              /namespace: "team" exists and isn't this stack's, so its labels stay as they are; it enforces Pod Security "\w+", and expose\.hostNetwork needs "privileged"; give another name/,
-          },
+          [`is rejected before the StatefulSet is created if Pod Security forbids the pod (${level})`]:
+            {
+              args: { ...args, hostname: "node1.example.net", expose: { hostNetwork: true } },
+              where: { preview, namespace: buildNamespace(level) },
+              objects: { "StatefulSet one": undefined },
+              refusal:
+                /namespace: "team" wasn't created by this stack.*Pod Security "\w+", but `expose\.hostNetwork` requires "privileged"\. Use another namespace/,
+            },
         });
       }
     });

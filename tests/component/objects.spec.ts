@@ -8,8 +8,8 @@ import { at, textAt } from "../support/wire";
 
 const everything = scenarios["everything"] ?? minimal;
 
-describe("the objects of a front-end", () => {
-  it("have the user's labels and annotations, and so have all pods", async () => {
+describe("the front-end's Kubernetes objects", () => {
+  it("have the custom labels and annotations, including pod templates", async () => {
     const { resources } = await deploy(everything);
     const objects = resources.filter(({ type }) => type.startsWith("kubernetes:"));
     const pods = objects.map(({ inputs }) => templateOf(inputs)).filter((pod) => at(pod, "spec"));
@@ -20,29 +20,29 @@ describe("the objects of a front-end", () => {
     }
   });
 
-  it("have names that Kubernetes takes with the longest name of a front-end, too", async () => {
-    const more = {
+  it("have valid names for the longest front-end name", async () => {
+    const withAllJobs = {
       hostname: "one.example.net",
       vmBackup: {},
       hypervisors: [{ name: "kvm1.example.net" }],
       enrolment: { login: { privateKey: sampleKeys.openssh.privateKey } },
     };
-    // What Kubernetes makes of these objects has longer names, which are labels.
-    const longest: Readonly<Record<string, number>> = { CronJob: 52, StatefulSet: 52 };
-    for (const args of [...Object.values(scenarios), more]) {
+    // Kubernetes derives longer names from these kinds and uses them as label values.
+    const maxLengths: Readonly<Record<string, number>> = { CronJob: 52, StatefulSet: 52 };
+    for (const args of [...Object.values(scenarios), withAllJobs]) {
       const { errors, resources } = await deploy(loosely({ ...args }), {}, "a".repeat(42));
       expect(errors).to.deep.equal([]);
-      for (const { inputs, name: own } of resources) {
+      for (const { inputs, name: resourceName } of resources) {
         const kind = textAt(inputs, "kind");
-        // A Job's name is a label of its pods, and Pulumi ends the names that it makes.
-        const made = kind === "Job" ? `${own}-1a2b3c4d` : "";
-        const name = textAt(inputs, "metadata.name") || made;
-        expect(name.length, `${kind} ${name}`).to.be.at.most(longest[kind] ?? 63);
+        // A Job's name becomes a pod label, and Pulumi's auto-naming adds a suffix.
+        const autoName = kind === "Job" ? `${resourceName}-1a2b3c4d` : "";
+        const name = textAt(inputs, "metadata.name") || autoName;
+        expect(name.length, `${kind} ${name}`).to.be.at.most(maxLengths[kind] ?? 63);
       }
     }
   });
 
-  it("are the same in whatever order the arguments are written", async () => {
+  it("don't depend on the order of the inputs", async () => {
     const reversed = Object.fromEntries(Object.entries(everything).reverse());
     const [first, second] = [await deploy(everything), await deploy(loosely(reversed))].map(
       ({ resources }) => resources.map(({ type, name, open }) => ({ type, name, open })),

@@ -19,8 +19,12 @@ const getManifestText = ({ files }: Evaluation, name: RegExp): string =>
   files.find(({ file }) => name.test(file))?.text ?? "";
 
 /** Concatenates everything that is displayed or written. */
-function getAllOutput(found: Evaluation): string {
-  return [summary(found, "."), document(found, "."), ...found.files.map(({ text }) => text)].join();
+function getAllOutput(evaluation: Evaluation): string {
+  return [
+    summary(evaluation, "."),
+    document(evaluation, "."),
+    ...evaluation.files.map(({ text }) => text),
+  ].join();
 }
 
 async function getFailureMessage(program: () => unknown, files = {}): Promise<string> {
@@ -30,35 +34,35 @@ async function getFailureMessage(program: () => unknown, files = {}): Promise<st
 
 describe("offline evaluation of a program with many resource kinds", () => {
   const cwd = join(projectFolder, "tests", "fixtures", "everything");
-  let found: Evaluation;
-  let open: Evaluation;
+  let evaluation: Evaluation;
+  let withSecrets: Evaluation;
 
   before(async () => {
-    found = await rehearseHere({ cwd });
-    open = await rehearseHere({ cwd, withSecrets: true });
+    evaluation = await rehearseHere({ cwd });
+    withSecrets = await rehearseHere({ cwd, withSecrets: true });
   });
 
   it("preserves every field of a manifest", () => {
     // The names of the ConfigMap and the Secret end in a hash of their content.
-    const text = getManifestText(found, /statefulset/).replace(/-[0-9a-f]{8}$/gm, "-<hash>");
+    const text = getManifestText(evaluation, /statefulset/).replace(/-[0-9a-f]{8}$/gm, "-<hash>");
     expect(text).to.equal(fixture("everything/statefulset.yaml"));
   });
 
   it("uses placeholders for secrets, and writes configured secrets on request", () => {
     const data = (evaluation: Evaluation): unknown =>
       (load(getManifestText(evaluation, /-secret-/)) as { stringData: object }).stringData;
-    const made = ["given", "harmless", "made", "private", "public", "token"].map((key) => [
+    const placeholders = ["given", "harmless", "made", "private", "public", "token"].map((key) => [
       key,
       `placeholder-for-secret-${key}`,
     ]);
-    const hidden = Object.fromEntries(made) as object;
-    expect(data(found)).to.deep.equal(hidden);
+    const hidden = Object.fromEntries(placeholders) as object;
+    expect(data(evaluation)).to.deep.equal(hidden);
     const known = { given: "correct-horse-battery", harmless: "value-of-no-consequence" };
-    expect(data(open)).to.deep.equal({ ...hidden, ...known });
+    expect(data(withSecrets)).to.deep.equal({ ...hidden, ...known });
   });
 
   it("never displays a secret, even when secrets are written", () => {
-    const shown = getAllOutput(found) + summary(open, ".") + document(open, ".");
+    const shown = getAllOutput(evaluation) + summary(withSecrets, ".") + document(withSecrets, ".");
     for (const secret of ["correct-horse-battery", "registry-password", "AAABAFsNXTvZ"]) {
       expect(shown.includes(secret), secret).to.equal(false);
       expect(shown.includes(Buffer.from(secret).toString("base64")), secret).to.equal(false);
@@ -66,12 +70,12 @@ describe("offline evaluation of a program with many resource kinds", () => {
   });
 
   it("shows resources, images, outputs, placeholders and warnings", () => {
-    const text = summary(found, ".");
+    const text = summary(evaluation, ".");
     expect(text).to.match(/Group group\n(.*\n)* {5}└─ StatefulSet everything \(set\)\n/);
     expect(text).to.contain("everything:1234\n    context program\n    platform linux/amd64");
     expect(text).to.contain("PASSWORD=[secret]").and.to.contain("secretOutput: [secret]");
     expect(text).to.contain("url: http://everything.load-balancer.invalid/");
-    expect(found.warnings).to.deep.equal(["mind the gap"]);
+    expect(evaluation.warnings).to.deep.equal(["mind the gap"]);
   });
 });
 
@@ -134,15 +138,15 @@ describe("offline evaluation of a custom program", () => {
         super("cloud:index:Bucket", name, { arn: undefined });
       }
     }
-    const found = await rehearseFunction(() => {
+    const evaluation = await rehearseFunction(() => {
       const { arn } = new Bucket("b");
       createConfigMap({ arn, part: arn.part });
       return { arn };
     });
     const data = "arn: placeholder-for-b\n  part: placeholder-for-b\n";
-    expect(getManifestText(found, /configmap/)).to.contain(data);
-    expect(summary(found, ".")).to.contain("placeholder-for-b: a value of Bucket b\n");
-    expect(found.outputs).to.deep.equal({ arn: "placeholder-for-output-arn" });
+    expect(getManifestText(evaluation, /configmap/)).to.contain(data);
+    expect(summary(evaluation, ".")).to.contain("placeholder-for-b: a value of Bucket b\n");
+    expect(evaluation.outputs).to.deep.equal({ arn: "placeholder-for-output-arn" });
   });
 
   it("warns about values that it can't render accurately", async () => {
@@ -159,19 +163,19 @@ describe("offline evaluation of a custom program", () => {
   });
 
   it("applies the provider's namespace, and resolves a resource read by its name", async () => {
-    const found = await rehearseFunction(() => {
+    const evaluation = await rehearseFunction(() => {
       const { metadata } = k8s.core.v1.Service.get("found", "there/service");
       const provider = new k8s.Provider("p", { namespace: "home" });
       createConfigMap({ name: metadata.name, space: metadata.namespace }, { provider });
     });
-    expect(getManifestText(found, /configmap/)).to.contain("name: service\n  space: there\n");
-    expect(getManifestText(found, /configmap/)).to.contain("namespace: home\n");
-    expect(summary(found, ".")).not.to.contain("Service found");
+    expect(getManifestText(evaluation, /configmap/)).to.contain("name: service\n  space: there\n");
+    expect(getManifestText(evaluation, /configmap/)).to.contain("namespace: home\n");
+    expect(summary(evaluation, ".")).not.to.contain("Service found");
   });
 });
 
 describe("offline evaluation of a front-end", () => {
-  const rehearse = (password: string, withSecrets = false): Promise<Evaluation> => {
+  const evaluate = (password: string, withSecrets = false): Promise<Evaluation> => {
     const stack = `config:\n  image: { reference: "registry.example/one:7.4.0" }\n  credentials: { oneadminPassword: ${password} }\n`;
     const project = readFileSync(join(projectFolder, "Pulumi.yaml"), "utf8");
     const files = { "Pulumi.yaml": project, "Pulumi.dev.yaml": stack };
@@ -179,17 +183,18 @@ describe("offline evaluation of a front-end", () => {
   };
 
   it("hides the oneadmin password, and writes a plaintext one on request", async () => {
-    expect(getAllOutput(await rehearse("correct-horse-battery"))).not.to.contain("correct-horse");
-    const shown = await rehearse("correct-horse-battery", true);
+    expect(getAllOutput(await evaluate("correct-horse-battery"))).not.to.contain("correct-horse");
+    const shown = await evaluate("correct-horse-battery", true);
     expect(summary(shown, ".") + document(shown, ".")).not.to.contain("correct-horse");
-    const secret = (found: Evaluation): string => getManifestText(found, /secret-.*credentials/);
+    const secret = (evaluation: Evaluation): string =>
+      getManifestText(evaluation, /secret-.*credentials/);
     expect(secret(shown)).to.contain("oneadmin-password: correct-horse-battery\n");
-    const encrypted = await rehearse("{ secure: AAAB }", true);
+    const encrypted = await evaluate("{ secure: AAAB }", true);
     expect(secret(encrypted)).to.contain("oneadmin-password: placeholder-for-");
   });
 
   it("reports an invalid password without showing it", async () => {
-    const failure: unknown = await rehearse('"correct horse\\tbattery"').catch(String);
+    const failure: unknown = await evaluate('"correct horse\\tbattery"').catch(String);
     expect(failure).to.contain("credentials.oneadminPassword").and.not.to.contain("horse");
   });
 });

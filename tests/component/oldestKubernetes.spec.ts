@@ -86,8 +86,8 @@ describe(`the shipped stacks on a Kubernetes ${oldestVersion} control plane`, ()
   });
 
   it("get an endpoint for every Service port", async () => {
-    for (const each of stored.filter(({ kind }) => kind === "StatefulSet")) {
-      await markFirstPodReady(each);
+    for (const statefulSet of stored.filter(({ kind }) => kind === "StatefulSet")) {
+      await markFirstPodReady(statefulSet);
     }
     const services = stored.filter(({ kind }) => kind === "Service");
     expect(services).not.to.be.empty;

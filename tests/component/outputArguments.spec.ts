@@ -50,7 +50,7 @@ const programs: Record<string, (wrap: Wrap) => Partial<OpenNebulaArgs>> = {
 describe("arguments that are Outputs", () => {
   for (const [title, program] of Object.entries(programs)) {
     it(`deploy what plain values deploy: ${title}`, async () => {
-      const inputsOf = async (wrap: Wrap) => {
+      const getChildInputs = async (wrap: Wrap) => {
         const { errors, resources } = await deploy({ ...minimal, ...program(wrap) });
         expect(errors).to.deep.equal([]);
         // The component's own inputs are in the state as they were given.
@@ -58,9 +58,9 @@ describe("arguments that are Outputs", () => {
         // The Job's deadline assumes many hosts if their list is an Output.
         const text = (value: object) =>
           JSON.stringify(value).replace(/(DeadlineSeconds|timeoutSeconds)":"?\d+/g, "");
-        return new Map(children.map((each) => [titleOf(each), text(each.open)]));
+        return new Map(children.map((resource) => [titleOf(resource), text(resource.open)]));
       };
-      const [expected, actual] = [await inputsOf(plain), await inputsOf(output)];
+      const [expected, actual] = [await getChildInputs(plain), await getChildInputs(output)];
       expect(actual).to.have.all.keys([...expected.keys()]);
       for (const [name, inputs] of expected) expect(actual.get(name), name).to.equal(inputs);
     });

@@ -9,8 +9,8 @@ import { projectFolder } from "../support/projectFiles";
 import { minimal } from "../support/scenarios";
 import { at, listAt } from "../support/wire";
 
-/** What the drawing shows: a front-end with TLS and measurements behind a load balancer. */
-const drawn = {
+/** The inputs that the diagram shows: a front-end with TLS and metrics behind a load balancer. */
+const diagramArgs = {
   ...minimal,
   expose: { type: ServiceType.LoadBalancer },
   tproxy: { enabled: true },
@@ -19,45 +19,48 @@ const drawn = {
   metrics: {},
 };
 
-describe("the drawing of the deployment", () => {
+describe("the deployment diagram", () => {
   const svg = readFileSync(join(projectFolder, "docs", "deployment.svg"), "utf8");
   const texts = [...svg.matchAll(/<text[^>]*>([^<]*)<\/text>/g)].map(([, text = ""]) => text);
-  const words = texts.flatMap((text) => text.split(", "));
+  const labels = texts.flatMap((text) => text.split(", "));
   let pod: PlainPod;
   let ports: readonly string[];
 
   before(async () => {
-    const deployment = await deploy(drawn, {}, "opennebula");
-    const specOf = (type: string, name: string) => oneOf(deployment, type, name).open;
-    const statefulSet = specOf("kubernetes:apps/v1:StatefulSet", "opennebula");
+    const deployment = await deploy(diagramArgs, {}, "opennebula");
+    const getInputs = (type: string, name: string) => oneOf(deployment, type, name).open;
+    const statefulSet = getInputs("kubernetes:apps/v1:StatefulSet", "opennebula");
     pod = at(statefulSet, "spec.template.spec") as PlainPod;
-    // What TLS listens on stands in the places of the plain ports.
-    const hidden = portTable.filter(({ secures }) => secures !== undefined).map(({ name }) => name);
+    // The diagram shows TLS listeners under the numbers of the plain ports.
+    const tlsPorts = portTable
+      .filter(({ secures }) => secures !== undefined)
+      .map(({ name }) => name);
     ports = ["opennebula", "opennebula-headless"]
-      .flatMap((name) => listAt(specOf("kubernetes:core/v1:Service", name), "spec.ports"))
-      .filter(({ name }) => !hidden.some((port) => port === name))
+      .flatMap((name) => listAt(getInputs("kubernetes:core/v1:Service", name), "spec.ports"))
+      .filter(({ name }) => !tlsPorts.some((port) => port === name))
       .map(({ port, protocol }) =>
         `${JSON.stringify(port)}/${JSON.stringify(protocol)}`.replaceAll('"', ""),
       );
   });
 
-  it("has each container of the pod, and no other", () => {
+  it("shows exactly the containers of the pod", () => {
     const names = containersOf(pod).map(({ name }) => name);
-    expect(words).to.include.members(names);
+    expect(labels).to.include.members(names);
     expect(svg.match(/class="(main|sidecar|init)"/g)).to.have.length(names.length);
   });
 
-  it("has each port at both Services, and no other", () => {
+  it("shows exactly the ports of both Services", () => {
     expect(texts.filter((text) => /^\d+\/(TCP|UDP)$/.test(text))).to.have.members(ports);
   });
 
-  it("has each volume, by its name or by where it is mounted", () => {
+  it("shows each volume by name or mount path", () => {
     const mounts = containersOf(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
     for (const { name, secret } of pod.volumes ?? []) {
-      const places = mounts.filter((mount) => mount.name === name);
-      const expected = secret === undefined ? places.map(({ mountPath }) => mountPath) : [name];
+      const volumeMounts = mounts.filter((mount) => mount.name === name);
+      const expected =
+        secret === undefined ? volumeMounts.map(({ mountPath }) => mountPath) : [name];
       const shown = expected.filter((text) => !/^\/(data|datastores)$/.test(text));
-      expect(words, name).to.include.members(shown);
+      expect(labels, name).to.include.members(shown);
     }
   });
 });

@@ -10,13 +10,20 @@ const restricted = {
   readOnlyRootFilesystem: true,
 };
 
-const allowed = ["name", "configMap", "emptyDir", "persistentVolumeClaim", "projected", "secret"];
+const allowedVolumeKeys = [
+  "name",
+  "configMap",
+  "emptyDir",
+  "persistentVolumeClaim",
+  "projected",
+  "secret",
+];
 
-/** Names in the scenarios of what users have already, and of what cert-manager and Kubernetes make. */
-const ofOthers = ["db-login", "wildcard", "one-tls", "kept", "nas", "kube-root-ca.crt"];
+/** Objects that the scenarios refer to, but that users, cert-manager or Kubernetes create. */
+const externalNames = ["db-login", "wildcard", "one-tls", "kept", "nas", "kube-root-ca.crt"];
 
-/** Secrets, ConfigMaps and claims that a volume takes, as kind and name. */
-function takenBy(volume: JsonObject): string[] {
+/** Returns the kind and name of each Secret, ConfigMap and PVC that a volume refers to. */
+function listVolumeSources(volume: JsonObject): string[] {
   const parts = [volume, ...listAt(volume, "projected.sources")];
   return parts.flatMap((part) =>
     [
@@ -28,19 +35,21 @@ function takenBy(volume: JsonObject): string[] {
 }
 
 const image = join(packageRoot(), "docker");
-const roles = join(image, "library", "roles");
+const entrypointCommands = join(image, "library", "roles");
 const scripts = readdirSync(image, { recursive: true, encoding: "utf8" })
   .map((name) => join(image, name))
   .filter((file) => statSync(file).isFile())
   .map((file) => readFileSync(file, "utf8"))
   .join("\n");
-// Another value of these two makes another Job, and nothing reads them.
-const words = new Set(["OPENNEBULA_ROLLOUT", "OPENNEBULA_SETTINGS_DIGEST"]);
-for (const [word] of scripts.matchAll(/\/etc\/opennebula\/[\w-]+|OPENNEBULA_\w+/g)) words.add(word);
+// No script reads these two variables. They only trigger a new Job when their value changes.
+const namesInScripts = new Set(["OPENNEBULA_ROLLOUT", "OPENNEBULA_SETTINGS_DIGEST"]);
+for (const [name] of scripts.matchAll(/\/etc\/opennebula\/[\w-]+|OPENNEBULA_\w+/g)) {
+  namesInScripts.add(name);
+}
 
-describe("in every scenario, a pod", () => {
+describe("in every scenario, each pod", () => {
   itHolds({
-    "is restricted, and its volumes belong to its user": (_, pods) =>
+    "has a restricted security context, with its user as fsGroup": (_, pods) =>
       pods.flatMap(({ owner: { object }, spec, containers }) => {
         const user = object.endsWith("-database") ? 999 : 9869;
         return [
@@ -60,7 +69,7 @@ describe("in every scenario, a pod", () => {
           ),
         ];
       }),
-    "mounts volumes that there are, each of them, and no two at one path": (_, pods) =>
+    "mounts exactly its declared volumes, each at a distinct path": (_, pods) =>
       pods.flatMap(({ owner, spec, containers }) => {
         const volumes = listAt(spec, "volumes").map((volume) => textAt(volume, "name"));
         const mounts = containers.map((container) => listAt(container, "volumeMounts"));
@@ -72,7 +81,7 @@ describe("in every scenario, a pod", () => {
           ...paths.flatMap(twice),
         ].map((name) => `${owner.object} ${name}`);
       }),
-    "has files and variables by the names that the image's scripts read": (_, pods) =>
+    "has only mount paths and variables that the image's scripts use": (_, pods) =>
       pods.flatMap(({ owner, containers }) =>
         containers.flatMap((container) => {
           const paths = listAt(container, "volumeMounts").map((mount) =>
@@ -81,41 +90,47 @@ describe("in every scenario, a pod", () => {
           const names = listAt(container, "env").map((variable) => textAt(variable, "name"));
           return [...paths, ...names]
             .flatMap((text) => /^\/etc\/opennebula\/[^/]+|^OPENNEBULA_.*/.exec(text) ?? [])
-            .filter((word) => !words.has(word))
-            .map((word) => `${owner.object} ${word}`);
+            .filter((name) => !namesInScripts.has(name))
+            .map((name) => `${owner.object} ${name}`);
         }),
       ),
-    "takes Secrets, ConfigMaps and claims that there are": (objects, pods) => {
-      const there = objects.map(({ object }) => object.replace("ClaimPatch", "Claim"));
+    "refers only to existing Secrets, ConfigMaps and PVCs": (objects, pods) => {
+      const declared = objects.map(({ object }) => object.replace("ClaimPatch", "Claim"));
       return pods
-        .flatMap(({ spec }) => listAt(spec, "volumes").flatMap(takenBy))
-        .filter((name) => !there.includes(name) && !ofOthers.includes(name.split(" ")[1] ?? ""));
+        .flatMap(({ spec }) => listAt(spec, "volumes").flatMap(listVolumeSources))
+        .filter(
+          (name) => !declared.includes(name) && !externalNames.includes(name.split(" ")[1] ?? ""),
+        );
     },
-    "shows Secrets and tokens to its own group only": (_, pods) =>
+    "mounts Secrets and tokens with mode 0440": (_, pods) =>
       pods.flatMap(({ owner, spec }) =>
         listAt(spec, "volumes")
           .filter(({ secret, projected }) => secret !== undefined || projected !== undefined)
           .filter(({ secret, projected }) => at(secret ?? projected, "defaultMode") !== 0o440)
           .map((volume) => `${owner.object} ${textAt(volume, "name")}`),
       ),
-    "is probed at a port that its container has, or by a command": (_, pods) =>
+    "is probed on a declared container port or with a command": (_, pods) =>
       pods.flatMap(({ owner, containers }) =>
         containers.flatMap((container) =>
           ["startupProbe", "readinessProbe", "livenessProbe"].flatMap((name) => {
             const probe = objectAt(container, name);
             const port = at(probe, "tcpSocket.port") ?? at(probe, "httpGet.port");
-            const known = listAt(container, "ports").flatMap((own) => Object.values(own));
+            const known = listAt(container, "ports").flatMap((containerPort) =>
+              Object.values(containerPort),
+            );
             const works = port === undefined ? at(probe, "exec.command") : known.includes(port);
             const isEmpty = Object.keys(probe).length === 0;
             return isEmpty || works ? [] : [`${owner.object} ${name} ${JSON.stringify(port)}`];
           }),
         ),
       ),
-    "runs roles that the image has": (_, pods) =>
+    "runs only entrypoint commands that the image has": (_, pods) =>
       pods
         .flatMap(({ containers }) => containers.map((container) => textAt(container, "args.0")))
-        .filter((role) => /^[a-z-]+$/.test(role) && !existsSync(join(roles, role))),
-    "runs a role by its name in each container of the front-end": (_, pods) =>
+        .filter(
+          (command) => /^[a-z-]+$/.test(command) && !existsSync(join(entrypointCommands, command)),
+        ),
+    "of the front-end names its containers after their entrypoint commands": (_, pods) =>
       pods
         .filter(({ owner }) => owner.object === "StatefulSet one")
         .flatMap(({ containers }) => containers)
@@ -124,17 +139,17 @@ describe("in every scenario, a pod", () => {
     "has only volumes that Pod Security allows": (_, pods) =>
       pods
         .flatMap(({ spec }) => listAt(spec, "volumes").flatMap((volume) => Object.keys(volume)))
-        .filter((key) => !allowed.includes(key)),
-    "has each variable once": (_, pods) =>
+        .filter((key) => !allowedVolumeKeys.includes(key)),
+    "has no duplicate environment variables": (_, pods) =>
       pods.flatMap(({ owner, containers }) =>
         containers.flatMap((container) => {
           const names = listAt(container, "env").map((variable) => textAt(variable, "name"));
           return twice(names).map((name) => `${owner.object} ${name}`);
         }),
       ),
-    "has an account that there is, if any": (objects, pods) => {
+    "uses an existing ServiceAccount": (objects, pods) => {
       const accounts = pods.map(({ spec }) => textAt(spec, "serviceAccountName"));
-      // Each namespace has the account "default".
+      // Every namespace has the ServiceAccount "default".
       return accounts.filter(
         (name) =>
           !["", "default"].includes(name) &&

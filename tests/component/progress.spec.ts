@@ -8,7 +8,7 @@ import { run } from "../support/mocks";
 import { temporaryFolder } from "../support/scratch";
 import { valueOf } from "../support/settle";
 
-describe("what Jobs say while an update waits for them", () => {
+describe("Job progress during an update", () => {
   const { info } = pulumi.log;
   let file: string;
   let shown: string[];
@@ -18,11 +18,11 @@ describe("what Jobs say while an update waits for them", () => {
     writeFileSync(file, "");
     process.env[progressVariable] = file;
     shown = [];
-    const note: typeof info = async (text, resource, _, isPassing) => {
+    const record: typeof info = async (text, resource, _, ephemeral) => {
       const urn = resource && (await valueOf(resource.urn));
-      shown.push(`${urn ?? ""} ${text} ${String(isPassing)}`);
+      shown.push(`${urn ?? ""} ${text} ${String(ephemeral)}`);
     };
-    Object.assign(pulumi.log, { info: note });
+    Object.assign(pulumi.log, { info: record });
   });
 
   afterEach(() => {
@@ -31,8 +31,8 @@ describe("what Jobs say while an update waits for them", () => {
     Object.assign(pulumi.log, { info });
   });
 
-  /** Makes two components that show it, and returns their URNs. */
-  async function components(preview: boolean): Promise<string[]> {
+  /** Creates two components that display progress, and returns their URNs. */
+  async function createComponents(preview: boolean): Promise<string[]> {
     const { result } = await run(
       () =>
         ["one", "two"].map((name) => {
@@ -45,10 +45,10 @@ describe("what Jobs say while an update waits for them", () => {
     return Promise.all(result.map((urn) => valueOf(urn)));
   }
 
-  it("is shown once, in the row of the Job, by the component that declares it", async () => {
-    // A preview waits for no Job, and shows nothing.
-    await components(true);
-    const [one = "", two = ""] = await components(false);
+  it("is logged once, on the Job's row, by the component that owns the Job", async () => {
+    // A preview doesn't wait for Jobs, so these components log nothing.
+    await createComponents(true);
+    const [one = "", two = ""] = await createComponents(false);
     const first = formatProgressLine({ urn: "urn:a", parent: one, text: "preparing kvm1" });
     const second = formatProgressLine({ urn: "urn:b", parent: two, text: "restoring" });
     appendFileSync(file, first + second.slice(0, 10));

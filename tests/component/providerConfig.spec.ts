@@ -6,8 +6,8 @@ import { deploy, oneOf, run } from "../support/mocks";
 import { minimal } from "../support/scenarios";
 import { isKnown, valueOf } from "../support/settle";
 
-/** What the provider 1.5.0 takes, by opennebula/provider.go; `true` for what it needs. */
-const taken: Readonly<Record<string, readonly [type: string, isRequired: boolean]>> = {
+/** Configuration schema of version 1.5.0 of the OpenNebula provider, from its opennebula/provider.go. */
+const providerSchema: Readonly<Record<string, readonly [type: string, isRequired: boolean]>> = {
   endpoint: ["string", true],
   flowEndpoint: ["string", false],
   username: ["string", true],
@@ -16,32 +16,36 @@ const taken: Readonly<Record<string, readonly [type: string, isRequired: boolean
   defaultTags: ["object", false],
 };
 
-describe("the configuration for OpenNebula's own provider", () => {
-  for (const [what, services, endpoints] of [
-    ["has all that it takes", {}, ["endpoint", "flowEndpoint"]],
-    ["has no OneFlow that doesn't run", { oneflow: { enabled: false } }, ["endpoint"]],
+describe("the providerConfig output", () => {
+  for (const [title, services, endpoints] of [
+    ["matches the provider's schema", {}, ["endpoint", "flowEndpoint"]],
+    [
+      "omits the OneFlow endpoint if OneFlow is disabled",
+      { oneflow: { enabled: false } },
+      ["endpoint"],
+    ],
   ] as const) {
-    it(`${what}, and is a secret`, async () => {
+    it(`${title}, and is a secret`, async () => {
       const { result } = await deploy({ ...minimal, services });
       expect(await pulumi.isSecret(result.providerConfig)).to.equal(true);
       const config = await valueOf(result.providerConfig);
       expect(config).to.have.all.keys(...endpoints, "username", "password");
       for (const [name, value] of Object.entries(config)) {
-        expect(typeof value, name).to.equal(taken[name]?.[0]);
+        expect(typeof value, name).to.equal(providerSchema[name]?.[0]);
       }
-      const needed = Object.keys(taken).filter((name) => taken[name]?.[1]);
-      expect(config).to.include.keys(needed);
+      const required = Object.keys(providerSchema).filter((name) => providerSchema[name]?.[1]);
+      expect(config).to.include.keys(required);
     });
   }
 
-  it("isn't known before the front-end has started, even if all of its values are", async () => {
+  it("is unknown until the front-end has started, even if all of its values are known", async () => {
     const credentials = { oneadminPassword: "known-before" };
     const { result } = await deploy({ ...minimal, credentials }, { preview: true });
     expect(await isKnown(result.endpoints)).to.equal(true);
     expect(await isKnown(result.providerConfig)).to.equal(false);
   });
 
-  it("has the front-end deleted after what was made with it", async () => {
+  it("makes the provider depend on the front-end, so that its resources are deleted first", async () => {
     const deployment = await run(
       () => new Provider("cloud", new OpenNebula("one", minimal).providerConfig),
     );

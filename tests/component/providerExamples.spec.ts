@@ -45,7 +45,7 @@ describe("the examples that use other providers", () => {
     "provider-hosts": ["one-hypervisors"],
     "explicit-provider": ["one-fireedge"],
   })) {
-    it(`preview: ${name}`, async () => {
+    it(`evaluate offline: ${name}`, async () => {
       const { resources } = await rehearseHere({ cwd: join(root, name), stack: "dev" });
       expect(resources.map((resource) => resource.name)).to.include.members(["one", ...expected]);
     });

@@ -1,9 +1,9 @@
 import { itDeploys } from "../support/deploys";
 
-describe("the pod that watches hypervisors", () => {
+describe("the VM failover pod", () => {
   itDeploys({
-    // With "Recreate", a new one would wait until a lost node is back.
-    "is replaced at once when its node is lost": {
+    // With the "Recreate" strategy, the new pod would wait until the failed node returns.
+    "is replaced immediately if its node fails": {
       args: { recovery: {}, hypervisors: [{ name: "kvm1" }] },
       objects: {
         "Deployment one-recovery": {

@@ -9,15 +9,15 @@ import { minimal } from "../support/scenarios";
 const fence = { path: "hooks/ft/fence_host.sh", content: "#!/bin/bash\nexit 0\n" };
 const sources = "pod.volumes.own-remotes.projected.sources";
 
-describe("own files below remotes", () => {
+describe("custom files in the remotes directory", () => {
   itDeploys({
-    "have no object and no mount where there are none": {
+    "create no object and no mount by default": {
       objects: {
         "ConfigMap one-remotes": undefined,
         "StatefulSet one": { "pod.volumes.own-remotes": undefined },
       },
     },
-    "lie in a ConfigMap that Pulumi names, each at its path for `prepare`": {
+    "are stored in an auto-named ConfigMap, and mounted at their paths in `prepare`": {
       args: { remotes: [fence, { path: "tm/mine/clone", content: "x" }] },
       objects: {
         "ConfigMap one-remotes": {
@@ -37,7 +37,7 @@ describe("own files below remotes", () => {
         },
       },
     },
-    "lie in a Secret where they are secret": {
+    "are stored in a Secret if they are secret": {
       args: { remotes: [{ ...fence, content: pulumi.secret("canary"), secret: true }] },
       objects: {
         "ConfigMap one-remotes": undefined,
@@ -45,7 +45,7 @@ describe("own files below remotes", () => {
         "StatefulSet one": { [`${sources}.0.secret.name`]: "one-secret-remotes-1a2b3c" },
       },
     },
-    "are those of a ConfigMap or Secret of the user's, and executable if that is said": {
+    "can come from an existing ConfigMap or Secret, and be executable": {
       args: {
         remotes: [
           { path: "vmm/kvm/own", existingConfigMap: "binaries", executable: true },
@@ -68,11 +68,11 @@ describe("own files below remotes", () => {
     },
   });
 
-  it("are brought to hypervisors by a Job that is another one for other files", async () => {
-    const digestOf = async (existingConfigMap: string): Promise<string | undefined> => {
+  it("trigger a new enrollment Job when they change", async () => {
+    const getDigest = async (existingConfigMap: string): Promise<string | undefined> => {
       const remotes: RemotesFile[] = [{ path: "hooks/a", existingConfigMap }];
       return jobEnvironmentIn(await deploy({ ...minimal, remotes }))["OPENNEBULA_SETTINGS_DIGEST"];
     };
-    expect(await digestOf("a")).not.to.equal(await digestOf("b"));
+    expect(await getDigest("a")).not.to.equal(await getDigest("b"));
   });
 });

@@ -21,18 +21,19 @@ const snapshot = { name: "one-restored-1a2b3c", key: "snapshot" };
 
 describe("a restore", () => {
   itDeploys({
-    "lets hypervisors go on that know a later key than the backup's": {
-      args: { ...args, hypervisors: [{ name: "kvm1" }] },
-      objects: {
-        "Secret one-hypervisors-former-keys": {
-          "stringData.key-1": made.privateKey("one-ssh-key"),
-        },
-        "Job one-hypervisors": {
-          "pod.volumes.former-keys.secret.secretName": "one-hypervisors-former-keys-1a2b3c",
+    "gives the enrollment Job the generated SSH key, for hypervisors that no longer accept the backup's":
+      {
+        args: { ...args, hypervisors: [{ name: "kvm1" }] },
+        objects: {
+          "Secret one-hypervisors-former-keys": {
+            "stringData.key-1": made.privateKey("one-ssh-key"),
+          },
+          "Job one-hypervisors": {
+            "pod.volumes.former-keys.secret.secretName": "one-hypervisors-former-keys-1a2b3c",
+          },
         },
       },
-    },
-    "is looked for by a Job, and takes the backup's credentials in the place of made ones": {
+    "finds the backup with a Job, and uses its credentials instead of generated ones": {
       args,
       objects: {
         "RandomPassword one-password": undefined,
@@ -50,7 +51,7 @@ describe("a restore", () => {
         sshHostKey: sampleKeys.openssh.publicKey,
       },
     },
-    "reads the front-end's own volume of backups with the passwords that were made for it": {
+    "reads the front-end's backup PVC with the retained passwords by default": {
       args: { ...minimal, backup: {}, restore: { snapshot: "latest" } },
       objects: {
         "Pod one-trial": { "spec.containers.0.env.0": { name: "CLAIM_0", value: "one-backup" } },
@@ -61,14 +62,14 @@ describe("a restore", () => {
         },
       },
     },
-    "reads a bucket by a ServiceAccount of the user's, in the Job and in the pod": {
+    "reads a bucket through an existing ServiceAccount, in the Job and in the pod": {
       args: { ...args, restore: { ...restore, repository: { s3: keyless } } },
       objects: {
         "Job one-restore": { "pod.serviceAccountName": "backups" },
         "StatefulSet one": { "pod.serviceAccountName": "backups" },
       },
     },
-    "has several replicas use that account too": {
+    "uses that ServiceAccount for several replicas too": {
       args: {
         ...args,
         ...forMembers,
@@ -84,13 +85,13 @@ describe("a restore", () => {
         "StatefulSet one": { "pod.serviceAccountName": "backups" },
       },
     },
-    "brings back the key of encrypted monitoring": {
+    "restores the monitoring encryption key": {
       args: { ...args, encryptMonitoring: true },
       objects: {
         "Secret one-monitor-key": { "stringData.private-key": restored["monitor-private-key"] },
       },
     },
-    "leaves out a key of which another generation is asked for": {
+    "skips a key if another generation is configured": {
       args: { ...args, encryptMonitoring: true, keyRotation: { monitorKeyGeneration: 2 } },
       objects: {
         "Secret one-monitor-key": {
@@ -98,16 +99,16 @@ describe("a restore", () => {
         },
       },
     },
-    "takes given credentials that are the same": {
+    "accepts user-supplied credentials that match the backup's": {
       args: { ...args, credentials: { oneadminPassword } },
       outputs: { oneadminPassword },
     },
-    "refuses other credentials by name": {
+    "rejects user-supplied credentials that differ from the backup's": {
       args: { ...args, credentials: { oneadminPassword: "canary-another-password" } },
-      refusal: /credentials\.oneadminPassword: the value \(not shown\) is not the one that the ba/,
+      refusal: /credentials\.oneadminPassword: the value \(not shown\) differs from .* backup/,
     },
-    "is unknown at preview": { args, where: { preview: true } },
-    "isn't there without being asked for": {
+    "can be previewed before the backup is read": { args, where: { preview: true } },
+    "doesn't run by default": {
       objects: {
         "Job one-restore": undefined,
         "StatefulSet one": { "containers.restore": undefined },
@@ -115,16 +116,16 @@ describe("a restore", () => {
     },
   });
 
-  it("fills the volume before anything else of the pod runs", async () => {
+  it("runs as the first init container", async () => {
     const { resources } = await deploy(args);
     const { inputs } = resources.find(({ type }) => type.endsWith(":StatefulSet")) ?? {};
-    const names = listAt(inputs, "spec.template.spec.initContainers").map((one) =>
-      textAt(one, "name"),
+    const names = listAt(inputs, "spec.template.spec.initContainers").map((container) =>
+      textAt(container, "name"),
     );
     expect(names.slice(0, 2)).to.deep.equal(["restore", "prepare"]);
   });
 
-  it("keeps the backup's password secret", async () => {
+  it("marks the restored oneadmin password as secret", async () => {
     const { result } = await deploy(args);
     expect(await pulumi.isSecret(result.oneadminPassword)).to.equal(true);
   });

@@ -6,8 +6,8 @@ import { sampleKeys } from "../support/sampleKeys";
 import { canaries, minimal } from "../support/scenarios";
 import { opened } from "../support/wire";
 
-// One line from the middle of each key: what a leak would show, however it is wrapped.
-const middleOf = (key: string): string => key.split("\n")[2] ?? "";
+// Returns a line from the middle of a key, which any leak would contain regardless of escaping.
+const getMiddleLine = (key: string): string => key.split("\n")[2] ?? "";
 
 const args: OpenNebulaArgs = {
   ...minimal,
@@ -24,10 +24,10 @@ const args: OpenNebulaArgs = {
   ],
 };
 
-const given = [
+const suppliedSecrets = [
   ...Object.values(canaries),
-  middleOf(sampleKeys.pkcs1.privateKey),
-  middleOf(sampleKeys.openssh.privateKey),
+  getMiddleLine(sampleKeys.pkcs1.privateKey),
+  getMiddleLine(sampleKeys.openssh.privateKey),
 ];
 function expectNone(text: string, secrets: readonly string[]): void {
   for (const secret of secrets) expect(text.includes(secret), secret).to.equal(false);
@@ -35,11 +35,11 @@ function expectNone(text: string, secrets: readonly string[]): void {
 
 describe("secrets", () => {
   for (const [kind, defer] of [
-    ["plain texts", (value: string) => value],
+    ["plain strings", (value: string) => value],
     ["Pulumi secrets", (value: string) => pulumi.secret(value)],
-    ["Outputs that nobody marked", (value: string) => pulumi.output(value)],
+    ["non-secret Outputs", (value: string) => pulumi.output(value)],
   ] as const) {
-    it(`given as ${kind} are marked wherever they stand`, async () => {
+    it(`passed as ${kind} are marked as secret in every resource`, async () => {
       const credentials = {
         oneadminPassword: defer(canaries.oneadminPassword),
         sshPrivateKey: defer(sampleKeys.pkcs1.privateKey),
@@ -47,20 +47,20 @@ describe("secrets", () => {
       };
       const { errors, resources, warnings } = await deploy({ ...args, credentials });
       expect(errors).to.deep.equal([]);
-      expectNone(JSON.stringify(resources.map(({ inputs }) => inputs)), given);
-      expectNone(warnings.join(), given);
+      expectNone(JSON.stringify(resources.map(({ inputs }) => inputs)), suppliedSecrets);
+      expectNone(warnings.join(), suppliedSecrets);
     });
   }
 
-  it("are found by this test where they are", async () => {
+  it("are present in the unmasked inputs, which shows that the search works", async () => {
     const { resources } = await deploy(args);
     const all = JSON.stringify(resources.map(({ open }) => opened(open)));
-    for (const secret of given) expect(all.includes(secret), secret).to.equal(true);
+    for (const secret of suppliedSecrets) expect(all.includes(secret), secret).to.equal(true);
   });
 
-  it("don't stand in an error, whatever else is wrong", async () => {
+  it("don't appear in errors about other inputs", async () => {
     const { errors } = await deploy({ ...args, hostname: pulumi.output("a b") });
     expect(errors).not.to.deep.equal([]);
-    expectNone(errors.join(), given);
+    expectNone(errors.join(), suppliedSecrets);
   });
 });

@@ -1,27 +1,36 @@
 import { itDeploys } from "../support/deploys";
 import { minimal, scenarios } from "../support/scenarios";
 
-const balanced = scenarios["hypervisors"] ?? minimal;
-const byNodePorts = scenarios["node-ports"] ?? minimal;
+const loadBalancer = scenarios["hypervisors"] ?? minimal;
+const nodePorts = scenarios["node-ports"] ?? minimal;
 const externalIPs = ["192.0.2.11", "192.0.2.10"];
 
-const port = (name: string, number: number, protocol = "TCP") => ({
+const buildPort = (name: string, number: number, protocol = "TCP") => ({
   name,
   port: number,
   targetPort: number,
   protocol,
 });
 const ports = [
-  ...[port("oned", 2633), port("grpc", 2634), port("fireedge", 2616), port("oneflow", 2474)],
-  ...[port("onegate", 5030), port("monitord-tcp", 4124), port("monitord-udp", 4124, "UDP")],
-  port("ssh", 22),
+  ...[
+    buildPort("oned", 2633),
+    buildPort("grpc", 2634),
+    buildPort("fireedge", 2616),
+    buildPort("oneflow", 2474),
+  ],
+  ...[
+    buildPort("onegate", 5030),
+    buildPort("monitord-tcp", 4124),
+    buildPort("monitord-udp", 4124, "UDP"),
+  ],
+  buildPort("ssh", 22),
 ];
 const tcp = ports.filter(({ protocol }) => protocol === "TCP");
 const udp = ports.filter(({ protocol }) => protocol === "UDP");
 
-describe("the Services of a front-end", () => {
+describe("the front-end's Services", () => {
   itDeploys({
-    "have every port, and no more than their type takes": {
+    "expose every port, and omit load balancer fields by default": {
       objects: {
         "Service one": {
           "spec.ports": ports,
@@ -32,8 +41,8 @@ describe("the Services of a front-end", () => {
         "Service one-headless": { "spec.ports": ports, "spec.clusterIP": "None" },
       },
     },
-    "are as the user wants them, and wait for the balancer's address instead of the pod": {
-      args: balanced,
+    "apply the load balancer settings, and wait for its address instead of the pod": {
+      args: loadBalancer,
       objects: {
         "Service one": {
           "spec.type": "LoadBalancer",
@@ -48,8 +57,8 @@ describe("the Services of a front-end", () => {
         },
       },
     },
-    "have monitoring on one node port, by TCP and UDP, and the others where the user wants": {
-      args: byNodePorts,
+    "use one node port for TCP and UDP monitoring, and the configured ones for other ports": {
+      args: nodePorts,
       objects: {
         "Service one": {
           "spec.ports.oned.nodePort": 31633,
@@ -60,31 +69,30 @@ describe("the Services of a front-end", () => {
         },
       },
     },
-    "are one for TCP and one for UDP, alike in all else, so that a balancer can give both one address":
-      {
-        args: { expose: { ...balanced.expose, layout: "split" } },
-        objects: Object.fromEntries(
-          Object.entries({ one: tcp, "one-udp": udp }).map(([name, own]) => [
-            `Service ${name}`,
-            {
-              "spec.ports": own,
-              "spec.type": "LoadBalancer",
-              "spec.loadBalancerClass": "example.net/balancer",
-              "spec.loadBalancerSourceRanges": ["192.0.2.0/24"],
-              "spec.externalTrafficPolicy": "Local",
-              "metadata.annotations.example.net/pool": "public",
-            },
-          ]),
-        ),
-      },
-    "share the node port of monitoring, one for each protocol": {
-      args: { ...byNodePorts, expose: { ...byNodePorts.expose, layout: "split" } },
+    "are identical except for protocol in the split layout, so that they can share an address": {
+      args: { expose: { ...loadBalancer.expose, layout: "split" } },
+      objects: Object.fromEntries(
+        Object.entries({ one: tcp, "one-udp": udp }).map(([name, servicePorts]) => [
+          `Service ${name}`,
+          {
+            "spec.ports": servicePorts,
+            "spec.type": "LoadBalancer",
+            "spec.loadBalancerClass": "example.net/balancer",
+            "spec.loadBalancerSourceRanges": ["192.0.2.0/24"],
+            "spec.externalTrafficPolicy": "Local",
+            "metadata.annotations.example.net/pool": "public",
+          },
+        ]),
+      ),
+    },
+    "share the monitoring node port in the split layout": {
+      args: { ...nodePorts, expose: { ...nodePorts.expose, layout: "split" } },
       objects: {
         "Service one": { "spec.ports.mon-tcp-31124.nodePort": 31124 },
         "Service one-udp": { "spec.ports.0.nodePort": 31124 },
       },
     },
-    "have the external addresses in the user's order, but for the headless one": {
+    "list external IPs in the configured order, except for the headless Service": {
       args: { expose: { layout: "split", externalIPs } },
       objects: {
         "Service one": { "spec.externalIPs": externalIPs },

@@ -12,69 +12,69 @@ const databases = (...databasePasswordGenerations: number[]) => ({
   "keyRotation.databasePasswordGenerations": databasePasswordGenerations,
 });
 const copies = { s3: { bucket: "copies", accessKeyId: "another-id", secretAccessKey: "key" } };
-const given = { repository: bucket, password: "a-first-password" };
+const withCustomPassword = { repository: bucket, password: "a-first-password" };
 const saved = { isSaved: true };
-const going = { "storage.retain": false };
+const notRetained = { "storage.retain": false };
 
-/** Changes that have once lost something. */
-const histories: Readonly<Record<string, readonly Up[]>> = {
-  "a password of backups that is never used": [
+/** Update sequences that caused data loss or a lockout in the past. */
+const sequences: Readonly<Record<string, readonly Up[]>> = {
+  "a backup password that is rotated before any backup uses it": [
     [{ backup: {} }, saved],
     [passwords(2, 1)],
     [passwords(2), saved],
   ],
-  "a password that a bucket's backups never got, without the cluster": [
+  "a rotated password that never reached the bucket, followed by loss of the cluster": [
     [{ backup: { repository: bucket } }, saved],
     [passwords(2, 1)],
     [passwords(2)],
   ],
-  "the same after the change was taken back": [
+  "a backup password rotation that is reverted": [
     [{ backup: { repository: bucket } }],
     [passwords(2, 1), saved],
     [passwords(1, 2)],
     [passwords(1)],
   ],
-  "a password of one's own": [
+  "a switch to a user-supplied backup password": [
     [{ backup: {} }, saved],
-    [{ backup: given }, saved],
+    [{ backup: withCustomPassword }, saved],
   ],
-  "backups that end, and begin again": [
+  "backups that are disabled and enabled again": [
     [{ backup: {} }, saved],
     [{ backup: undefined }],
     [{ backup: {} }, saved],
   ],
-  "another place of backups, and then another password": [
+  "a new backup repository, followed by a password rotation": [
     [{ backup: {} }, saved],
     [{ backup: { repository: bucket } }, saved],
     [passwords(2, 1), saved],
     [passwords(2), saved],
   ],
-  "backups that go from a volume to a bucket and back, while their password changes": [
+  "backups that move from a volume to a bucket and back during a password rotation": [
     [{ backup: {} }, saved],
     [{ backup: { repository: bucket } }],
     [passwords(2, 1), saved],
     [passwords(2)],
     [{ backup: {} }, saved],
   ],
-  "copies of machines' backups, when the front-end gets backups too": [
+  "VM backup copies, followed by enabling front-end backups": [
     [{ vmBackup: { copy: copies } }, saved],
     [{ backup: {} }, saved],
   ],
-  "copies of machines' backups whose password changes twice": [
+  "VM backup copies whose password is rotated twice": [
     [{ backup: {}, vmBackup: { copy: copies } }, saved],
     [passwords(2, 1)],
     [passwords(2)],
     [passwords(3, 2), saved],
   ],
-  "copies of machines' backups that aren't made any more": [
+  "VM backup copies that are disabled": [
     [{ vmBackup: { copy: copies } }, saved],
     [{ vmBackup: undefined }],
   ],
-  "backups of machines after their stack was destroyed": [
+  "VM backups of a destroyed stack": [
     [{ vmBackup: {}, "storage.retain": false }, saved],
     [{}, { isDestroyed: true }],
   ],
-  "the password of the database, through updates that fail": [
+  "a database password rotation with failing updates": [
     [{ database: { bundled: {} } }],
     [databases(2), { failing: 6 }],
     [databases(2, 1), { failing: 6 }],
@@ -85,55 +85,55 @@ const histories: Readonly<Record<string, readonly Up[]>> = {
     [databases(2)],
     [databases(2, 3)],
   ],
-  "a stack that is destroyed, and made again": [
+  "a stack that is destroyed and recreated": [
     [{ backup: {} }, saved],
     [{}, { isDestroyed: true, isSaved: true }],
   ],
-  "data that is to stay, in a namespace that isn't made any more": [
-    [going],
+  "enabling `retain` and disabling `createNamespace` together": [
+    [notRetained],
     [{ "storage.retain": true, createNamespace: false }],
   ],
-  "the same after an `up` that failed": [
-    [going],
+  "enabling `retain` in a failing update, then disabling `createNamespace`": [
+    [notRetained],
     [{ "storage.retain": undefined }, { failing: 2 }],
     [{ createNamespace: false }],
   ],
-  "another class of a volume that goes": [
-    [going],
+  "a new StorageClass for a PVC that isn't retained": [
+    [notRetained],
     [{ "storage.storageClass": "fast" }],
     [{ "storage.retain": true }, { failing: 3 }],
     [{ "storage.storageClass": "fast" }],
   ],
-  "another namespace": [[going], [{ namespace: "team" }]],
-  "a volume of one's own": [[{}], [{ "storage.existingClaim": "kept" }]],
-  "several replicas after a volume of one's own": [
+  "a new namespace": [[notRetained], [{ namespace: "team" }]],
+  "a switch to an existing PVC": [[{}], [{ "storage.existingClaim": "kept" }]],
+  "a switch from an existing PVC to several replicas": [
     [{ "storage.existingClaim": "kept", "storage.datastores": { accessMode: "ReadWriteMany" } }],
     [{ "storage.existingClaim": undefined, replicas: 3 }],
   ],
-  "an SSH key that no hypervisor has got": [[{}], [ssh(1, 2), { failing: 12 }], [ssh(2)]],
-  "an SSH key that a hypervisor has missed": [[{}], [ssh(1, 2), { isOff: true }], [ssh(2)]],
-  "a backup with a former SSH key": [
-    [{ backup: given }, saved],
+  "an SSH key that no hypervisor received": [[{}], [ssh(1, 2), { failing: 12 }], [ssh(2)]],
+  "an SSH key that an offline hypervisor missed": [[{}], [ssh(1, 2), { isOff: true }], [ssh(2)]],
+  "a restore of a backup with a previous SSH key": [
+    [{ backup: withCustomPassword }, saved],
     [ssh(1, 2)],
     [ssh(2)],
     [{ restore: { snapshot: "latest", force: true } }],
   ],
 };
 
-describe("settings that change", function () {
+describe("sequences of configuration changes", function () {
   this.timeout(300_000);
 
-  for (const [title, ups] of Object.entries(histories)) {
-    it(`lose nothing: ${title}`, async () => {
-      const { log, broken } = await play(ups);
-      expect(broken, log.join("\n")).to.deep.equal([]);
+  for (const [title, updates] of Object.entries(sequences)) {
+    it(`lose no data or access: ${title}`, async () => {
+      const { log, broken: violations } = await play(updates);
+      expect(violations, log.join("\n")).to.deep.equal([]);
     });
   }
 
-  it("lose nothing, whatever fails or is taken back", async () => {
+  it("lose no data or access with random failures and reverts", async () => {
     for (let seed = 1; seed <= 4; seed += 1) {
-      const { log, broken } = await play(historyOf(seed));
-      expect(broken, `history ${String(seed)}\n${log.join("\n")}`).to.deep.equal([]);
+      const { log, broken: violations } = await play(historyOf(seed));
+      expect(violations, `history ${String(seed)}\n${log.join("\n")}`).to.deep.equal([]);
     }
   });
 });

@@ -3,7 +3,7 @@ import { forMembers } from "../support/members";
 
 describe("showback", () => {
   itDeploys({
-    "is calculated at midnight by the pod that leads": {
+    "runs at midnight against the front-end pod": {
       objects: {
         "CronJob one-showback": {
           "spec.schedule": "0 0 * * *",
@@ -12,7 +12,7 @@ describe("showback", () => {
         },
       },
     },
-    "is for the leader of several pods, whom the Service leads to": {
+    "reaches the leader through the Service if there are several replicas": {
       args: { replicas: 3, ...forMembers },
       objects: {
         "CronJob one-showback": {
@@ -20,11 +20,11 @@ describe("showback", () => {
         },
       },
     },
-    "has the user's schedule": {
+    "uses a custom schedule": {
       args: { showback: { schedule: "@weekly" } },
       objects: { "CronJob one-showback": { "spec.schedule": "@weekly" } },
     },
-    "prices what names no price, an hour of a CPU and of 1024 MB": {
+    "sets default costs per CPU hour and per 1024 MB hour": {
       args: { showback: { costs: { cpu: 0.02, memory: 0.01 } } },
       objects: {
         "ConfigMap one-settings": {
@@ -34,7 +34,7 @@ describe("showback", () => {
         },
       },
     },
-    "begins its day in the zone that OpenNebula has, too, as backups do": {
+    "uses the same time zone as OpenNebula and backups": {
       args: { timeZone: "Asia/Kolkata", backup: {} },
       objects: {
         "CronJob one-showback": { "spec.timeZone": "Asia/Kolkata" },
@@ -47,13 +47,13 @@ describe("showback", () => {
         },
       },
     },
-    "leaves zones as they are where nobody names one": {
+    "sets no time zone by default": {
       objects: {
         "CronJob one-showback": { "spec.timeZone": undefined },
         "StatefulSet one": { "containers.oned.env.TZ": undefined },
       },
     },
-    "isn't calculated where users don't want it": {
+    "can be disabled": {
       args: { showback: { enabled: false } },
       objects: { "CronJob one-showback": undefined },
     },

@@ -1,8 +1,8 @@
 import { itDeploys } from "../support/deploys";
 
-describe("The only pod", () => {
+describe("a single-replica front-end", () => {
   itDeploys({
-    "gives up the account that it had as one of several": {
+    "clears the Raft ServiceAccount, which remains in the pod spec after scaling down": {
       objects: {
         "ServiceAccount one-raft": undefined,
         "StatefulSet one": { "pod.serviceAccount": "", "pod.serviceAccountName": undefined },

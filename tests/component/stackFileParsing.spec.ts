@@ -9,11 +9,11 @@ describe("stack configuration file parsing", () => {
 
   for (const [title, text] of Object.entries(writtenFiles)) {
     it(`matches the Pulumi engine for ${title}`, () => {
-      const folder = new Scratch(temporaryFolder());
-      folder.write("Pulumi.yaml", "name: a\nruntime: nodejs\n");
-      folder.write("Pulumi.dev.yaml", text);
+      const directory = new Scratch(temporaryFolder());
+      directory.write("Pulumi.yaml", "name: a\nruntime: nodejs\n");
+      directory.write("Pulumi.dev.yaml", text);
       expect(recorded).to.have.property(title);
-      expect(ownReading(folder.path)).to.deep.equal(recorded[title]);
+      expect(ownReading(directory.path)).to.deep.equal(recorded[title]);
     });
   }
 });

@@ -56,7 +56,7 @@ function resolveArgs(args: object): Promise<unknown> {
   const settings = new Promise((resolve) => {
     resolve(resolveSettings("one", { version: "7.4.0", image, ...args }));
   });
-  return settings.then((found) => valueOf(pulumi.output(found)));
+  return settings.then((resolved) => valueOf(pulumi.output(resolved)));
 }
 
 function getFailure(config: Config): Promise<string> {

@@ -6,8 +6,9 @@ import type { CommandResult } from "../../cli/lib/pulumi/commandContext";
 import type { DesiredState } from "../../cli/lib/pulumi/desiredState";
 import { operationOnCluster } from "../support/apiStub";
 import { frontEndStack, objectOf } from "../support/declaredStack";
+import { freeAddress } from "../support/listen";
 
-describe("npm run status", () => {
+describe("the `status` command", () => {
   const { operation, cluster } = operationOnCluster();
   let stack: DesiredState;
 
@@ -15,55 +16,57 @@ describe("npm run status", () => {
     stack = await frontEndStack();
   });
 
-  /** Has the cluster look as the stack's file says, with a Pod of it. */
+  /** Fills the fake cluster with the stack's desired objects and a ready pod. */
   function deploy(): void {
-    const objects = stack.resources.map(({ object }) => object).filter((one) => one !== undefined);
+    const objects = stack.resources
+      .map(({ object }) => object)
+      .filter((object) => object !== undefined);
     const status = { conditions: [{ type: "Ready", status: "True" }] };
     cluster.objects.push(...structuredClone(objects), objectOf("Pod", "one-0", { status }));
   }
 
-  function look(line = "", env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
+  function runCli(line = "", env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
     return operation.look(runStatus, stack, line, env);
   }
 
-  it("shows a front-end that is as its stack's file says", async () => {
+  it("reports a front-end without drift, and changes nothing", async () => {
     deploy();
-    const { code, text } = await look();
+    const { code, text } = await runCli();
     expect(code, text).to.equal(0);
     expect(text).to.match(
       /^Stack dev, kube context "sample" \(http:.*\)\n\nFront-end +one, namespace one\nOpenNebula +7\.4\.0$/m,
     );
     expect(text).to.match(/^Pod +one-0 ready/m);
-    expect(text).to.match(/^Differences +none/m);
-    const requests = cluster.requests.filter((one) => !/^GET|dryRun=All/.test(one));
+    expect(text).to.match(/^Drift +none/m);
+    const requests = cluster.requests.filter((request) => !/^GET|dryRun=All/.test(request));
     expect(requests).to.deep.equal([]);
   });
 
-  it("judges a change as an update does, which leaves the load balancer's first pod as it is", async () => {
+  it("ignores drift that an update would ignore, such as the placeholder pod's spec", async () => {
     deploy();
-    for (const object of cluster.objects.filter((one) => getName(one) === "one-first-endpoint")) {
+    for (const object of cluster.objects.filter((item) => getName(item) === "one-first-endpoint")) {
       if (object["kind"] === "Pod") object["spec"] = { containers: [{ name: "other" }] };
       if (object["kind"] === "Role") object["rules"] = [];
     }
-    const { text } = await look();
-    expect(text).to.match(/^Differences +Role one-first-endpoint: rules: .*\n$/m);
+    const { text } = await runCli();
+    expect(text).to.match(/^Drift +Role one-first-endpoint: rules: .*\n$/m);
   });
 
-  it("shows the same to a program", async () => {
+  it("prints the status as JSON", async () => {
     deploy();
-    const { text } = await look("--json");
+    const { text } = await runCli("--json");
     const { frontEnds, differences } = JSON.parse(text) as StackStatus;
     expect(differences).to.deep.equal([]);
     expect(frontEnds.map(({ name, version }) => [name, version])).to.deep.equal([["one", "7.4.0"]]);
   });
 
-  it("says in one sentence that there is no cluster, or that it doesn't answer", async () => {
-    const missing = await look("", { KUBECONFIG: "" });
+  it("reports a missing or unreachable cluster in one line", async () => {
+    const missing = await runCli("", { KUBECONFIG: "" });
     expect(missing.code).to.equal(1);
-    expect(missing.text).to.match(/^There is no cluster to connect to: .*\n$/);
-    operation.writeKubeconfig("http://127.0.0.1:1");
-    const silent = await look();
-    expect(silent.code).to.equal(1);
-    expect(silent.text).to.match(/^kube context "sample" .* doesn't answer: .*ECONNREFUSED.*\n$/);
+    expect(missing.text).to.match(/^No cluster to connect to: .*\n$/);
+    operation.writeKubeconfig(`http://${await freeAddress()}`);
+    const unreachable = await runCli();
+    expect(unreachable.code).to.equal(1);
+    expect(unreachable.text).to.match(/^.*kube context "sample" .*ECONNREFUSED.*\n$/);
   });
 });

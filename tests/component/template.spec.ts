@@ -6,8 +6,8 @@ import { runCommand } from "../support/command";
 import { projectFolder } from "../support/projectFiles";
 import { Scratch, temporaryFolder } from "../support/scratch";
 
-const folder = join(projectFolder, "examples", "template");
-const textOf = (name: string): string => readFileSync(join(folder, name), "utf8");
+const templateDir = join(projectFolder, "examples", "template");
+const readTemplateFile = (name: string): string => readFileSync(join(templateDir, name), "utf8");
 
 interface Template {
   readonly template: { readonly config: Readonly<Record<string, object>> };
@@ -18,21 +18,23 @@ interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
-describe("what `pulumi new` makes of the template", () => {
-  it("asks for all that the program requires, and takes this version", () => {
-    const { template } = load(textOf("Pulumi.yaml")) as Template;
-    const required = [...textOf("index.ts").matchAll(/\.require\("([^"]+)"\)/g)];
+describe("the `pulumi new` template", () => {
+  it("prompts for every required key, and depends on this package version", () => {
+    const { template } = load(readTemplateFile("Pulumi.yaml")) as Template;
+    const required = [...readTemplateFile("index.ts").matchAll(/\.require\("([^"]+)"\)/g)];
     expect(Object.keys(template.config)).to.deep.equal(required.map(([, key]) => key));
-    const { dependencies } = JSON.parse(textOf("package.json")) as Manifest;
-    const own = readFileSync(join(projectFolder, "package.json"), "utf8");
-    const { version } = JSON.parse(own) as Manifest;
+    const { dependencies } = JSON.parse(readTemplateFile("package.json")) as Manifest;
+    const packageJson = readFileSync(join(projectFolder, "package.json"), "utf8");
+    const { version } = JSON.parse(packageJson) as Manifest;
     expect(dependencies["opennebula-kubernetes"]).to.equal(`^${version}`);
   });
 
-  it("is a front-end that can be deployed", async () => {
+  it("produces a project that evaluates without errors", async () => {
     const project = new Scratch(temporaryFolder());
-    for (const name of readdirSync(folder)) {
-      const text = textOf(name).replace("${PROJECT}", "cloud").replace("${DESCRIPTION}", "mine");
+    for (const name of readdirSync(templateDir)) {
+      const text = readTemplateFile(name)
+        .replace("${PROJECT}", "cloud")
+        .replace("${DESCRIPTION}", "mine");
       project.write(name, text);
     }
     project.write("Pulumi.dev.yaml", "config: { cloud:registry: registry.example.net/cloud }\n");

@@ -5,7 +5,7 @@ import { expectObjects } from "../support/deploys";
 import { deploy } from "../support/mocks";
 import { minimal } from "../support/scenarios";
 
-describe("a front-end where each pod needs a controller", () => {
+describe("a cluster that forbids bare pods", () => {
   beforeEach(() => {
     process.env[noBarePodsVariable] = "true";
   });
@@ -13,7 +13,7 @@ describe("a front-end where each pod needs a controller", () => {
     Reflect.deleteProperty(process.env, noBarePodsVariable);
   });
 
-  it("is tried in a Job, and has one behind its Service at first", async () => {
+  it("gets Jobs instead of the preflight pod and the placeholder pod", async () => {
     const expose = { type: "LoadBalancer" } as const;
     const tls = { certificateSecret: "cert" };
     const deployment = await deploy({ ...minimal, expose, tls, recovery: { lease: true } });
@@ -36,30 +36,32 @@ describe("a front-end where each pod needs a controller", () => {
   });
 });
 
-describe("why a Job's test failed", () => {
-  const place = "[Pod one/one-trial-1]: ";
-  const pod = `${place}containers with unready status: [front-end]`;
+describe("the failure reason of the preflight Job", () => {
+  const prefix = "[Pod one/one-trial-1]: ";
+  const pod = `${prefix}containers with unready status: [front-end]`;
   const image = "registry.example.net/one:7.4.1";
-  const told = (...states: string[]): string | undefined =>
+  const findReason = (...states: string[]): string | undefined =>
     findJobFailureReason(
       ["5 errors occurred:", pod, ...states.map((state) => `${pod}${state}`)],
       image,
     );
 
-  it("is in the cluster's words, and not in those about its end", () => {
+  it("quotes the image pull error, and ignores the container's termination state", () => {
     const pull = `[ErrImagePull] failed to pull "${image}": not found`;
-    expect(told(pull, "[ContainerStatusUnknown] The container could not be located")).to.equal(
-      `image: it can't run in this cluster: failed to pull "${image}": not found. Nothing that runs was stopped.`,
+    expect(
+      findReason(pull, "[ContainerStatusUnknown] The container could not be located"),
+    ).to.equal(
+      `image: the image can't run in this cluster: failed to pull "${image}": not found. No running pod was stopped.`,
     );
-    expect(told("[ErrImagePull] mariadb: denied")).to.match(/^database.bundled.reference: /);
-    expect(told()).to.equal(undefined);
+    expect(findReason("[ErrImagePull] mariadb: denied")).to.match(/^database.bundled.reference: /);
+    expect(findReason()).to.equal(undefined);
   });
 
-  it("is a sentence about what is missing", () => {
+  it("quotes the message about a missing Secret", () => {
     const missing =
       'tls.certificateSecret: the namespace has no Secret "a"; make it, or name another.';
-    expect(findJobFailureReason([`${place}[Error] ${missing}`], image)).to.equal(
-      `${missing} Nothing that runs was stopped.`,
+    expect(findJobFailureReason([`${prefix}[Error] ${missing}`], image)).to.equal(
+      `${missing} No running pod was stopped.`,
     );
   });
 });

@@ -10,19 +10,19 @@ import type { TerminatedState } from "../../components/preflight/podState";
 import { itDeploys } from "../support/deploys";
 import { minimal } from "../support/scenarios";
 
-const testPod = "Pod one-trial";
+const preflightPod = "Pod one-trial";
 const mariadb = "mirror.example.net/mariadb:11.4";
 const file = { path: "hooks/a.sh", existingConfigMap: "hooks" };
 
-describe("the test pod of what a new one needs", () => {
+describe("the preflight pod", () => {
   itDeploys({
-    "pulls the image with its Secrets, where the front-end may run": {
+    "pulls the image with the front-end's pull Secrets and scheduling constraints": {
       args: {
         image: { ...minimal.image, pullSecrets: ["registry"] },
         scheduling: { nodeSelector: { disk: "ssd" }, tolerations: [{ operator: "Exists" }] },
       },
       objects: {
-        [testPod]: {
+        [preflightPod]: {
           "spec.containers.0.image": minimal.image.reference,
           "spec.containers.1": undefined,
           "spec.imagePullSecrets": [{ name: "registry" }],
@@ -30,25 +30,28 @@ describe("the test pod of what a new one needs", () => {
           "spec.tolerations": [{ operator: "Exists" }],
           "spec.restartPolicy": "Never",
           "spec.activeDeadlineSeconds": 630,
-          // A proxy of a service mesh would keep it from its end.
+          // A service mesh sidecar would keep the pod from completing.
           "metadata.labels": /"sidecar\.istio\.io\/inject":"false"/,
           "spec.volumes": [],
         },
       },
     },
-    "is made again by the next `up` if it has failed, since it is declared as succeeded": {
+    "is declared as succeeded, so that the next `up` replaces a failed one": {
       objects: {
-        [testPod]: { "status.phase": "Succeeded", "metadata.annotations": /"pulumi.com\/waitFor"/ },
+        [preflightPod]: {
+          "status.phase": "Succeeded",
+          "metadata.annotations": /"pulumi.com\/waitFor"/,
+        },
       },
     },
-    "pulls the image of the bundled database, too": {
+    "also pulls the image of the bundled database": {
       args: { database: { bundled: { reference: mariadb } } },
-      objects: { [testPod]: { "spec.containers.1.image": mariadb } },
+      objects: { [preflightPod]: { "spec.containers.1.image": mariadb } },
     },
-    "looks for Secrets and ConfigMaps of the user's, and waits for none": {
+    "checks for user-supplied Secrets and ConfigMaps through optional volumes": {
       args: { tls: { certificateSecret: "cert" }, remotes: [file] },
       objects: {
-        [testPod]: {
+        [preflightPod]: {
           "spec.containers.0.args": [
             'tls.certificateSecret: the namespace has no Secret "cert" with the key "tls.crt"; make it, or name another one.',
             'tls.certificateSecret: the namespace has no Secret "cert" with the key "tls.key"; make it, or name another one.',
@@ -62,10 +65,10 @@ describe("the test pod of what a new one needs", () => {
         },
       },
     },
-    "is another one for other claims, and mounts none": {
+    "is replaced when an existing PVC name changes, but mounts no PVC": {
       args: { storage: { existingClaim: "mine", datastores: { existingClaim: "images" } } },
       objects: {
-        [testPod]: {
+        [preflightPod]: {
           "spec.containers.0.env": [
             { name: "CLAIM_0", value: "mine" },
             { name: "CLAIM_1", value: "images" },
@@ -78,51 +81,61 @@ describe("the test pod of what a new one needs", () => {
 
   const image = "registry.example.net/one:7.4.1";
   const spec = { containers: [{ name: "front-end", image }] };
-  const words = { "front-end": "image.reference" };
-  const told = (state: object, images = [image]): string | undefined =>
+  const inputPaths = { "front-end": "image.reference" };
+  const findFailure = (state: object, images = [image]): string | undefined =>
     findContainerFailure(
       images,
       { spec, status: { containerStatuses: [{ name: "front-end", state }] } },
-      words,
+      inputPaths,
     );
 
-  it("has what needs the image refused, with the cause that the cluster names", () => {
+  it("blocks workloads that use a failing image, with the cause that the cluster reports", () => {
     const message = `failed to pull "${image}": manifest unknown`;
-    expect(told({ waiting: { reason: "ErrImagePull", message } })).to.equal(
-      `image.reference: "${image}" can't run in this cluster: ${message}. Nothing that runs was stopped.`,
+    expect(findFailure({ waiting: { reason: "ErrImagePull", message } })).to.equal(
+      `image.reference: "${image}" can't run in this cluster: ${message}. No running pod was stopped.`,
     );
-    const foreign = { exitCode: 255, reason: "Error", message: "exec /bin/sh: exec format error" };
-    expect(told({ terminated: foreign })).to.contain("exec format error");
-    expect(told({ terminated: { exitCode: 137, reason: "OOMKilled" } })).to.contain("OOMKilled");
-    const late = { phase: "Failed", message: "Pod was active longer than the deadline" };
-    expect(findContainerFailure([image], { spec, status: late }, words)).to.contain("deadline");
+    const wrongArchitecture = {
+      exitCode: 255,
+      reason: "Error",
+      message: "exec /bin/sh: exec format error",
+    };
+    expect(findFailure({ terminated: wrongArchitecture })).to.contain("exec format error");
+    expect(findFailure({ terminated: { exitCode: 137, reason: "OOMKilled" } })).to.contain(
+      "OOMKilled",
+    );
+    const timedOut = { phase: "Failed", message: "Pod was active longer than the deadline" };
+    expect(findContainerFailure([image], { spec, status: timedOut }, inputPaths)).to.contain(
+      "deadline",
+    );
     const missing = 'tls.certificateSecret: the namespace has no Secret "cert".\n';
-    expect(told({ terminated: { exitCode: 66, message: missing } })).to.match(/^tls.cert.*"cert"/);
+    expect(findFailure({ terminated: { exitCode: 66, message: missing } })).to.match(
+      /^tls.cert.*"cert"/,
+    );
   });
 
-  it("lets pass what runs, what isn't known yet, and what a transform gave another image", () => {
-    expect(told({ terminated: { exitCode: 0, reason: "Completed" } })).to.equal(undefined);
-    expect(findContainerFailure([image], {}, words)).to.equal(undefined);
+  it("doesn't block on success, an unknown status, or an image that a transform replaced", () => {
+    expect(findFailure({ terminated: { exitCode: 0, reason: "Completed" } })).to.equal(undefined);
+    expect(findContainerFailure([image], {}, inputPaths)).to.equal(undefined);
     const waiting = { reason: "ErrImagePull", message: "not found" };
-    expect(told({ waiting }, ["mirror.example.net/one:7.4.1"])).to.equal(undefined);
+    expect(findFailure({ waiting }, ["mirror.example.net/one:7.4.1"])).to.equal(undefined);
   });
 
-  it("has an argument refused that the image is too old for, when its number is known", () => {
-    const age = (args: object, terminated?: TerminatedState): string | undefined => {
+  it("rejects an input that the image is too old for, once its interface version is known", () => {
+    const checkImage = (args: object, terminated?: TerminatedState): string | undefined => {
       const containerStatuses = [{ name: "front-end", state: { terminated } }];
       return findOutdatedImage([image], { spec, status: { containerStatuses } }, args);
     };
     const lease = { recovery: { lease: true } };
-    const second = { exitCode: 0, message: "interface 2\n" };
-    expect(age(lease, second)).to.equal(
+    const interface2 = { exitCode: 0, message: "interface 2\n" };
+    expect(checkImage(lease, interface2)).to.equal(
       `image.reference: "${image}" is of an earlier release, and would ignore recovery.lease; build an image from the folder docker of this release, or leave this argument out. Nothing that runs was stopped.`,
     );
-    expect(age({ recovery: { lease: false } }, second)).to.equal(undefined);
-    expect(age(lease, { exitCode: 0 })).to.contain("recovery and recovery.lease;");
-    expect(age(lease)).to.equal(undefined);
+    expect(checkImage({ recovery: { lease: false } }, interface2)).to.equal(undefined);
+    expect(checkImage(lease, { exitCode: 0 })).to.contain("recovery and recovery.lease;");
+    expect(checkImage(lease)).to.equal(undefined);
   });
 
-  it("knows what is given, in lists too", () => {
+  it("detects unsupported inputs, including those in lists, and ignores empty ones", () => {
     const hosts = { hypervisors: [{ name: "a" }, { sshPort: 2022 }] };
     expect(listUnsupportedInputs(1, hosts)).to.deep.equal(["hypervisors.sshPort"]);
     expect(listUnsupportedInputs(1, { vmBackup: { timeoutSeconds: 0 } })).to.have.length(1);
@@ -146,10 +159,10 @@ describe("the test pod of what a new one needs", () => {
   });
 });
 
-describe("a cluster that takes no pod without a controller", () => {
-  it("is told from one that refuses it for another reason", () => {
-    const refusal = 'admission webhook "validate.kyverno.svc-fail" denied the request: ';
-    expect(isBarePodRejection(`${refusal}Bare Pods are not allowed.`)).to.equal(true);
-    expect(isBarePodRejection(`${refusal}no image of this registry`)).to.equal(false);
+describe("an admission rejection of bare pods", () => {
+  it("is distinguished from other rejections", () => {
+    const rejection = 'admission webhook "validate.kyverno.svc-fail" denied the request: ';
+    expect(isBarePodRejection(`${rejection}Bare Pods are not allowed.`)).to.equal(true);
+    expect(isBarePodRejection(`${rejection}no image of this registry`)).to.equal(false);
   });
 });

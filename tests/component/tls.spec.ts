@@ -12,19 +12,19 @@ const certificate = "pod.volumes.certificate.secret";
 const shown = "pod.volumes.shown-certificate.secret.items";
 const sunstone = { publicUrl: "https://cloud.example.net", tls: { selfSigned: {} } };
 
-describe("a certificate", () => {
+describe("the TLS certificate", () => {
   itDeploys({
-    "that the component makes is by an authority of its own, and good for the balancer's address": {
+    "is signed by a generated CA with `selfSigned`, and covers the load balancer address": {
       args: { expose, tls: selfSigned },
       objects: {
         "CertRequest one-tls": {
           ipAddresses: /"192\.0\.2\.1"/,
           dnsNames: /"one\.one\.svc\.cluster/,
         },
-        // It is renewed in the last third of its time, and never outlives the authority.
+        // The certificate is renewed in the last third of its validity, and never outlives the CA.
         "LocallySignedCert one-tls": { validityPeriodHours: 2160, earlyRenewalHours: 720 },
         "SelfSignedCert one-tls-ca": { isCaCertificate: true, earlyRenewalHours: 2160 },
-        // No pod restarts for another one, since the Secret keeps its name.
+        // The Secret has a fixed name, so a renewal restarts no pod.
         "Secret one-tls": {
           "metadata.name": "one-tls",
           type: "kubernetes.io/tls",
@@ -37,14 +37,14 @@ describe("a certificate", () => {
       },
       outputs: { caCertificate: made.certificate("one-tls-ca") },
     },
-    "is in the user's Secret where that is named, and none is made": {
+    "comes from an existing Secret with `certificateSecret`": {
       args: { tls: { certificateSecret: "wildcard" } },
       objects: {
         "SelfSignedCert one-tls-ca": undefined,
         "StatefulSet one": { [`${certificate}.secretName`]: "wildcard" },
       },
     },
-    "by cert-manager is asked for by name, with the same names, and waited for": {
+    "is requested from cert-manager with `issuer`, and awaited": {
       args: { expose, tls: { issuer: { name: "letsencrypt", kind: "ClusterIssuer" } } },
       objects: {
         "Certificate one-tls": {
@@ -63,7 +63,7 @@ describe("a certificate", () => {
         "StatefulSet one": { [`${certificate}.secretName`]: "one-tls" },
       },
     },
-    "is measured where both are asked for, without its key": {
+    "is mounted into the exporter without its private key": {
       args: { tls: { certificateSecret: "wildcard" }, metrics: {} },
       objects: {
         "StatefulSet one": {
@@ -79,7 +79,7 @@ describe("a certificate", () => {
 
 describe("a front-end with TLS", () => {
   itDeploys({
-    "has a role before the others, which listen on the pod's loopback": {
+    "has a TLS proxy container in front of services that listen on loopback": {
       args: { expose, tls: selfSigned },
       objects: {
         "StatefulSet one": {
@@ -87,20 +87,20 @@ describe("a front-end with TLS", () => {
             OPENNEBULA_TLS_PORTS:
               "12633=2633/xml-rpc 12634=2634/h2 12616=2616 12474=2474 15030=5030",
           },
-          // It alone sees the certificate, and nothing else.
+          // Only the proxy mounts the certificate, and it has no access to other data.
           "containers.tls.volumeMounts": [
             { name: "tmp", mountPath: "/tmp" },
             { name: "certificate", mountPath: "/etc/opennebula/tls", readOnly: true },
           ],
           [hidden]: "oned fireedge oneflow onegate",
-          // Virtual machines connect to it, unless their hypervisor is between.
+          // VMs connect to OneGate over TLS unless they use the transparent proxy.
           "containers.prepare.env.OPENNEBULA_ONEGATE_ENDPOINT": "https://192.0.2.1:5030",
           containers: /^(?!.*(tcpSocket|httpGet|opennebula\/tls".*opennebula\/tls"))/,
         },
         "Service one": { "spec.ports.oned.targetPort": 12633 },
       },
     },
-    "has a Service for what leads to Sunstone under its name, which speaks HTTP": {
+    "has a plain HTTP Service for the Ingress to Sunstone": {
       args: { ...sunstone, ingress: {} },
       objects: {
         "CertRequest one-tls": { "dnsNames.0": "cloud.example.net" },
@@ -111,13 +111,13 @@ describe("a front-end with TLS", () => {
       },
       outputs: { endpoints: /"https:\/\/cloud\.example\.net\/fireedge\/sunstone"/ },
     },
-    "differs in nothing else from one without": {
+    "is opt-in, and leaves no trace in the pod otherwise": {
       objects: { "StatefulSet one": { pod: /^(?!.*("tls|HIDDEN|certificate))/ } },
       outputs: { caCertificate: "" },
     },
   });
 
-  it("has no secret in the certificate that clients trust", async () => {
+  it("exports the CA certificate as a non-secret output", async () => {
     const { result } = await deploy({ ...minimal, tls: selfSigned });
     expect(await pulumi.isSecret(result.caCertificate)).to.equal(false);
   });

@@ -5,29 +5,34 @@ import { load } from "js-yaml";
 import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { rehearseFunction } from "../support/inProcess";
 
-function dataIn({ files }: Evaluation): unknown {
+function getManifestData({ files }: Evaluation): unknown {
   return (load(files[0]?.text ?? "") as { data?: unknown }).data;
 }
 
-describe("the rehearsal of a resource that a program transforms", () => {
-  it("runs transforms of its own, of parents and of the stack", async () => {
-    const adding =
+describe("offline evaluation of resource transforms", () => {
+  it("applies the transforms of the resource, its parents and the stack", async () => {
+    const addKey =
       (key: string): pulumi.ResourceTransform =>
       ({ type, props, opts }) => {
         const data = { ...(props["data"] as object), [key]: "b" };
         return type.includes("ConfigMap") ? { props: { ...props, data }, opts } : undefined;
       };
-    const found = await rehearseFunction(() => {
-      pulumi.runtime.registerResourceTransform(adding("stack"));
-      const transforms = [adding("parent")];
+    const evaluation = await rehearseFunction(() => {
+      pulumi.runtime.registerResourceTransform(addKey("stack"));
+      const transforms = [addKey("parent")];
       const parent = new pulumi.ComponentResource("a:b:C", "parent", {}, { transforms });
-      new ConfigMap("a", { data: { key: "c" } }, { parent, transforms: [adding("own")] });
+      new ConfigMap("a", { data: { key: "c" } }, { parent, transforms: [addKey("own")] });
     });
-    expect(dataIn(found)).to.deep.equal({ key: "c", own: "b", parent: "b", stack: "b" });
+    expect(getManifestData(evaluation)).to.deep.equal({
+      key: "c",
+      own: "b",
+      parent: "b",
+      stack: "b",
+    });
   });
 
-  it("has no more what a transform takes away", async () => {
-    const found = await rehearseFunction(() => {
+  it("omits a property that a transform removes", async () => {
+    const evaluation = await rehearseFunction(() => {
       const { data } = new ConfigMap(
         "a",
         { data: { b: "c" } },
@@ -35,13 +40,13 @@ describe("the rehearsal of a resource that a program transforms", () => {
       );
       return { data };
     });
-    expect(dataIn(found)).to.equal(undefined);
-    expect(found.outputs).to.deep.equal({ data: "placeholder-for-output-data" });
+    expect(getManifestData(evaluation)).to.equal(undefined);
+    expect(evaluation.outputs).to.deep.equal({ data: "placeholder-for-output-data" });
   });
 
-  const same: pulumi.ResourceTransform = ({ props, opts }) => ({ props, opts });
-  for (const transforms of [[], [same]]) {
-    it(`knows its options, after ${transforms.length} transforms`, async () => {
+  const identity: pulumi.ResourceTransform = ({ props, opts }) => ({ props, opts });
+  for (const transforms of [[], [identity]]) {
+    it(`records the resource options after ${transforms.length} transforms`, async () => {
       const { resources } = await rehearseFunction(() => {
         const other = new pulumi.ComponentResource("a:b:C", "other");
         const options = {
@@ -58,10 +63,10 @@ describe("the rehearsal of a resource that a program transforms", () => {
         };
         new ConfigMap("a", {}, { ...options, transforms });
       });
-      const [, other, map] = resources;
-      expect(map?.secretOutputs).to.deep.equal(["key"]);
-      expect(map?.aliases[0]).to.include({ name: "old" });
-      expect(map?.lifecycle).to.deep.equal({
+      const [, other, configMap] = resources;
+      expect(configMap?.secretOutputs).to.deep.equal(["key"]);
+      expect(configMap?.aliases[0]).to.include({ name: "old" });
+      expect(configMap?.lifecycle).to.deep.equal({
         ignoreChanges: ["a"],
         replaceOnChanges: ["b.*"],
         trigger: { c: [1] },

@@ -10,9 +10,9 @@ import {
   typicalMoves,
 } from "../support/typicalChanges";
 
-describe("the plan in words", () => {
+describe("the plan", () => {
   let base: StackSnapshot;
-  const sides: StackSnapshot[] = [];
+  const snapshots: StackSnapshot[] = [];
 
   before(async () => {
     base = await snapshotWith({});
@@ -22,49 +22,53 @@ describe("the plan in words", () => {
     ...typicalChanges.map((change) => ({ ...change, place: {} })),
     ...typicalMoves,
   ]) {
-    it(`is true of ${title}`, async () => {
-      const side = await snapshotWith(args, place);
-      if (Object.keys(place).length === 0) sides.push(side);
-      expectTexts(computePlan(base, side), plan);
+    it(`describes ${title}`, async () => {
+      const snapshot = await snapshotWith(args, place);
+      if (Object.keys(place).length === 0) snapshots.push(snapshot);
+      expectTexts(computePlan(base, snapshot), plan);
     });
   }
 
-  // The long tests take every pair.
-  it("says each restart and names each argument, whatever follows on what", () => {
-    for (const [place, after] of sides.entries()) {
-      expectCompletePlan(sides.at(place - 1) ?? base, after);
-      expectCompletePlan(sides.at(place - 7) ?? base, after);
+  // The long suite checks every pair of changes.
+  it("reports every restart and changed input between pairs of changes", () => {
+    for (const [index, after] of snapshots.entries()) {
+      expectCompletePlan(snapshots.at(index - 1) ?? base, after);
+      expectCompletePlan(snapshots.at(index - 7) ?? base, after);
     }
   });
 
-  it("names only what restarts the pods as the cause of a restart", async () => {
-    const calm = [...typicalChanges, ...furtherChanges].filter(
+  it("attributes a restart only to the inputs that cause it", async () => {
+    const withoutRestart = [...typicalChanges, ...furtherChanges].filter(
       ({ plan, ...change }) =>
         !("from" in change) && plan.length > 0 && plan.every((text) => !/restarts |!/.test(text)),
     );
-    expect(calm).to.have.length.above(8);
-    for (const { title, args } of calm) {
+    expect(withoutRestart).to.have.length.above(8);
+    for (const { title, args } of withoutRestart) {
       const plan = computePlan(base, await snapshotWith({ ...args, timeZone: "Europe/Berlin" }));
       expect(texts(plan).join("\n"), title).to.contain("restarts because `timeZone` changes: ");
     }
   });
 
   for (const { title, from, args, plan } of furtherChanges) {
-    it(`is true of ${title}`, async () => {
-      const former = from === undefined ? base : await snapshotWith(from);
-      expectTexts(computePlan(former, await snapshotWith(args)), plan);
+    it(`describes ${title}`, async () => {
+      const previous = from === undefined ? base : await snapshotWith(from);
+      expectTexts(computePlan(previous, await snapshotWith(args)), plan);
     });
   }
 
-  it("names no setting that an update hadn't brought to the pod before it failed", async () => {
+  it("doesn't attribute a restart to inputs left pending by a failed update", async () => {
     const failed = { ...base, open: { one: ["database.host", "image.reference", "labels.team"] } };
     const plan = computePlan(failed, await snapshotWith({ timeZone: "Europe/Berlin" }));
     expect(texts(plan).join("\n")).to.contain("restarts because `timeZone` changes: ");
   });
 
-  it("names the Job that waits for the pods to have another password", async () => {
-    const side = await snapshotWith({ credentials: { oneadminPassword: "correct-horse-battery" } });
-    const replaced = computePlan(base, side).steps.filter(({ replacedBy }) => replacedBy.length);
+  it("replaces the credentials Secret and the dependent Jobs for a new password", async () => {
+    const snapshot = await snapshotWith({
+      credentials: { oneadminPassword: "correct-horse-battery" },
+    });
+    const replaced = computePlan(base, snapshot).steps.filter(
+      ({ replacedBy }) => replacedBy.length,
+    );
     expect(replaced.map(({ kind, name }) => `${kind} ${name}`)).to.have.members([
       "Job one-hypervisors",
       "Job one-start",

@@ -12,9 +12,9 @@ const job = {
   "containers.vm-backup-job.env.OPENNEBULA_FRONT_END": "one-0.one-headless.one.svc.cluster.local",
 };
 
-describe("backups of virtual machines", () => {
+describe("VM backups", () => {
   itDeploys({
-    "go to a volume that only the SSH server has": {
+    "use a volume that only the sshd container mounts by default": {
       args: { vmBackup: { keepLast: 3 }, hostname: "one.example.net" },
       objects: {
         "PersistentVolumeClaimPatch one-vm-backup": { "spec.resources.requests.storage": "100Gi" },
@@ -39,7 +39,7 @@ describe("backups of virtual machines", () => {
       },
       outputs: { backupPassword: /^".+"$/ },
     },
-    "go to a bucket, whose authority hypervisors get to know": {
+    "use a bucket, whose CA certificate is sent to hypervisors": {
       args: { vmBackup: { repository: { s3: { ...s3, caCertificate: rootCertificates[0] } } } },
       objects: {
         "Secret one-secret-remotes": { stringData: /BEGIN CERTIFICATE/ },
@@ -64,7 +64,7 @@ describe("backups of virtual machines", () => {
       },
       objects: { "Secret one-vm-backup": { stringData: /"\/var\/tmp\/drivers\/datastore\// } },
     },
-    "have the password of the front-end's own": {
+    "use the same password as front-end backups": {
       args: { vmBackup: { repository: { s3 } }, backup: { password: "a-password-of-the-user" } },
       objects: {
         "PersistentVolumeClaimPatch one-vm-backup": undefined,
@@ -72,18 +72,18 @@ describe("backups of virtual machines", () => {
       },
       outputs: { backupPassword: "a-password-of-the-user" },
     },
-    "follow the user's schedules, and aren't tried out where nobody wants it": {
+    "use a custom schedule, and can disable the restore test": {
       args: { vmBackup: { schedule: "@weekly", trial: { enabled: false } } },
       objects: {
         "CronJob one-vm-backup": { "spec.schedule": "@weekly" },
         "CronJob one-vm-trial": undefined,
       },
     },
-    "aren't made by default": {
+    "are disabled by default": {
       objects: { "CronJob one-vm-backup": undefined, "Secret one-vm-backup": undefined },
       outputs: { backupPassword: "" },
     },
-    "go to a volume that all replicas mount": {
+    "use a ReadWriteMany volume for several replicas": {
       args: {
         ...forMembers,
         replicas: 3,

@@ -1,4 +1,4 @@
-# What deployments of users rely on: a change or a line less breaks them. tests/component/breaking.spec.ts compares.
+# Names and values that existing deployments depend on. Changing or removing a line is a breaking change.
 outputs:
   backupPassword: string
   caCertificate: string
@@ -119,18 +119,18 @@ objects:
   kubernetes:batch/v1:CronJob one-backup-verify: one-backup-verify
   kubernetes:batch/v1:CronJob one-backup-watchdog: one-backup-watchdog
   kubernetes:batch/v1:CronJob one-showback: one-showback
-  kubernetes:batch/v1:Job one-database-check: by Pulumi, from the resource's name
-  kubernetes:batch/v1:Job one-hypervisors: by Pulumi, from the resource's name
-  kubernetes:batch/v1:Job one-restore: by Pulumi, from the resource's name
-  kubernetes:batch/v1:Job one-start: by Pulumi, from the resource's name
+  kubernetes:batch/v1:Job one-database-check: auto-named by Pulumi
+  kubernetes:batch/v1:Job one-hypervisors: auto-named by Pulumi
+  kubernetes:batch/v1:Job one-restore: auto-named by Pulumi
+  kubernetes:batch/v1:Job one-start: auto-named by Pulumi
   kubernetes:cert-manager.io/v1:Certificate one-tls: one-tls
   kubernetes:core/v1:ConfigMap one-alerts: one-alerts
-  kubernetes:core/v1:ConfigMap one-backup-result: by Pulumi, from the resource's name
+  kubernetes:core/v1:ConfigMap one-backup-result: auto-named by Pulumi
   kubernetes:core/v1:ConfigMap one-dashboard: one-dashboard
-  kubernetes:core/v1:ConfigMap one-hypervisors: by Pulumi, from the resource's name
-  kubernetes:core/v1:ConfigMap one-hypervisors-result: by Pulumi, from the resource's name
+  kubernetes:core/v1:ConfigMap one-hypervisors: auto-named by Pulumi
+  kubernetes:core/v1:ConfigMap one-hypervisors-result: auto-named by Pulumi
   kubernetes:core/v1:ConfigMap one-raft: one-raft
-  kubernetes:core/v1:ConfigMap one-settings: by Pulumi, from the resource's name
+  kubernetes:core/v1:ConfigMap one-settings: auto-named by Pulumi
   kubernetes:core/v1:Namespace one-namespace: one
   kubernetes:core/v1:NamespacePatch one-namespace: one
   kubernetes:core/v1:NamespacePatch one-namespace-exists: one
@@ -142,19 +142,19 @@ objects:
   kubernetes:core/v1:PersistentVolumeClaimPatch one-database: data-one-database-0
   kubernetes:core/v1:PersistentVolumeClaimPatch one-datastores: one-datastores
   kubernetes:core/v1:Pod one-first-endpoint: one-first-endpoint
-  kubernetes:core/v1:Pod one-trial: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-backup: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-credentials: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-database-login: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-database-server: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-host-key: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-hypervisors-former-keys: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-ldap: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-monitor-key: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-restore: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-restored: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-secret-remotes: by Pulumi, from the resource's name
-  kubernetes:core/v1:Secret one-secret-settings: by Pulumi, from the resource's name
+  kubernetes:core/v1:Pod one-trial: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-backup: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-credentials: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-database-login: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-database-server: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-host-key: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-hypervisors-former-keys: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-ldap: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-monitor-key: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-restore: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-restored: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-secret-remotes: auto-named by Pulumi
+  kubernetes:core/v1:Secret one-secret-settings: auto-named by Pulumi
   kubernetes:core/v1:Secret one-tls: one-tls
   kubernetes:core/v1:SecretPatch one-backup-passwords: one-backup-passwords
   kubernetes:core/v1:Service one: one
@@ -163,13 +163,13 @@ objects:
   kubernetes:core/v1:Service one-headless: one-headless
   kubernetes:core/v1:Service one-metrics: one-metrics
   kubernetes:core/v1:Service one-udp: one-udp
-  kubernetes:core/v1:ServiceAccount one-backup: by Pulumi, from the resource's name
-  kubernetes:core/v1:ServiceAccount one-backup-watchdog: by Pulumi, from the resource's name
+  kubernetes:core/v1:ServiceAccount one-backup: auto-named by Pulumi
+  kubernetes:core/v1:ServiceAccount one-backup-watchdog: auto-named by Pulumi
   kubernetes:core/v1:ServiceAccount one-first-endpoint: one-first-endpoint
-  kubernetes:core/v1:ServiceAccount one-hypervisors: by Pulumi, from the resource's name
+  kubernetes:core/v1:ServiceAccount one-hypervisors: auto-named by Pulumi
   kubernetes:core/v1:ServiceAccount one-raft: one-raft
-  kubernetes:core/v1:ServiceAccount one-restore: by Pulumi, from the resource's name
-  kubernetes:core/v1:ServiceAccount one-start: by Pulumi, from the resource's name
+  kubernetes:core/v1:ServiceAccount one-restore: auto-named by Pulumi
+  kubernetes:core/v1:ServiceAccount one-start: auto-named by Pulumi
   kubernetes:gateway.networking.k8s.io/v1:HTTPRoute one: one
   kubernetes:monitoring.coreos.com/v1:PrometheusRule one-prometheusrule: one
   kubernetes:monitoring.coreos.com/v1:ServiceMonitor one-servicemonitor: one
@@ -179,20 +179,20 @@ objects:
   kubernetes:networking.k8s.io/v1:NetworkPolicy one-fireedge: one-fireedge
   kubernetes:networking.k8s.io/v1:NetworkPolicy one-metrics: one-metrics
   kubernetes:policy/v1:PodDisruptionBudget one: one
-  kubernetes:rbac.authorization.k8s.io/v1:Role one-backup: by Pulumi, from the resource's name
-  kubernetes:rbac.authorization.k8s.io/v1:Role one-backup-watchdog: by Pulumi, from the resource's name
+  kubernetes:rbac.authorization.k8s.io/v1:Role one-backup: auto-named by Pulumi
+  kubernetes:rbac.authorization.k8s.io/v1:Role one-backup-watchdog: auto-named by Pulumi
   kubernetes:rbac.authorization.k8s.io/v1:Role one-first-endpoint: one-first-endpoint
-  kubernetes:rbac.authorization.k8s.io/v1:Role one-hypervisors: by Pulumi, from the resource's name
+  kubernetes:rbac.authorization.k8s.io/v1:Role one-hypervisors: auto-named by Pulumi
   kubernetes:rbac.authorization.k8s.io/v1:Role one-raft: one-raft
-  kubernetes:rbac.authorization.k8s.io/v1:Role one-restore: by Pulumi, from the resource's name
-  kubernetes:rbac.authorization.k8s.io/v1:Role one-start: by Pulumi, from the resource's name
-  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-backup: by Pulumi, from the resource's name
-  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-backup-watchdog: by Pulumi, from the resource's name
+  kubernetes:rbac.authorization.k8s.io/v1:Role one-restore: auto-named by Pulumi
+  kubernetes:rbac.authorization.k8s.io/v1:Role one-start: auto-named by Pulumi
+  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-backup: auto-named by Pulumi
+  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-backup-watchdog: auto-named by Pulumi
   kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-first-endpoint: one-first-endpoint
-  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-hypervisors: by Pulumi, from the resource's name
+  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-hypervisors: auto-named by Pulumi
   kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-raft: one-raft
-  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-restore: by Pulumi, from the resource's name
-  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-start: by Pulumi, from the resource's name
+  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-restore: auto-named by Pulumi
+  kubernetes:rbac.authorization.k8s.io/v1:RoleBinding one-start: auto-named by Pulumi
 selectors:
   kubernetes:apps/v1:StatefulSet one:
     matchLabels:
