@@ -7,9 +7,8 @@ runtime:
     packagemanager: npm
     typescript: false
 requiredPulumiVersion: ">=3.248.0"
-# Each key is an argument of the component (docs/reference/configuration.md); an empty text or map is as good as none. Some arguments have
-# no line here, since every key here must have a value: for these, an empty one is not the same as none (`backup: {}` makes
-# backups with every default).
+# Each key is an input of the component (docs/reference/configuration.md). An empty string or map means "unset". Pulumi requires a
+# value for every declared key, so inputs whose empty value has a meaning aren't declared here (`backup: {}` enables backups).
 config:
   name:
     description: Name of the front-end; StatefulSet, Services and namespace are called so.

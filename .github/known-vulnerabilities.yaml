@@ -1,5 +1,5 @@
-# Critical vulnerabilities of the image that are known and can't be mended yet, in the form of Trivy's ignore file. Each has
-# a statement, which says why it does no harm here and what is waited for, and a last day, after which it fails again:
+# Trivy ignore file for critical vulnerabilities in the image that can't be fixed yet. Each entry needs a statement that
+# explains why the image isn't affected and which fix is pending, and an expiry date, after which the scan fails again:
 #
 #   - id: CVE-2026-0001
 #     purls: ["pkg:deb/debian/libexample1"]

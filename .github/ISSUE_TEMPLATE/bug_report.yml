@@ -1,12 +1,12 @@
-name: Something doesn't work
-description: A command fails, or does something else than it says
+name: Bug report
+description: A command fails or doesn't behave as documented
 labels: [fault]
 body:
   - type: textarea
     id: seen
     attributes:
       label: What did you do, and what happened?
-      description: The command, and what it printed. Leave out passwords and keys.
+      description: Include the command and its output. Remove passwords and keys.
     validations:
       required: true
   - type: textarea
@@ -16,14 +16,14 @@ body:
   - type: textarea
     id: status
     attributes:
-      label: Your front-end
-      description: What `npx opennebula-kubernetes status` and `npx opennebula-kubernetes doctor` print. Replace names that others shouldn't read.
+      label: Diagnostics
+      description: Output of `npx opennebula-kubernetes status` and `npx opennebula-kubernetes doctor`. Redact confidential names.
       render: text
   - type: input
     id: version
     attributes:
       label: Versions
-      description: Of this package, OpenNebula, Kubernetes and Pulumi.
+      description: Versions of this package, OpenNebula, Kubernetes and Pulumi.
       placeholder: 0.1.0, OpenNebula 7.4.0, Kubernetes 1.34, Pulumi 3.277
     validations:
       required: true

@@ -1,8 +1,8 @@
 blank_issues_enabled: true
 contact_links:
-  - name: A vulnerability
+  - name: Report a vulnerability
     url: https://github.com/opennebula-kubernetes/opennebula-kubernetes/security/advisories/new
-    about: Only the maintainers see it.
-  - name: What does this error mean?
+    about: Only the maintainers can see the report.
+  - name: Troubleshooting
     url: https://github.com/opennebula-kubernetes/opennebula-kubernetes/blob/main/docs/operations/troubleshooting.md
-    about: The manual has messages, and what to do.
+    about: Look up common problems and error messages.

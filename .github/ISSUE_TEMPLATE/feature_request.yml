@@ -1,15 +1,15 @@
-name: Something is missing
-description: You want to do something that this package can't do yet
+name: Feature request
+description: Suggest a new feature or an improvement
 labels: [wish]
 body:
   - type: textarea
     id: goal
     attributes:
-      label: What do you want to reach?
-      description: What your users or your company need, more than how to build it.
+      label: What problem do you want to solve?
+      description: Describe the use case rather than the implementation.
     validations:
       required: true
   - type: textarea
     id: today
     attributes:
-      label: How do you do it today?
+      label: What is your current workaround?

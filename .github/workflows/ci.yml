@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-          # Scripts of former images are tested.
+          # Compatibility tests read the scripts of earlier images from the git history.
           fetch-depth: 0
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
@@ -36,13 +36,13 @@ jobs:
           go-version: stable
           cache: false
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
-      - name: Install what npm does not bring
+      - name: Install test tools
         run: .ci/tools >> "$GITHUB_PATH"
       - run: npm ci
       - run: npm test
 
   new-machine:
-    name: README's commands on a new machine
+    name: README commands in a clean environment
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

@@ -1,4 +1,4 @@
-# What the image holds, and what is known to be wrong with it.
+# Generates the container image's SBOM and scans the image for vulnerabilities.
 name: Image
 
 on:

@@ -1,5 +1,5 @@
-# What proves rare things at length.
-name: Long
+# Runs the slow tests and rare cases in tests/long every night.
+name: Long tests
 
 on:
   schedule:
@@ -23,7 +23,7 @@ jobs:
       matrix:
         level: [component, image, cluster, engine]
         packages: [OpenNebula]
-        # Some faults are the stand-ins' alone, such as an upgrade that is killed half-way.
+        # Some faults can only be injected into the stub packages, such as an upgrade that is killed halfway.
         include:
           - level: image
             packages: stand-ins
@@ -56,7 +56,7 @@ jobs:
         if: matrix.level == 'component'
         with:
           dotnet-version: 8.0.x
-      - name: Install what starts virtual machines
+      - name: Install QEMU and libvirt
         if: matrix.level == 'component'
         run: |
           sudo apt-get update -qq
@@ -64,11 +64,11 @@ jobs:
             qemu-system-x86 libvirt-daemon-driver-qemu
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         if: matrix.level == 'component'
-      - name: Install stores of backups, power controls and what else tests call
+      - name: Install object stores, BMC simulators and other test tools
         if: matrix.level == 'component'
         run: .ci/tools >> "$GITHUB_PATH"
       - run: npm ci
-      # Without a command it only brings the released CLI.
+      # Without a command, the action only installs the CLI.
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         if: matrix.level == 'component' || matrix.level == 'engine'
       - run: pulumi install --no-dependencies

@@ -1,5 +1,5 @@
-# What takes OpenNebula's own packages, a cluster and Pulumi's engine.
-name: Real
+# Runs the tests that need OpenNebula's published packages, a cluster and Pulumi's engine.
+name: Integration tests
 
 on:
   push:
@@ -57,7 +57,7 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      # Without a command it only brings the released CLI.
+      # Without a command, the action only installs the CLI.
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       - run: pulumi install --no-dependencies
       - run: .github/kind >> "$GITHUB_ENV"
@@ -65,7 +65,7 @@ jobs:
 
   preview:
     name: Preview
-    # A fork's token may not write comments.
+    # A fork's token has no permission to comment.
     if: github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name == github.repository
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -82,8 +82,8 @@ jobs:
           cache: npm
       - run: npm ci
       - run: .github/kind >> "$GITHUB_ENV"
-      # The state of this one preview, which nobody needs afterwards.
-      - name: Make a state and a passphrase
+      # The state is only used for this preview.
+      - name: Create a temporary backend and passphrase
         run: |
           mkdir "$RUNNER_TEMP/state"
           echo "PULUMI_CONFIG_PASSPHRASE=$(openssl rand -hex 32)" >> "$GITHUB_ENV"

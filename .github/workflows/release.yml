@@ -1,5 +1,5 @@
-# Collects changesets in a pull request; merging that one publishes the images, and then to npm, with provenance. The release
-# then gets the executables that Pulumi installs, SDKs of other languages, and the image's SBOM.
+# Collects changesets in a release pull request. Merging it publishes the images and then the npm package, with provenance.
+# Later jobs attach the plugin executables, the language SDKs and the image's SBOM to the GitHub release.
 name: Release
 
 on:
@@ -9,19 +9,19 @@ on:
 permissions:
   contents: read
 
-# Never two at once, and none is broken off in the middle.
+# Releases run one at a time, and a running release is never canceled.
 concurrency: release
 
 jobs:
-  # First, since the package has their digests.
+  # Runs first, because the npm package embeds the image digests.
   images:
-    name: Image of each OpenNebula
+    name: Publish images
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     permissions:
       contents: read
       packages: write
-      # Signs where and from what they were built.
+      # For keyless signing with cosign.
       id-token: write
     outputs:
       due: ${{ steps.due.outputs.due }}
@@ -30,12 +30,12 @@ jobs:
         with:
           persist-credentials: false
       - id: due
-        name: Look whether this push publishes a version
+        name: Check whether this push publishes a version
         run: |
           changesets=$(find .changeset -name '*.md' ! -name README.md)
           published=$(npm view "$(jq -r '.name + "@" + .version' package.json)" version 2>/dev/null || true)
           if [[ -z $changesets$published ]]; then echo "due=true"; else echo "due=false"; fi >> "$GITHUB_OUTPUT"
-      - name: Build them, and push those that may be passed on
+      - name: Build the images and push the redistributable ones
         if: steps.due.outputs.due == 'true'
         env:
           GH_TOKEN: ${{ github.token }}
@@ -44,7 +44,7 @@ jobs:
           scripts/release/push-images 7.0.0 7.2.0 7.4.0
       - uses: sigstore/cosign-installer@7e8b541eb2e61bf99390e1afd4be13a184e9ebc5 # v3.10.1
         if: steps.due.outputs.due == 'true'
-      - name: Sign them
+      - name: Sign the images
         if: steps.due.outputs.due == 'true'
         run: jq -r '.name as $name | .digests[] | "\($name)@\(.)"' release/images.json | xargs -n 1 cosign sign --yes
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
@@ -61,7 +61,7 @@ jobs:
     permissions:
       contents: write
       pull-requests: write
-      # Signs where and from what the package was built.
+      # For trusted publishing and provenance.
       id-token: write
     outputs:
       published: ${{ steps.changesets.outputs.published }}
@@ -72,9 +72,9 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          # npm 11.5.1 and newer publishes without a token, since npm trusts this workflow. Node 22 has an older one.
+          # Trusted publishing requires npm 11.5.1 or newer. Node.js 22 ships an older npm.
           node-version: 24
-          # No cache: what is published comes from the lock file and the registry alone.
+          # Disable the cache, so that the release depends only on the lock file and the registry.
           package-manager-cache: false
       - run: npm ci
       - run: npm test unit component static
@@ -85,22 +85,22 @@ jobs:
           name: images
           path: release
       - id: changesets
-        # The major version that hears what changesets 3 publishes; the one before it looks for its output in vain.
+        # Requires v2 of the action: v1 can't detect what changesets 3 has published.
         uses: changesets/action@8488615a623b1b9c987934bb89eae8af6a946ac1 # v2.1.1
         with:
           version-script: npm run release:version
           publish-script: npm run release:publish
           pr-title: Release
           commit-message: Release
-          # Their notes would be the whole changelog: its headings are those of Keep a Changelog.
+          # The action can't parse Keep a Changelog headings, and would use the whole changelog as release notes.
           create-github-releases: false
-          # The tag has the compiled package as well.
+          # A later step creates the tags, which also contain the compiled package.
           push-git-tags: false
       - id: version
         if: steps.changesets.outputs.published == 'true'
         run: echo "version=$(node -p 'require("./package.json").version')" >> "$GITHUB_OUTPUT"
-      # By the tag of the major version, workflows use the action.
-      - name: Make the release, and its tags
+      # Workflows reference our action by the major version tag.
+      - name: Create the tags and the GitHub release
         if: steps.changesets.outputs.published == 'true'
         env:
           GH_TOKEN: ${{ github.token }}
@@ -139,7 +139,7 @@ jobs:
           artifact-name: opennebula-image.spdx.json
           output-file: opennebula-image.spdx.json
           upload-release-assets: false
-      - name: Put it beside the release
+      - name: Upload the release asset
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release upload "$TAG" opennebula-image.spdx.json --clobber
@@ -155,7 +155,7 @@ jobs:
     timeout-minutes: 30
     permissions:
       contents: write
-      # Sign where and from what it was built.
+      # For provenance attestations.
       id-token: write
       attestations: write
     steps:
@@ -176,7 +176,7 @@ jobs:
       - uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
         with:
           subject-path: plugins/*
-      - name: Put it beside the release
+      - name: Upload the release asset
         shell: bash
         env:
           GH_TOKEN: ${{ github.token }}
@@ -184,12 +184,12 @@ jobs:
         run: gh release upload "$TAG" plugins/* --clobber
 
   sdks:
-    name: SDKs of other languages
+    name: Language SDKs
     needs: [npm, executable]
     if: needs.npm.outputs.published == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    # PyPI knows the workflow by it.
+    # PyPI's trusted publisher is tied to this environment.
     environment: release
     permissions:
       contents: write
@@ -213,11 +213,11 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          # The SDK is compiled by the first. Gradle runs on the last.
+          # Java 11 compiles the SDK, and Gradle runs on Java 21.
           java-version: |
             11
             21
-      # Without a command it only brings the released CLI.
+      # Without a command, the action only installs the CLI.
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       - run: scripts/release/build-sdks
       - uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
@@ -225,14 +225,14 @@ jobs:
           subject-path: |
             sdk/packages/*
             sdk/pypi/*
-      - name: Put them beside the release
+      - name: Upload the release assets
         run: gh release upload "v$VERSION" sdk/packages/* sdk/pypi/* --clobber
       - uses: pypa/gh-action-pypi-publish@ed0c53931b1dc9bd32cbe73a98c7f6766f8a527e # v1.13.0
         with:
           packages-dir: sdk/pypi
           skip-existing: true
-      # Go reads a module from a tag that has its folder's name. No branch has this commit.
-      - name: Tag the SDK for Go
+      # Go resolves a nested module from a tag that is prefixed with its directory. This commit is on no branch.
+      - name: Tag the Go SDK
         run: |
           git config user.name "github-actions[bot]"
           git config user.email "41898282+github-actions[bot]@users.noreply.github.com"
