@@ -11,26 +11,26 @@ import {
 import { Stub } from "./listen";
 import { kubeconfigOf, Operation } from "./operation";
 
-/** An answer of the API server that isn't an object. */
+/** An error response of the API server. */
 export interface Refused {
   readonly code: number;
   readonly message: string;
 }
 
-/** Plays the API server of a cluster with these objects; what it is asked, it notes. */
+/** A fake Kubernetes API server that serves `objects` and records all requests. */
 export class ApiStub extends Stub {
   readonly objects: JsonObject[] = [];
   readonly requests: string[] = [];
   readonly bodies: string[] = [];
-  /** What pods have printed, by their names. */
+  /** Pod logs by pod name. */
   readonly logs = new Map<string, string>();
-  /** Whether an object that is applied is made, as a cluster does. */
+  /** Whether a server-side apply creates a missing object, as in a real cluster. */
   makesApplied = false;
-  /** Whether the user is denied what a review asks for. */
+  /** Returns true to deny a SelfSubjectAccessReview with these attributes. */
   denies: (attributes: JsonObject) => boolean = () => false;
-  /** What becomes of an object that is made. */
+  /** Transforms each created object, as admission webhooks and controllers do. */
   grows: (object: JsonObject) => JsonObject = (object) => object;
-  /** Refuses a request, such as "POST /api/v1/namespaces/one/pods". */
+  /** Returns an error to reject a request, such as "POST /api/v1/namespaces/one/pods". */
   refuses: (request: string) => Refused | undefined = () => undefined;
 
   override async start(): Promise<string> {
@@ -38,7 +38,7 @@ export class ApiStub extends Stub {
     return this.address;
   }
 
-  /** Forgets what it was told and asked. */
+  /** Stops the server and resets its objects, behavior and recorded requests. */
   override stop(): void {
     super.stop();
     for (const list of [this.objects, this.requests, this.bodies]) list.length = 0;
@@ -49,7 +49,7 @@ export class ApiStub extends Stub {
     this.grows = (object) => object;
   }
 
-  /** A client of it. */
+  /** Returns a client for this server. */
   api(): Promise<KubeApi> {
     const kubeconfig = JSON.parse(kubeconfigOf(this.address)) as JsonObject;
     return KubeApi.open({ kubeconfig, context: "sample", server: this.address });
@@ -60,19 +60,19 @@ export class ApiStub extends Stub {
     response: ServerResponse,
     body: string,
   ): void {
-    const answer = this.answerTo(request.method ?? "", request.url ?? "", body);
-    const code = getValue(answer, "code");
+    const result = this.answerTo(request.method ?? "", request.url ?? "", body);
+    const code = getValue(result, "code");
     const status = typeof code === "number" ? code : 200;
     response.writeHead(status, { "content-type": "application/json" });
-    response.end(JSON.stringify(answer));
+    response.end(JSON.stringify(result));
   }
 
   private answerTo(method: string, url: string, text: string): Json {
     const { pathname, search, searchParams } = new URL(url, "http://stub");
     this.requests.push(`${method} ${pathname}${search}`);
     this.bodies.push(text);
-    const refused = this.refuses(`${method} ${pathname}`);
-    if (refused !== undefined) return { kind: "Status", ...refused };
+    const rejection = this.refuses(`${method} ${pathname}`);
+    if (rejection !== undefined) return { kind: "Status", ...rejection };
     const [, pod] = /\/pods\/([^/]+)\/log$/.exec(pathname) ?? [];
     if (pod !== undefined) return this.logs.get(pod) ?? "";
     if (pathname === "/version") return { gitVersion: "v1.34.1" };
@@ -81,7 +81,7 @@ export class ApiStub extends Stub {
     }
     const [, apiVersion = "", rest = ""] =
       /^\/apis?\/((?:[a-z0-9.]+\.)?[a-z0-9.-]*\/?v[0-9][a-z0-9]*)\/?(.*)$/.exec(pathname) ?? [];
-    if (rest === "") return resourceList(apiVersion);
+    if (rest === "") return buildResourceList(apiVersion);
     if (method === "POST") return this.made(JSON.parse(text) as JsonObject, searchParams);
     return this.onObjects(method, apiVersion, rest, text, searchParams.get("labelSelector") ?? "");
   }
@@ -106,15 +106,15 @@ export class ApiStub extends Stub {
   ): JsonObject {
     const [, namespace, plural = "", name] =
       /^(?:namespaces\/([^/]+)\/)?([^/]+)(?:\/([^/]+))?$/.exec(path) ?? [];
-    const isMeant = (one: (typeof kinds)[number]) =>
-      one.apiVersion === apiVersion && one.plural === plural;
-    const kind = kinds.find(isMeant)?.kind ?? "";
+    const matchesPath = (entry: (typeof kinds)[number]) =>
+      entry.apiVersion === apiVersion && entry.plural === plural;
+    const kind = kinds.find(matchesPath)?.kind ?? "";
     const all = this.objects.filter(
       (object) =>
-        object["kind"] === kind && (namespace === undefined || namespaceOf(object) === namespace),
+        object["kind"] === kind && (namespace === undefined || getNamespace(object) === namespace),
     );
     if (name === undefined) {
-      const items = all.filter((object) => isLabelled(object, labels));
+      const items = all.filter((object) => matchesSelector(object, labels));
       return { kind: `${kind}List`, apiVersion, metadata: {}, items };
     }
     const found = all.find((object) => getObject(object, "metadata")["name"] === name);
@@ -124,21 +124,21 @@ export class ApiStub extends Stub {
     if (found === undefined) {
       return { kind: "Status", code: 404, message: `${plural} "${name}" not found` };
     }
-    return method === "PATCH" ? joined(found, JSON.parse(text) as JsonObject) : found;
+    return method === "PATCH" ? mergePatch(found, JSON.parse(text) as JsonObject) : found;
   }
 }
 
-/** A cluster for each test of the suite that asks for it, empty every time. */
+/** Provides an empty fake API server for each test of the suite. */
 export function clusterForEach(): ApiStub {
-  const stub = new ApiStub();
-  beforeEach(() => stub.start());
+  const server = new ApiStub();
+  beforeEach(() => server.start());
   afterEach(() => {
-    stub.stop();
+    server.stop();
   });
-  return stub;
+  return server;
 }
 
-/** A project whose kubeconfig leads to a cluster, which is an empty one for each test. */
+/** Provides a CLI project whose kubeconfig points to a fake API server, which is empty for each test. */
 export function operationOnCluster(): { readonly operation: Operation; readonly cluster: ApiStub } {
   const [operation, cluster] = [new Operation(), clusterForEach()];
   beforeEach(() => {
@@ -147,10 +147,14 @@ export function operationOnCluster(): { readonly operation: Operation; readonly 
   return { operation, cluster };
 }
 
-function resourceList(apiVersion: string): JsonObject {
-  const known = kinds.filter((one) => one.apiVersion === apiVersion);
+function buildResourceList(apiVersion: string): JsonObject {
+  const known = kinds.filter((entry) => entry.apiVersion === apiVersion);
   if (known.length === 0) {
-    return { kind: "Status", code: 404, message: "the server could not find it" };
+    return {
+      kind: "Status",
+      code: 404,
+      message: "the server could not find the requested resource",
+    };
   }
   const resources = known.map(({ kind, plural, namespaced }) => {
     return { kind, name: plural, namespaced, singularName: "", verbs: [] };
@@ -158,11 +162,11 @@ function resourceList(apiVersion: string): JsonObject {
   return { kind: "APIResourceList", groupVersion: apiVersion, resources };
 }
 
-function namespaceOf(object: JsonObject): string | undefined {
+function getNamespace(object: JsonObject): string | undefined {
   return getString(getObject(object, "metadata"), "namespace");
 }
 
-function isLabelled(object: JsonObject, selector: string): boolean {
+function matchesSelector(object: JsonObject, selector: string): boolean {
   const labels = getObject(getObject(object, "metadata"), "labels");
   return selector
     .split(",")
@@ -170,26 +174,26 @@ function isLabelled(object: JsonObject, selector: string): boolean {
     .every((part) => labels[part.split("=")[0] ?? ""] === part.split("=")[1]);
 }
 
-/** What is there, with what is declared over it; items of lists are told apart by their names. */
-function joined(there: JsonObject, declared: JsonObject): JsonObject {
-  const join = (one: Json | undefined, other: Json): Json => {
-    if (isObject(one) && isObject(other)) return joined(one, other);
-    if (!Array.isArray(one) || !Array.isArray(other)) return other;
-    const named = (name: Json | undefined): Json | undefined =>
-      name === undefined ? undefined : one.find((each) => nameIn(each) === name);
-    return other.map((item) => join(named(nameIn(item)), item));
+/** Merges a patch into a live object. List items are matched by name. */
+function mergePatch(live: JsonObject, patch: JsonObject): JsonObject {
+  const join = (current: Json | undefined, patched: Json): Json => {
+    if (isObject(current) && isObject(patched)) return mergePatch(current, patched);
+    if (!Array.isArray(current) || !Array.isArray(patched)) return patched;
+    const findByName = (name: Json | undefined): Json | undefined =>
+      name === undefined ? undefined : current.find((candidate) => getItemName(candidate) === name);
+    return patched.map((item) => join(findByName(getItemName(item)), item));
   };
-  const entries = Object.entries(declared).map(
-    ([key, value]) => [key, join(there[key], value)] as const,
+  const entries = Object.entries(patch).map(
+    ([key, value]) => [key, join(live[key], value)] as const,
   );
-  return { ...there, ...Object.fromEntries(entries) };
+  return { ...live, ...Object.fromEntries(entries) };
 }
 
-function nameIn(item: Json): Json | undefined {
+function getItemName(item: Json): Json | undefined {
   return isObject(item) ? item["name"] : item;
 }
 
-/** Kinds of objects that the tests have, by their API; a star stands behind those without a namespace. */
+/** The kinds that the server supports, by API version. An asterisk marks a cluster-scoped kind. */
 const apis: Readonly<Record<string, string>> = {
   v1: "ConfigMap Event Namespace* Node* PersistentVolume* PersistentVolumeClaim Pod Secret Service ServiceAccount",
   "apps/v1": "Deployment StatefulSet",

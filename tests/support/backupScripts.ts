@@ -6,22 +6,21 @@ import { Library } from "./library";
 import { fixture } from "./projectFiles";
 import { temporaryFolder } from "./scratch";
 
-/** What a command that must succeed has printed. */
+/** Asserts that a command succeeded, and returns its stdout. */
 export function succeeded({ code, stdout, stderr }: CommandResult): string {
   expect(code, stdout + stderr).to.equal(0);
   return stdout;
 }
 
-/** The image's scripts for backups on this machine: restic is real, the front-end is a folder. */
+/** Runs the image's backup scripts locally, with real restic and a directory in place of the front-end. */
 export class BackupScripts {
   private readonly library = Library.forChapter("restic", "jq", "ruby");
   private readonly folder = temporaryFolder();
-  private readonly hasty = join(this.folder, "hasty.rb");
-  /** Where the repository is, as restic writes it. */
+  private readonly hasty = join(this.folder, "short_sleep.rb");
+  /** The repository location in restic's syntax. */
   repository = join(this.folder, "repository");
 
   constructor() {
-    this.library.forksRuby = true;
     mkdirSync(join(this.folder, "secrets"));
     this.write("password", "a-password-of-the-repository");
     writeFileSync(
@@ -30,14 +29,14 @@ export class BackupScripts {
     );
   }
 
-  /** Puts a secret of the repository where the scripts read it, or takes it away. */
+  /** Writes a repository secret for the scripts, or removes it if `value` is undefined. */
   write(name: string, value?: string): void {
     const file = join(this.folder, "secrets", name);
     if (value === undefined) rmSync(file);
     else writeFileSync(file, value);
   }
 
-  /** Runs a Bash script beside them. */
+  /** Runs a Bash script with the backup fixture loaded. */
   run(
     text: string,
     variables: Readonly<Record<string, string>> = {},
@@ -56,12 +55,12 @@ export class BackupScripts {
     return this.library.script(`${fixture("backup-set.sh")}\n${text}`, "", environment, seconds);
   }
 
-  /** Runs a role, such as "backup". */
+  /** Runs an entrypoint command, such as "backup". */
   role(name: string, variables?: Readonly<Record<string, string>>): Promise<CommandResult> {
     return this.run(`ROLE=${name} bash "$LIBRARY/roles/${name}"`, variables);
   }
 
-  /** Fetches a set as a restore does, into /tmp/restored, and prints its password file. */
+  /** Fetches a backup into /tmp/restored as a restore does, and prints its oneadmin credentials file. */
   restore(variables?: Readonly<Record<string, string>>): Promise<CommandResult> {
     const script = `
       . "$LIBRARY/load" backup/restoring
@@ -71,15 +70,18 @@ export class BackupScripts {
     return this.run(script, variables);
   }
 
-  /** What restic itself prints. */
+  /** Runs restic directly and returns its stdout. */
   async restic(
     command: string,
     password = "a-password-of-the-repository",
     repository = this.repository,
   ): Promise<string> {
-    const known = { RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
+    const repositoryEnv = { RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
     const key = { AWS_ACCESS_KEY_ID: "an-id", AWS_SECRET_ACCESS_KEY: "a-key" };
-    const { stdout } = await this.run(`restic -q --no-cache ${command}`, { ...known, ...key });
+    const { stdout } = await this.run(`restic -q --no-cache ${command}`, {
+      ...repositoryEnv,
+      ...key,
+    });
     return stdout;
   }
 }

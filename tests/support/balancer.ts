@@ -1,53 +1,53 @@
 import { read } from "./kubectl";
 import type { Gap } from "./needs";
 
-/** Processes that may look for an address at once. */
-const lanes = 4;
+/** The number of test processes that may allocate an address concurrently. */
+const maxWorkers = 4;
 
-/** Asks for an address; MetalLB's annotation, which other load balancers know too. */
+/** MetalLB's annotation for requesting an IP address. Other load balancers support it too. */
 export const addressAnnotation = "metallb.io/loadBalancerIPs";
 
-function addressRange(): readonly (string | undefined)[] {
+function getAddressRange(): readonly (string | undefined)[] {
   const range = process.env["OPENNEBULA_TEST_ADDRESSES"] ?? process.env["TESTBED_LB_RANGE"] ?? "";
   return range.split("-");
 }
 
-/** Why no address of a load balancer is known beforehand; undefined if one is. */
+/** Returns a skip reason if the load balancer's address range is unknown. */
 export function balancerGap(): Gap {
-  return addressRange().length === 2
+  return getAddressRange().length === 2
     ? undefined
-    : "OPENNEBULA_TEST_ADDRESSES names no address range of a load balancer (first-last)";
+    : "OPENNEBULA_TEST_ADDRESSES doesn't specify the load balancer's address range (FIRST-LAST)";
 }
 
 /**
- * An address that the cluster's load balancer would give to a Service that asks for it: from the range first-last in
- * OPENNEBULA_TEST_ADDRESSES, or the test bed's own. Undefined without such a range.
+ * Returns an unused IP address that a Service can request from the load balancer. The range is FIRST-LAST in
+ * OPENNEBULA_TEST_ADDRESSES, or the test bed's range. Returns undefined if neither is set.
  */
 export async function freeAddress(): Promise<string | undefined> {
-  const [first, last] = addressRange();
+  const [first, last] = getAddressRange();
   if (first === undefined || last === undefined) return undefined;
-  const taken = await takenAddresses();
-  const lane = Number(process.env["MOCHA_WORKER_ID"] ?? 0) % lanes;
-  // From the end: who asks for none is given the first that is free.
-  for (let number = numberOf(last); number >= numberOf(first); number--) {
-    const address = addressOf(number);
-    // Two that ask at once would find the same one.
-    if (number % lanes === lane && !taken.has(address)) return address;
+  const used = await listUsedAddresses();
+  const worker = Number(process.env["MOCHA_WORKER_ID"] ?? 0) % maxWorkers;
+  // Search from the end, because Services that request no address get the lowest free one.
+  for (let number = parseIp(last); number >= parseIp(first); number--) {
+    const address = formatIp(number);
+    // Each process has its own share of the range, so concurrent calls never pick the same address.
+    if (number % maxWorkers === worker && !used.has(address)) return address;
   }
-  throw new Error(`every address from ${first} to ${last} is taken`);
+  throw new Error(`All addresses from ${first} to ${last} are in use`);
 }
 
-/** Addresses that Services have, or have asked for. */
-async function takenAddresses(): Promise<Set<string>> {
-  const asked = addressAnnotation.replace(".", String.raw`\.`);
-  const template = `{..ingress[*].ip} {..annotations.${asked}}`;
+/** Lists the addresses that Services have been assigned or have requested. */
+async function listUsedAddresses(): Promise<Set<string>> {
+  const annotation = addressAnnotation.replace(".", String.raw`\.`);
+  const template = `{..ingress[*].ip} {..annotations.${annotation}}`;
   return new Set((await read(template, "services", "--all-namespaces")).split(" "));
 }
 
-function numberOf(address: string): number {
+function parseIp(address: string): number {
   return address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 
-function addressOf(number: number): string {
+function formatIp(number: number): string {
   return [24, 16, 8, 0].map((shift) => Math.floor(number / 2 ** shift) % 256).join(".");
 }

@@ -8,53 +8,53 @@ import { executableOnPath } from "./searchPath";
 
 const browsers = ["chromium", "google-chrome"];
 
-function program(): string | undefined {
+function findBrowser(): string | undefined {
   return browsers
     .map((name) => executableOnPath(name, process.env))
     .find((path) => path !== undefined);
 }
 
-/** Why there is no browser to look with; undefined if there is one. */
+/** Returns a skip reason if no supported browser is installed. */
 export function browserGap(): Gap {
-  if (program() === undefined) return `there is no ${browsers.join(" or ")} on PATH`;
+  if (findBrowser() === undefined) return `${browsers.join(" or ")} is not on PATH`;
   return executableOnPath("certutil", process.env) === undefined
-    ? "there is no certutil on PATH (Debian: libnss3-tools), by which a browser is told whom to trust"
+    ? "certutil (Debian: libnss3-tools), which installs CA certificates in the browser, is not on PATH"
     : undefined;
 }
 
-// For the browser, which knows websockets whatever Node does.
-const websocket = (url: string): string => `new Promise((resolve) => {
+// Runs in the browser, because not every supported Node.js version has a WebSocket client.
+const buildWebSocketProbe = (url: string): string => `new Promise((resolve) => {
   const socket = new WebSocket(${JSON.stringify(url)});
   socket.onopen = () => resolve("opened");
   socket.onerror = () => resolve("refused");
 })`;
 
-async function trust(home: string, authority: string): Promise<void> {
+async function trustCa(home: string, caCertificate: string): Promise<void> {
   const store = ["-d", `sql:${join(home, ".pki", "nssdb")}`];
   const file = join(home, "authority.crt");
-  writeFileSync(file, authority);
+  writeFileSync(file, caCertificate);
   await outputOf("certutil", [...store, "-N", "--empty-password"]);
   await outputOf("certutil", [...store, "-A", "-t", "C,,", "-n", "authority", "-i", file]);
 }
 
-/** A browser without a window, which remembers nothing of earlier ones. */
+/** A headless browser with a fresh profile. */
 export class Browser {
   private constructor(private readonly context: BrowserContext) {}
 
   /**
-   * Starts with the authorities that every browser trusts, and one's own if its certificate is given. It has the
-   * addresses of hosts that no resolver knows.
+   * Starts a browser that trusts the public CAs and, if given, `caCertificate`. `hosts` maps host names to addresses,
+   * like /etc/hosts.
    */
   static async create(
-    authority?: string,
+    caCertificate?: string,
     hosts: Readonly<Record<string, string>> = {},
   ): Promise<Browser> {
     const rules = Object.entries(hosts).map(([name, address]) => `MAP ${name} ${address}`);
     const home = temporaryFolder();
     mkdirSync(join(home, ".pki", "nssdb"), { recursive: true });
-    if (authority !== undefined) await trust(home, authority);
+    if (caCertificate !== undefined) await trustCa(home, caCertificate);
     const context = await chromium.launchPersistentContext(join(home, "profile"), {
-      executablePath: program() ?? "",
+      executablePath: findBrowser() ?? "",
       args: [
         ...["--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage"],
         ...(rules.length === 0 ? [] : [`--host-resolver-rules=${rules.join(",")}`]),
@@ -66,16 +66,16 @@ export class Browser {
     return new Browser(context);
   }
 
-  /** A page, once it is loaded. */
+  /** Opens a page and waits until it has loaded. */
   async open(url: string): Promise<Page> {
     const page = await this.context.newPage();
     await page.goto(url);
     return page;
   }
 
-  /** What becomes of a websocket: "opened" or "refused". */
+  /** Connects a WebSocket, and returns "opened" or "refused". */
   async websocket(url: string): Promise<string> {
-    return (await this.open("about:blank")).evaluate<string>(websocket(url));
+    return (await this.open("about:blank")).evaluate<string>(buildWebSocketProbe(url));
   }
 
   remove(): Promise<void> {

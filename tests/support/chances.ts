@@ -1,6 +1,6 @@
-/** Numbers between 0 and 1, the same for the same seed (mulberry32). */
-export function chances(start: number): () => number {
-  let state = start;
+/** Returns a seeded generator of pseudorandom numbers in [0, 1) (mulberry32). */
+export function chances(seed: number): () => number {
+  let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
     let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
@@ -9,19 +9,19 @@ export function chances(start: number): () => number {
   };
 }
 
-/** One of several, by chance. */
-export function oneOf<T>(all: readonly T[], chance: () => number): T {
-  const found = all[Math.floor(chance() * all.length)];
-  if (found === undefined) throw new Error("there is nothing to choose from");
+/** Picks a random item. */
+export function oneOf<T>(items: readonly T[], random: () => number): T {
+  const found = items[Math.floor(random() * items.length)];
+  if (found === undefined) throw new Error("Cannot pick from an empty list");
   return found;
 }
 
-/** So many different ones of them, by chance. */
-export function someOf<T>(all: readonly T[], count: number, chance: () => number): T[] {
-  const left = [...all];
-  return Array.from({ length: Math.min(count, all.length) }, () => {
-    const one = oneOf(left, chance);
-    left.splice(left.indexOf(one), 1);
-    return one;
+/** Picks up to `count` distinct random items. */
+export function someOf<T>(items: readonly T[], count: number, random: () => number): T[] {
+  const remaining = [...items];
+  return Array.from({ length: Math.min(count, items.length) }, () => {
+    const item = oneOf(remaining, random);
+    remaining.splice(remaining.indexOf(item), 1);
+    return item;
   });
 }

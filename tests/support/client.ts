@@ -1,27 +1,27 @@
 import { whoAmI } from "../image/xmlRpc";
 import { outputIn, startPod } from "./kubectl";
 
-/** A pod that is not the front-end's, in the same namespace: it has bash, nc and curl. */
+/** A client pod in the front-end's namespace, with bash, nc and curl. */
 export class Client {
   private constructor(private readonly namespace: string) {}
 
   static async start(namespace: string, image: string): Promise<Client> {
-    await startPod(namespace, "client", podSpec(image));
+    await startPod(namespace, "client", buildPodSpec(image));
     return new Client(namespace);
   }
 
-  /** What a script printed. */
+  /** Runs a script and returns its stdout. */
   run(script: string, input = ""): Promise<string> {
     return outputIn({ namespace: this.namespace, pod: "client" }, script, input);
   }
 
-  /** The TCP ports that don't answer from here. */
+  /** Lists the TCP ports that the pod cannot connect to. */
   async unreachable(address: string, ports: readonly number[]): Promise<number[]> {
     const list = ports.join(" ");
-    const told = await this.run(
+    const output = await this.run(
       `for port in ${list}; do { nc -z -w 5 ${address} $port >&2 || echo $port; } & done; wait`,
     );
-    return told.split("\n").filter(Boolean).map(Number);
+    return output.split("\n").filter(Boolean).map(Number);
   }
 
   /** Sends one datagram. */
@@ -29,12 +29,12 @@ export class Client {
     await this.run(`cat >/dev/udp/${address}/${port}`, text);
   }
 
-  /** HTTP status of a page. */
+  /** Returns the HTTP status of a URL. */
   status(url: string): Promise<string> {
     return this.run(`curl -s -o /dev/null -w '%{http_code}' --max-time 20 '${url}'`);
   }
 
-  /** Whether oned lets somebody in. */
+  /** Returns true if oned accepts the credentials. */
   async logsIn(address: string, name: string, password: string): Promise<boolean> {
     const url = `http://${address}:2633/RPC2`;
     const curl = `curl -fsS --max-time 20 -H 'Content-Type: text/xml' --data-binary @- ${url}`;
@@ -42,7 +42,7 @@ export class Client {
   }
 }
 
-function podSpec(image: string): object {
+function buildPodSpec(image: string): object {
   return {
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 1,

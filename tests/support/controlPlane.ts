@@ -63,8 +63,8 @@ export class ControlPlane {
 
   private request(path: string, args: readonly string[] = [], input = ""): Promise<string> {
     const common = ["-sS", "--fail-with-body", "--insecure", "--noproxy", "*"];
-    const login = `-HAuthorization: Bearer ${this.token}`;
-    return outputOf("curl", [...common, login, ...args, this.server + path], { input });
+    const authorization = `-HAuthorization: Bearer ${this.token}`;
+    return outputOf("curl", [...common, authorization, ...args, this.server + path], { input });
   }
 
   private async startEtcd(): Promise<string> {

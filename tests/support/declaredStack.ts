@@ -14,40 +14,44 @@ import { Operation } from "./operation";
 import { projectFolder } from "./projectFiles";
 import { minimal } from "./scenarios";
 
-/** A stack that declares these objects, each with a name of its own. */
+/** Builds a desired state with these explicitly named objects. */
 export function stackOf(...objects: JsonObject[]): DesiredState {
   return { provider: {}, resources: objects.map((object) => resourceOf(object)), images: [] };
 }
 
-let rehearsed: Promise<DesiredState> | undefined;
+let cachedState: Promise<DesiredState> | undefined;
 
-/** The rehearsal of a front-end with load balancer, hypervisor and backups; made once. */
+/**
+ * Returns the desired state of a front-end with a load balancer, a hypervisor and backups. The evaluation is cached.
+ */
 export async function frontEndStack(): Promise<DesiredState> {
-  rehearsed ??= rehearseFrontEnd();
-  return structuredClone(await rehearsed);
+  cachedState ??= rehearseFrontEnd();
+  return structuredClone(await cachedState);
 }
 
-/** The same, with further arguments; made each time. */
-export async function rehearseFrontEnd(more: Partial<OpenNebulaArgs> = {}): Promise<DesiredState> {
-  const operation = new Operation();
+/** Evaluates a front-end with a load balancer, a hypervisor, backups and `overrides`, without caching. */
+export async function rehearseFrontEnd(
+  overrides: Partial<OpenNebulaArgs> = {},
+): Promise<DesiredState> {
+  const project = new Operation();
   const args = {
     ...minimal,
     expose: { type: "LoadBalancer" },
     hypervisors: [{ name: "kvm1" }],
     backup: {},
-    ...more,
+    ...overrides,
   };
   const text = `const { OpenNebula } = require("${projectFolder}");\nnew OpenNebula("one", ${JSON.stringify(args)});\n`;
-  const program = operation.write("program/index.js", text);
-  symlinkSync(join(projectFolder, "node_modules"), join(operation.folder, "node_modules"));
-  const request = { stack: "dev", cwd: operation.folder, program, json: false, requiredEngine: "" };
+  const program = project.write("program/index.js", text);
+  symlinkSync(join(projectFolder, "node_modules"), join(project.folder, "node_modules"));
+  const request = { stack: "dev", cwd: project.folder, program, json: false, requiredEngine: "" };
   return evaluateDesiredState(request);
 }
 
-/** A resource that declares an object. */
+/** Builds the desired resource for a Kubernetes object. */
 export function resourceOf(
   object: JsonObject,
-  more: Partial<DesiredResource> = {},
+  overrides: Partial<DesiredResource> = {},
 ): DesiredResource {
   const version = getString(object, "apiVersion") ?? "";
   const group = version.includes("/") ? version : `core/${version}`;
@@ -58,32 +62,36 @@ export function resourceOf(
     isUnnamed: false,
     ignored: [],
     object,
-    ...more,
+    ...overrides,
   };
 }
 
-/** An object, in namespace one if its kind has namespaces. */
-export function objectOf(kind: string, name: string, more: JsonObject = {}): JsonObject {
-  const { apiVersion, namespaced } = kinds.find((one) => one.kind === kind) ?? {
+/** Builds a Kubernetes object. A namespaced object is in the namespace "one". */
+export function objectOf(kind: string, name: string, fields: JsonObject = {}): JsonObject {
+  const { apiVersion, namespaced } = kinds.find((entry) => entry.kind === kind) ?? {
     apiVersion: "v1",
     namespaced: true,
   };
-  const { metadata, ...rest } = more;
-  const own = { name, ...(namespaced ? { namespace: "one" } : {}) };
+  const { metadata, ...rest } = fields;
+  const identity = { name, ...(namespaced ? { namespace: "one" } : {}) };
   return {
     apiVersion,
     kind,
-    metadata: { ...own, ...(metadata as JsonObject | undefined) },
+    metadata: { ...identity, ...(metadata as JsonObject | undefined) },
     ...rest,
   };
 }
 
-/** The StatefulSet of a front-end whose pod has this specification. */
-export function frontEndOf(pod: JsonObject = {}, name = "one", more: JsonObject = {}): JsonObject {
+/** Builds a front-end's StatefulSet with this pod spec. */
+export function frontEndOf(
+  pod: JsonObject = {},
+  name = "one",
+  extraLabels: JsonObject = {},
+): JsonObject {
   const labels = {
     "app.kubernetes.io/name": "opennebula",
     "app.kubernetes.io/instance": name,
-    ...more,
+    ...extraLabels,
   };
   return objectOf("StatefulSet", name, {
     metadata: { labels },
@@ -91,13 +99,16 @@ export function frontEndOf(pod: JsonObject = {}, name = "one", more: JsonObject 
   });
 }
 
-/** An image that is built. */
+/** Builds the description of an image build. */
 export function buildOf(name: string, push = true): ImageBuild {
   const [dockerfile, platform, registry] = [undefined, undefined, undefined];
   return { name, context: ".", dockerfile, platform, args: {}, registry, push };
 }
 
-/** An object without the kinds of its claims, which the cluster adds and no program declares. */
+/**
+ * Removes `apiVersion` and `kind` from `volumeClaimTemplates`. The API server adds them, and programs don't declare
+ * them.
+ */
 export function withPlainTemplates(object: JsonObject): JsonObject {
   const claims = getObjects(object, "spec", "volumeClaimTemplates");
   if (claims.length === 0) return object;

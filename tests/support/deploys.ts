@@ -5,21 +5,21 @@ import { minimal } from "./scenarios";
 import { valueOf } from "./settle";
 import { at, isObject, type JsonObject, listAt, textAt } from "./wire";
 
-/** What stands at each path: a value, a pattern of its JSON, or undefined for nothing. */
-type Places = Readonly<Record<string, unknown>>;
+/** Expected values by property path: a value, a pattern for its JSON, or undefined if the property must be absent. */
+type ExpectedValues = Readonly<Record<string, unknown>>;
 
-/** What a front-end has, with these arguments beside the minimal ones. */
+/** Arguments that are added to the minimal ones, and the expected result of deploying them. */
 export interface Deploys {
   readonly args?: Partial<OpenNebulaArgs>;
   readonly where?: Circumstances;
-  /** By type and name, such as "Service one"; undefined for a resource that isn't there. */
-  readonly objects?: Readonly<Record<string, Places | undefined>>;
-  readonly outputs?: Places;
-  /** Why it can't work, as a value shows that comes late. Default: it works. */
+  /** Expected resources by type and name, such as "Service one". Undefined means that the resource must be absent. */
+  readonly objects?: Readonly<Record<string, ExpectedValues | undefined>>;
+  readonly outputs?: ExpectedValues;
+  /** The expected error from validating a deferred value. Default: no error. */
   readonly refusal?: RegExp;
 }
 
-/** Makes a test of each deployment, under its title. */
+/** Defines a test for each deployment case. The keys are the test titles. */
 export function itDeploys(cases: Readonly<Record<string, Deploys>>): void {
   for (const [title, { args, where, objects = {}, outputs = {}, refusal = /^$/ }] of Object.entries(
     cases,
@@ -30,47 +30,47 @@ export function itDeploys(cases: Readonly<Record<string, Deploys>>): void {
       expectObjects(deployment, objects);
       for (const [name, expected] of Object.entries(outputs)) {
         const output = deployment.result[name as keyof OpenNebula];
-        expectPlace(await valueOf<unknown>(output), expected, name);
+        expectValue(await valueOf<unknown>(output), expected, name);
       }
     });
   }
 }
 
-/** Expects resources to have these values, secret ones included. */
+/** Asserts the values of resources, including secret values. */
 export function expectObjects(
   { resources }: Pick<Deployment<unknown>, "resources">,
   objects: NonNullable<Deploys["objects"]>,
 ): void {
   const all = new Map(resources.map((resource) => [titleOf(resource), resource]));
-  for (const [title, places] of Object.entries(objects)) {
+  for (const [title, values] of Object.entries(objects)) {
     const found = all.get(title);
-    expect(found !== undefined, `${title} is there`).to.equal(places !== undefined);
+    expect(found !== undefined, `${title} exists`).to.equal(values !== undefined);
     if (found === undefined) continue;
-    const view = viewOf(found.open);
-    for (const [path, expected] of Object.entries(places ?? {})) {
-      expectPlace(at(view, path), expected, `${title} ${path}`);
+    const view = addShortcuts(found.open);
+    for (const [path, expected] of Object.entries(values ?? {})) {
+      expectValue(at(view, path), expected, `${title} ${path}`);
     }
   }
 }
 
-/** Type and name of a resource, such as "Service one". */
+/** Formats a resource's type and name, such as "Service one". */
 export function titleOf({ type, name }: Pick<Recorded, "type" | "name">): string {
   return `${type.split(":").at(-1) ?? ""} ${name}`;
 }
 
-/** The template of the pods that an object makes; empty where it makes none. */
+/** Returns a workload's pod template, or an empty object for other kinds. */
 export function templateOf(object: JsonObject): JsonObject {
   const template = at(object, "spec.jobTemplate.spec.template") ?? at(object, "spec.template");
   return isObject(template) ? template : {};
 }
 
-/** Every container of a pod's template, those that prepare included. */
+/** Lists the init containers and containers of a pod template. */
 export function containersOf(template: JsonObject): JsonObject[] {
   return ["spec.initContainers", "spec.containers"].flatMap((path) => listAt(template, path));
 }
 
-/** The object, and beside it short ways to its `pod`, its `containers` and each one's `env`. */
-function viewOf(object: JsonObject): JsonObject {
+/** Adds the shortcuts `pod`, `containers.NAME` and `containers.NAME.env.VARIABLE` to an object. */
+function addShortcuts(object: JsonObject): JsonObject {
   const template = templateOf(object);
   const containers = containersOf(template).map((container) => {
     const variables = listAt(container, "env").map(
@@ -82,7 +82,7 @@ function viewOf(object: JsonObject): JsonObject {
   return { ...object, pod, containers: Object.fromEntries(containers) as JsonObject };
 }
 
-function expectPlace(found: unknown, expected: unknown, place: string): void {
-  if (expected instanceof RegExp) expect(JSON.stringify(found), place).to.match(expected);
-  else expect(found, place).to.deep.equal(expected);
+function expectValue(found: unknown, expected: unknown, path: string): void {
+  if (expected instanceof RegExp) expect(JSON.stringify(found), path).to.match(expected);
+  else expect(found, path).to.deep.equal(expected);
 }

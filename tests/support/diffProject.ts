@@ -10,7 +10,7 @@ const pulumi = require("@pulumi/pulumi");
 exports.endpoints = new OpenNebula("one", new pulumi.Config().requireObject("args")).endpoints;
 `;
 
-/** A project that declares a front-end with the arguments of its stack's file. */
+/** A project that creates a front-end from the `args` in its stack configuration file. */
 export class DiffProject extends RehearsalProject {
   constructor() {
     super({
@@ -21,19 +21,19 @@ export class DiffProject extends RehearsalProject {
     });
   }
 
-  /** Folders of the worktrees; one alone unless something was left behind. */
+  /** Lists the Git worktrees. More than one means that a command failed to clean up. */
   worktrees(): string[] {
     return this.git("worktree", "list").trim().split("\n");
   }
 
-  /** Writes a stack's file with the component's arguments; what an engine keeps there stays. */
+  /** Writes the component's arguments to the stack configuration file, preserving the keys that Pulumi stores there. */
   stack(args: object, name = "dev"): void {
     const file = `Pulumi.${name}.yaml`;
-    const kept = existsSync(this.at(file)) ? (load(this.read(file)) as object) : {};
-    this.write(file, JSON.stringify({ ...kept, config: { "cloud:args": args } }));
+    const existing = existsSync(this.at(file)) ? (load(this.read(file)) as object) : {};
+    this.write(file, JSON.stringify({ ...existing, config: { "cloud:args": args } }));
   }
 
-  /** Runs the command in a process of its own. */
+  /** Runs `opennebula-diff` in a child process. */
   diffWith(env: Record<string, string>, ...flags: string[]): Promise<CommandResult> {
     return this.cli("opennebulaDiff", flags, env);
   }

@@ -19,7 +19,7 @@ export class DirectoryServer {
   readonly base = base;
   readonly user = `cn=admin,${base}`;
   readonly password = "secret-of-tests";
-  /** File with the authority's certificate. */
+  /** Path of the CA certificate. */
   authority = "";
   port = 0;
   private readonly programs = new Programs();
@@ -28,14 +28,14 @@ export class DirectoryServer {
 
   async start(): Promise<void> {
     const files = await new Authority().issue(["localhost"]);
-    const written = (name: keyof typeof files): string => this.folder.write(name, files[name]);
-    this.authority = written("ca.crt");
+    const writeFile = (name: keyof typeof files): string => this.folder.write(name, files[name]);
+    this.authority = writeFile("ca.crt");
     const lines = [
       "include /etc/ldap/schema/core.schema",
       ...["modulepath /usr/lib/ldap", "moduleload back_mdb"],
       ...[
-        `TLSCertificateFile ${written("tls.crt")}`,
-        `TLSCertificateKeyFile ${written("tls.key")}`,
+        `TLSCertificateFile ${writeFile("tls.crt")}`,
+        `TLSCertificateKeyFile ${writeFile("tls.key")}`,
       ],
       ...["database mdb", `suffix "${base}"`, `directory ${this.folder.path}`],
       ...[`rootdn "${this.user}"`, `rootpw ${this.password}`],

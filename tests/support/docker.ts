@@ -3,27 +3,27 @@ import { type CommandOptions, type CommandResult, outputOf, runCommand } from ".
 import { dockerGap } from "./needs";
 import { skipBecause } from "./skip";
 
-/** The Docker client. */
+/** The Docker client's command. */
 export const client = process.env["TEST_DOCKER"] ?? "docker";
 
-const options = (input = "", seconds = 900): CommandOptions => {
+const buildOptions = (input = "", seconds = 900): CommandOptions => {
   return { input, seconds, env: { DOCKER_BUILDKIT: "1", ...process.env } };
 };
 
 /** Runs the Docker client and returns its output, whatever its exit code. */
 export const tryDocker = (
   args: readonly string[],
-  ...given: Parameters<typeof options>
-): Promise<CommandResult> => runCommand(client, args, options(...given));
+  ...optionArgs: Parameters<typeof buildOptions>
+): Promise<CommandResult> => runCommand(client, args, buildOptions(...optionArgs));
 
-/** Runs the Docker client, which must succeed. */
+/** Runs the Docker client and returns its stdout. Throws if the command fails. */
 export const docker = (args: readonly string[], input?: string): Promise<string> =>
-  outputOf(client, args, options(input));
+  outputOf(client, args, buildOptions(input));
 
-/** Skips the tests of a level aloud where no Docker engine answers. */
+/** Skips the current test or suite if Docker is unavailable. */
 export async function needDocker(context: Context): Promise<void> {
-  const gap = await dockerGap();
-  if (gap !== undefined) skipBecause(context, gap);
+  const reason = await dockerGap();
+  if (reason !== undefined) skipBecause(context, reason);
 }
 
 export interface Build {
@@ -32,7 +32,7 @@ export interface Build {
   readonly args: Readonly<Record<string, string>>;
 }
 
-/** Builds an image; the build may use the machine's network, on which the tests serve their packages. */
+/** Builds an image on the host network, where the tests serve the package repository. */
 export async function buildImage(build: Build): Promise<string> {
   const args = Object.entries(build.args).flatMap(([name, value]) => [
     "--build-arg",
@@ -44,19 +44,21 @@ export async function buildImage(build: Build): Promise<string> {
 }
 
 /**
- * Asks again and again until the answer is yes, and fails with the question when time is up. Where it takes long to ask, the
- * pauses are longer too, so that a busy machine has time for what is waited for.
+ * Polls until `check` returns true, and throws with `description` on timeout. A slow check lengthens the pause, so that
+ * polling doesn't starve the awaited process on a busy machine.
  */
 export async function eventually(
-  question: string,
-  ask: () => Promise<boolean>,
+  description: string,
+  check: () => Promise<boolean>,
   seconds = 60,
-  pause = 300,
+  pauseMs = 300,
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
-  for (let start = Date.now(); !(await ask()); start = Date.now()) {
-    if (Date.now() > deadline) throw new Error(`not within ${seconds} s: ${question}`);
-    const longer = Math.min(2 * (Date.now() - start), 2000);
-    await new Promise((resolve) => setTimeout(resolve, Math.max(pause, longer)));
+  for (let start = Date.now(); !(await check()); start = Date.now()) {
+    if (Date.now() > deadline) {
+      throw new Error(`Timed out after ${seconds} s waiting until ${description}`);
+    }
+    const backoffMs = Math.min(2 * (Date.now() - start), 2000);
+    await new Promise((resolve) => setTimeout(resolve, Math.max(pauseMs, backoffMs)));
   }
 }

@@ -7,70 +7,70 @@ import type {
 import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 
-/** What the engine does with one resource. */
+/** An engine step for one resource. */
 export interface Told {
   readonly op: OpType;
   readonly type: string;
   readonly name: string;
-  /** Only for the preview. */
+  /** True during a preview. */
   readonly planning?: boolean;
-  /** Name of the front-end that it belongs to. */
+  /** Name of the front-end that the resource belongs to. */
   readonly frontEnd?: string;
-  /** Inputs before, and after. */
+  /** The old and new inputs. */
   readonly inputs?: readonly [JsonObject?, JsonObject?];
   readonly outputs?: readonly [JsonObject?, JsonObject?];
 }
 
-/** The URN of a resource of the stack "dev". */
+/** Builds the URN of a resource in the stack "dev". */
 export function urnOf({ type, name, frontEnd }: Pick<Told, "type" | "name" | "frontEnd">): string {
   const path = frontEnd === undefined ? type : `${componentType}$${type}`;
   return `urn:pulumi:dev::sample::${path}::${name}`;
 }
 
-/** The event with which the engine begins something. */
-export function begins(told: Told): EngineEvent {
-  const { planning = false } = told;
-  return event({ resourcePreEvent: { metadata: metadataOf(told), planning } });
+/** Builds the event for the start of a step. */
+export function begins(step: Told): EngineEvent {
+  const { planning = false } = step;
+  return buildEvent({ resourcePreEvent: { metadata: buildMetadata(step), planning } });
 }
 
-/** The event with which it has ended that. */
-export function ends(told: Told): EngineEvent {
-  const { planning = false } = told;
-  return event({ resOutputsEvent: { metadata: metadataOf(told), planning } });
+/** Builds the event for a completed step. */
+export function ends(step: Told): EngineEvent {
+  const { planning = false } = step;
+  return buildEvent({ resOutputsEvent: { metadata: buildMetadata(step), planning } });
 }
 
-/** The event with which it has failed. */
-export function fails(told: Told): EngineEvent {
-  return event({ resOpFailedEvent: { metadata: metadataOf(told), status: 1, steps: 1 } });
+/** Builds the event for a failed step. */
+export function fails(step: Told): EngineEvent {
+  return buildEvent({ resOpFailedEvent: { metadata: buildMetadata(step), status: 1, steps: 1 } });
 }
 
-/** Something that the program, a provider or the engine says. */
+/** Builds a diagnostic event, as sent by the program, a provider or the engine. */
 export function says(
   severity: "info" | "info#err" | "warning" | "error",
   message: string,
-  more: { readonly urn?: string; readonly ephemeral?: boolean } = {},
+  extra: { readonly urn?: string; readonly ephemeral?: boolean } = {},
 ): EngineEvent {
-  return event({ diagnosticEvent: { severity, message, color: "never", ...more } });
+  return buildEvent({ diagnosticEvent: { severity, message, color: "never", ...extra } });
 }
 
-function event(what: Partial<EngineEvent>): EngineEvent {
-  return { sequence: 0, timestamp: 0, ...what };
+function buildEvent(fields: Partial<EngineEvent>): EngineEvent {
+  return { sequence: 0, timestamp: 0, ...fields };
 }
 
-function metadataOf(told: Told): StepEventMetadata {
-  const { op, type, inputs = [], outputs = [] } = told;
-  const urn = urnOf(told);
+function buildMetadata(step: Told): StepEventMetadata {
+  const { op, type, inputs = [], outputs = [] } = step;
+  const urn = urnOf(step);
   const parent =
-    told.frontEnd === undefined ? "" : urnOf({ type: componentType, name: told.frontEnd });
-  const state = (end: 0 | 1): StepEventStateMetadata => ({
+    step.frontEnd === undefined ? "" : urnOf({ type: componentType, name: step.frontEnd });
+  const buildState = (index: 0 | 1): StepEventStateMetadata => ({
     type,
     urn,
     parent,
     id: "",
     provider: "",
     custom: type !== componentType && !type.startsWith("pulumi:pulumi:"),
-    inputs: inputs[end] ?? {},
-    outputs: outputs[end] ?? {},
+    inputs: inputs[index] ?? {},
+    outputs: outputs[index] ?? {},
   });
   const isNew = op === "create";
   const isGone = op === "delete";
@@ -79,7 +79,7 @@ function metadataOf(told: Told): StepEventMetadata {
     urn,
     type,
     provider: "",
-    ...(!isNew && { old: state(0) }),
-    ...(!isGone && { new: state(1) }),
+    ...(!isNew && { old: buildState(0) }),
+    ...(!isGone && { new: buildState(1) }),
   };
 }

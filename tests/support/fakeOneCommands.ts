@@ -11,13 +11,11 @@ const elements = {
   host: "HOST",
   image: "IMAGE",
   market: "MARKETPLACE",
-  ...{
-    marketapp: "MARKETPLACEAPP",
-    template: "VMTEMPLATE",
-    user: "USER",
-    vm: "VM",
-    vnet: "VNET",
-  },
+  marketapp: "MARKETPLACEAPP",
+  template: "VMTEMPLATE",
+  user: "USER",
+  vm: "VM",
+  vnet: "VNET",
 };
 
 type Kind = keyof typeof elements;
@@ -90,16 +88,16 @@ export class FakeOneCommands {
     return vm;
   }
 
-  output(_pod: unknown, _container: string, words: readonly string[]): Promise<string> {
-    return Promise.resolve(words).then(() => this.execute(words));
+  output(_pod: unknown, _container: string, argv: readonly string[]): Promise<string> {
+    return Promise.resolve(argv).then(() => this.execute(argv));
   }
 
-  private execute(words: readonly string[]): string {
-    const hasTemplate = words[1] === "-ec";
-    const command = hasTemplate ? words.slice(5) : words;
+  private execute(argv: readonly string[]): string {
+    const hasTemplate = argv[1] === "-ec";
+    const command = hasTemplate ? argv.slice(5) : argv;
     const [program = "", action = "", ...options] = command;
     const kind = program.slice("one".length) as Kind;
-    const args = options.filter((word) => !word.startsWith("--"));
+    const args = options.filter((option) => !option.startsWith("--"));
     if (action === "list") {
       const pool = this.all(kind).filter((object) => kind !== "vm" || object["STATE"] !== "6");
       return `<${elements[kind]}_POOL>${pool.map((object) => this.format(kind, object)).join("")}</${elements[kind]}_POOL>`;
@@ -108,7 +106,7 @@ export class FakeOneCommands {
     this.changes.push(command.join(" "));
     if (command.join(" ").includes("onemarket enable")) this.addCatalog();
     if (kind in elements) {
-      this.change(kind, action, args, parseTemplate(hasTemplate ? (words[4] ?? "") : ""));
+      this.change(kind, action, args, parseTemplate(hasTemplate ? (argv[4] ?? "") : ""));
     }
     return "";
   }

@@ -2,7 +2,7 @@ import { find, kubectl, namespaceForChapter, startPod } from "./kubectl";
 import type { Manifest } from "./rehearsed";
 import { testImage } from "./testImage";
 
-/** A namespace of another team, with a pod that runs as root: Pod Security "restricted" would refuse it. */
+/** Another team's namespace. Its pod runs as root, so the "restricted" Pod Security level would reject it. */
 export class ForeignTeam {
   readonly labels = { team: "other" };
   readonly name = namespaceForChapter("team", this.labels);
@@ -23,7 +23,7 @@ export class ForeignTeam {
     await this.startPod();
   }
 
-  /** The namespace as the cluster has it, while there is one. */
+  /** Reads the Namespace, or returns undefined if it doesn't exist. */
   namespace(): Promise<Manifest | undefined> {
     return find<Manifest>(["namespace", this.name]);
   }

@@ -23,21 +23,21 @@ import { temporaryFolder } from "./scratch";
 import { simulated } from "./simulatedDrivers";
 import { testImage, type TestImage } from "./testImage";
 
-/** What is declared beyond the least, or how it follows from the address at the load balancer. */
+/** Arguments in addition to the minimal ones, or a function that derives them from the load balancer address. */
 export type Declared =
   | Partial<OpenNebulaArgs>
   | ((address: string | undefined) => Partial<OpenNebulaArgs>);
 
-/** A front-end on the cluster, deployed from what a rehearsal writes. */
+/** A front-end in the test cluster, deployed with kubectl from rendered manifests. */
 export class FrontEnd {
   readonly name = "one";
   readonly pod = "one-0";
   sshKey: Sample = sampleKeys.pkcs1;
   hostKey: Sample = sampleKeys.openssh;
   private readonly monitorKey = anotherKey();
-  /** Makes the certificate of `tls.selfSigned`. */
+  /** Issues the certificate for `tls.selfSigned`. */
   readonly authority = new Authority();
-  /** Of `database.bundled`. */
+  /** The password for `database.bundled`. */
   private readonly databasePassword = randomBytes(12).toString("hex");
   private job: string | undefined;
   password = randomBytes(12).toString("hex");
@@ -45,24 +45,24 @@ export class FrontEnd {
 
   private constructor(
     readonly image: TestImage,
-    /** Address at the load balancer, if there is one that gives addresses that are known beforehand. */
+    /** The load balancer address, if the address range is known in advance. */
     public address: string | undefined,
-    /** What is declared beyond the least. */
+    /** Arguments in addition to the minimal ones. */
     public declared: Partial<OpenNebulaArgs>,
     readonly namespace: string,
-    /** Whether its hypervisors and its storage are simulated. */
+    /** Whether hypervisors and storage are simulated. */
     private readonly isSimulated: boolean,
   ) {}
 
-  /** Deploys a front-end in a namespace of its own, and waits until it is ready. */
+  /** Deploys a front-end in a dedicated namespace, and waits until it is ready. */
   static async deploy(
-    declared: Declared = {},
+    overrides: Declared = {},
     namespace = `front-end-${randomBytes(4).toString("hex")}`,
     isSimulated = false,
   ): Promise<FrontEnd> {
     const image = await testImage();
     const address = await freeAddress();
-    const all = typeof declared === "function" ? declared(address) : declared;
+    const all = typeof overrides === "function" ? overrides(address) : overrides;
     const frontEnd = new FrontEnd(image, address, all, namespace, isSimulated);
     try {
       await frontEnd.update();
@@ -73,18 +73,18 @@ export class FrontEnd {
     return frontEnd;
   }
 
-  /** The objects as they are to be. */
+  /** Renders the manifests for the current arguments. */
   async manifests(): Promise<Manifest[]> {
     const manifests = await rehearsed(this.stack(), true);
-    const completed = manifests.map(async (manifest) => {
+    const withSecrets = manifests.map(async (manifest) => {
       const stringData = await this.generated(manifest);
       return stringData === undefined ? manifest : { ...manifest, stringData };
     });
-    const all = await Promise.all(completed);
+    const all = await Promise.all(withSecrets);
     return this.isSimulated ? all.map(simulated) : all;
   }
 
-  /** What a rehearsal can't make: the content of Secrets with generated keys and passwords. */
+  /** Returns the data of a Secret with generated keys or passwords, which offline evaluation can't create. */
   private async generated({ kind, metadata: { name } }: Manifest): Promise<object | undefined> {
     if (kind !== "Secret") return undefined;
     const { databasePassword: password, address, monitorKey } = this;
@@ -98,7 +98,7 @@ export class FrontEnd {
       : undefined;
   }
 
-  /** Writes the stack's file with what is declared now. */
+  /** Writes the current arguments to the stack configuration file. */
   stack(): RehearsedStack & { readonly program: string } {
     copyFileSync(join(projectFolder, "Pulumi.yaml"), join(this.folder, "Pulumi.yaml"));
     const config = Object.entries({ name: this.name, ...this.args() }).map(
@@ -110,9 +110,9 @@ export class FrontEnd {
     return { title: "test", folder: this.folder, stack: "test", program: ownProgram };
   }
 
-  /** Brings the cluster to what is declared, and waits until it is ready. */
-  async update(declared = this.declared): Promise<void> {
-    this.declared = declared;
+  /** Applies the arguments, and waits until the front-end is ready. */
+  async update(overrides = this.declared): Promise<void> {
+    this.declared = overrides;
     const manifests = await this.manifests();
     await apply(manifests);
     this.job = manifests.find(
@@ -122,33 +122,33 @@ export class FrontEnd {
     await this.ready();
   }
 
-  /** Declares something more, and returns what the enrolment says that this begins. */
-  async enrol(more: Partial<OpenNebulaArgs> = {}): Promise<string> {
-    await this.update({ ...this.declared, ...more });
+  /** Adds arguments, applies them, and returns the log of the resulting enrollment Job. */
+  async enrol(extraArgs: Partial<OpenNebulaArgs> = {}): Promise<string> {
+    await this.update({ ...this.declared, ...extraArgs });
     return this.enrolled();
   }
 
-  /** Waits until the Job that the last update began has gone well, and returns its log. */
+  /** Waits until the enrollment Job of the last update succeeds, and returns its log. */
   enrolled(): Promise<string> {
-    if (this.job === undefined) throw new Error("nothing is declared that would need a Job");
+    if (this.job === undefined) throw new Error("The current arguments create no enrollment Job");
     return completed(this.namespace, this.job);
   }
 
-  /** The pod, or undefined while there is none. */
+  /** Reads the first pod, or returns undefined if it doesn't exist. */
   findPod(): Promise<Pod | undefined> {
     return find<Pod>(["pod", "-n", this.namespace, this.pod]);
   }
 
-  /** The pod, which must be there. */
+  /** Reads the first pod, and throws if it doesn't exist. */
   async currentPod(): Promise<Pod> {
     const pod = await this.findPod();
-    if (pod === undefined) throw new Error(`there is no pod ${this.pod}`);
+    if (pod === undefined) throw new Error(`Pod ${this.pod} not found`);
     return pod;
   }
 
   /**
-   * Waits until all declared pods are ready, and no former one is left. `kubectl rollout status` would count pods that are
-   * ending, and answer before a front-end with fewer replicas has its new pod.
+   * Waits until all replicas are updated and ready. `kubectl rollout status` counts terminating pods, so after a
+   * scale-down it would return before the new pod exists.
    */
   ready(): Promise<void> {
     const pairs = [
@@ -158,20 +158,20 @@ export class FrontEnd {
     ];
     const isSettled = (line: string): boolean =>
       line.split(",").every((pair) => /^(\S+) \1$/.test(pair));
-    const set = ["statefulset", "-n", this.namespace, this.name];
+    const statefulSet = ["statefulset", "-n", this.namespace, this.name];
     return this.explained(
-      follow("all declared pods are ready", isSettled, 600, pairs.join(","), ...set),
+      follow("all replicas are ready", isSettled, 600, pairs.join(","), ...statefulSet),
     );
   }
 
-  /** Waits for something that is true of the pod. */
-  podIs(what: string, test: (pod: Pod) => boolean, seconds = 120): Promise<void> {
+  /** Waits until the first pod matches a predicate. */
+  podIs(description: string, predicate: (pod: Pod) => boolean, seconds = 120): Promise<void> {
     const pod = ["pods", "-n", this.namespace, `--field-selector=metadata.name=${this.pod}`];
-    const passes = (line: string): boolean => test(JSON.parse(line) as Pod);
-    return this.explained(follow(what, passes, seconds, "{@}", ...pod));
+    const passes = (line: string): boolean => predicate(JSON.parse(line) as Pod);
+    return this.explained(follow(description, passes, seconds, "{@}", ...pod));
   }
 
-  /** Says what there is to say of the pod if this fails. */
+  /** Appends the pod's status, events and logs to the error if the wait fails. */
   private async explained(waiting: Promise<void>): Promise<void> {
     try {
       await waiting;
@@ -185,7 +185,7 @@ export class FrontEnd {
     return { namespace: this.namespace, pod: this.pod, container };
   }
 
-  /** What a script printed that ran beside oned, in the first pod unless another one is named. */
+  /** Runs a script in a container and returns its stdout. The default is oned in the first pod. */
   run(script: string, pod = this.pod, container = "oned"): Promise<string> {
     return outputIn({ namespace: this.namespace, pod, container }, script);
   }
@@ -210,14 +210,14 @@ export class FrontEnd {
         sshPrivateKey: this.sshKey.privateKey,
         sshHostKey: this.hostKey.privateKey,
       },
-      ...(address === undefined ? {} : balanced(address)),
+      ...(address === undefined ? {} : buildLoadBalancerArgs(address)),
       ...this.declared,
     };
   }
 }
 
-// All addresses are given: a rehearsal can't ask the load balancer.
-function balanced(address: string): Partial<OpenNebulaArgs> {
+// Sets all addresses explicitly, because offline evaluation can't query the load balancer.
+function buildLoadBalancerArgs(address: string): Partial<OpenNebulaArgs> {
   return {
     hostname: address,
     monitorAddress: address,

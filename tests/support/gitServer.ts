@@ -8,7 +8,9 @@ import { outputOf } from "./command";
 import { listen, shut } from "./listen";
 import { Scratch, temporaryFolder } from "./scratch";
 
-/** Plays a git server on the internet, with the bare repositories below a folder, by a proxy that leads nowhere else. */
+/**
+ * A fake public Git host that serves the bare repositories in a directory, behind a proxy that rejects all other hosts.
+ */
 export class GitServer {
   private readonly proxy = createProxy().on("connect", (request, socket) => {
     this.join(request, socket);
@@ -23,17 +25,20 @@ export class GitServer {
     private readonly host: string,
   ) {}
 
-  /** Answers with the environment in which Go's programs find it. Only npm's registry is reached without the proxy. */
+  /**
+   * Starts the server and returns the environment that routes Go programs to it. Only the npm registry bypasses the
+   * proxy.
+   */
   async start(): Promise<Record<string, string>> {
-    const authority = new Authority();
-    const files = await authority.issue([this.host]);
+    const ca = new Authority();
+    const files = await ca.issue([this.host]);
     this.server.setSecureContext({ cert: files["tls.crt"], key: files["tls.key"] });
     this.address = await listen(this.server);
     const registry = (await outputOf("npm", ["config", "get", "registry"])).trim();
     return {
       HTTPS_PROXY: `http://${await listen(this.proxy)}`,
       NO_PROXY: new URL(registry).hostname,
-      SSL_CERT_FILE: new Scratch(temporaryFolder()).write("ca.crt", authority.certificate),
+      SSL_CERT_FILE: new Scratch(temporaryFolder()).write("ca.crt", ca.certificate),
     };
   }
 
@@ -54,7 +59,7 @@ export class GitServer {
     for (const socket of [client, server]) socket.on("error", () => client.destroy());
   }
 
-  // Git's own program for web servers, which speaks CGI.
+  // Delegates to `git http-backend`, a CGI program.
   private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, search } = new URL(request.url ?? "", "https://git");
     const env = {
@@ -70,13 +75,13 @@ export class GitServer {
     };
     const backend = spawn("git", ["http-backend"], { env, stdio: ["pipe", "pipe", "inherit"] });
     request.pipe(backend.stdin);
-    const whole = Buffer.concat(await backend.stdout.toArray());
-    const end = whole.indexOf("\r\n\r\n");
-    for (const line of whole.subarray(0, end).toString().split("\r\n")) {
+    const output = Buffer.concat(await backend.stdout.toArray());
+    const end = output.indexOf("\r\n\r\n");
+    for (const line of output.subarray(0, end).toString().split("\r\n")) {
       const [name = "", value = ""] = line.split(": ");
       if (name === "Status") response.statusCode = Number.parseInt(value);
       else response.setHeader(name, value);
     }
-    response.end(whole.subarray(end + 4));
+    response.end(output.subarray(end + 4));
   }
 }

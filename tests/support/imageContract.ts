@@ -12,8 +12,8 @@ const bucket = {
   secretAccessKey: "key",
 };
 
-/** What users of former releases have declared. Add to it; what is there stays as it is. */
-const declared: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
+/** Arguments that users of earlier releases have deployed. Add cases, but never change existing ones. */
+const cases: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
   minimal: {},
   hosts: {
     hypervisors: [{ name: "kvm1" }, { name: "kvm2", address: "192.0.2.2" }],
@@ -45,15 +45,15 @@ const declared: Readonly<Record<string, Partial<OpenNebulaArgs>>> = {
 };
 
 /**
- * By role: names of its variables, and where it has files, with blanks between them. Names of the files, and the keys in
- * those that are JSON, are below "files" for all roles.
+ * Space-separated environment variable names and mount paths, by entrypoint command. The key "files" lists the file
+ * names and JSON keys for all commands.
  */
 export type Given = Readonly<Record<string, string>>;
 
-/** What today's component makes of each of these deployments. */
+/** Deploys each case with the current component, and returns the objects by case name. */
 export async function declaredObjects(): Promise<Readonly<Record<string, readonly JsonObject[]>>> {
   const all: Record<string, readonly JsonObject[]> = {};
-  for (const [name, args] of Object.entries(declared)) {
+  for (const [name, args] of Object.entries(cases)) {
     const { resources, errors } = await deploy({ version: "7.4.0", image, ...args });
     if (errors.length > 0) throw new Error(`${name}: ${errors.join()}`);
     all[name] = resources.map(({ open }) => opened(open));
@@ -61,53 +61,55 @@ export async function declaredObjects(): Promise<Readonly<Record<string, readonl
   return all;
 }
 
-/** What roles of the image get from these objects. */
+/** Extracts the inputs that these objects pass to the image's entrypoint commands. */
 export function givenBy(objects: readonly JsonObject[]): Given {
-  const given = new Map<string, Set<string>>();
-  const add = (role: string, names: readonly string[]): void => {
-    given.set(role, new Set([...(given.get(role) ?? []), ...names]));
+  const inputs = new Map<string, Set<string>>();
+  const add = (command: string, names: readonly string[]): void => {
+    inputs.set(command, new Set([...(inputs.get(command) ?? []), ...names]));
   };
   for (const object of objects) {
     for (const container of containersOf(templateOf(object))) {
-      const [role] = Array.isArray(container["args"]) ? container["args"] : [];
-      if (container["image"] !== image.reference || typeof role !== "string") continue;
-      const env = listAt(container, "env").map((one) => textAt(one, "name"));
-      const mounts = listAt(container, "volumeMounts").map((one) => textAt(one, "mountPath"));
-      add(role, [...env, ...mounts]);
+      const [command] = Array.isArray(container["args"]) ? container["args"] : [];
+      if (container["image"] !== image.reference || typeof command !== "string") continue;
+      const env = listAt(container, "env").map((variable) => textAt(variable, "name"));
+      const mounts = listAt(container, "volumeMounts").map((mount) => textAt(mount, "mountPath"));
+      add(command, [...env, ...mounts]);
     }
-    add("files", Object.entries(filesIn(object)).flatMap(namesInFile));
+    add("files", Object.entries(filesIn(object)).flatMap(listFileKeys));
   }
-  const roles = [...given].map(([role, names]) => [role, [...names].sort().join(" ")] as const);
-  return Object.fromEntries(roles.sort(([one], [other]) => (one < other ? -1 : 1)));
+  const entries = [...inputs].map(
+    ([command, names]) => [command, [...names].sort().join(" ")] as const,
+  );
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Files in a ConfigMap or a Secret; none in other objects. */
+/** Returns the files of a ConfigMap or Secret, or an empty object for other kinds. */
 export function filesIn(object: JsonObject): JsonObject {
   const files = [object["data"], object["stringData"]].filter(isObject);
   return Object.assign({}, ...files) as JsonObject;
 }
 
-// A plan is JSON. Its keys count as well, since the image may need each of them.
-function namesInFile([file, content]: [string, Json]): string[] {
+// The keys of a JSON plan are part of the contract, because the image may depend on any of them.
+function listFileKeys([file, content]: [string, Json]): string[] {
   const isPlan = /^(hypervisors|settings)[.]json$/.test(file) && typeof content === "string";
   return [
     file,
-    ...(isPlan ? keysOf(JSON.parse(content) as Json).map((key) => `${file}:${key}`) : []),
+    ...(isPlan ? listKeyPaths(JSON.parse(content) as Json).map((key) => `${file}:${key}`) : []),
   ];
 }
 
-function keysOf(value: Json, path = ""): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => keysOf(item, `${path}[]`));
+function listKeyPaths(value: Json, path = ""): string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => listKeyPaths(item, `${path}[]`));
   if (!isObject(value)) return [];
   return Object.entries(value).flatMap(([key, member]) => {
-    const own = path === "" ? key : `${path}.${key}`;
-    return [own, ...keysOf(member, own)];
+    const keyPath = path === "" ? key : `${path}.${key}`;
+    return [keyPath, ...listKeyPaths(member, keyPath)];
   });
 }
 
 if (require.main === module) {
   void declaredObjects().then((all) => {
-    const given = Object.entries(all).map(([name, objects]) => [name, givenBy(objects)] as const);
-    process.stdout.write(`${JSON.stringify(Object.fromEntries(given), undefined, 2)}\n`);
+    const inputs = Object.entries(all).map(([name, objects]) => [name, givenBy(objects)] as const);
+    process.stdout.write(`${JSON.stringify(Object.fromEntries(inputs), undefined, 2)}\n`);
   });
 }

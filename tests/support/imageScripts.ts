@@ -3,35 +3,35 @@ import { join, relative } from "node:path";
 import { projectFolder } from "./projectFiles";
 import { temporaryFolder } from "./scratch";
 
-/** Folders of `docker` that the image has in one place. */
-const parts = ["library", "caretaker"];
+/** Subdirectories of docker/ that the image merges into one directory. */
+const sourceDirs = ["library", "caretaker"];
 
-/** Paths of the image's scripts, relative to the folder that the image has them in, with their places here. */
+/** Maps each script's path in the image's library directory to its source file. */
 export function imageScripts(): ReadonlyMap<string, string> {
-  const files = parts.flatMap((part) => {
-    const folder = join(projectFolder, "docker", part);
-    return readdirSync(folder, { recursive: true, withFileTypes: true })
+  const files = sourceDirs.flatMap((sourceDir) => {
+    const directory = join(projectFolder, "docker", sourceDir);
+    return readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name))
-      .map((file): [string, string] => [relative(folder, file), file]);
+      .map((file): [string, string] => [relative(directory, file), file]);
   });
   return new Map(files);
 }
 
-/** Copies the scripts from a folder `docker` into one, as the image has them. */
+/** Copies the scripts from a docker/ directory into the layout that they have in the image. */
 export function copyImageScripts(to: string, from = join(projectFolder, "docker")): void {
-  for (const part of parts.filter((name) => readdirSync(from).includes(name))) {
-    cpSync(join(from, part), to, { recursive: true });
+  for (const sourceDir of sourceDirs.filter((name) => readdirSync(from).includes(name))) {
+    cpSync(join(from, sourceDir), to, { recursive: true });
   }
 }
 
-let copied: string | undefined;
+let installedDir: string | undefined;
 
-/** A folder with the scripts as the image has them, for tests that change nothing in it. */
+/** Returns a shared directory with the scripts in the image's layout. Tests must not modify it. */
 export function installedScripts(): string {
-  if (copied === undefined) {
-    copied = temporaryFolder();
-    copyImageScripts(copied);
+  if (installedDir === undefined) {
+    installedDir = temporaryFolder();
+    copyImageScripts(installedDir);
   }
-  return copied;
+  return installedDir;
 }

@@ -17,13 +17,13 @@ import { projectFolder } from "./projectFiles";
 import { temporaryFolder } from "./scratch";
 import { settle, withOwnState } from "./settle";
 
-/** Runs a program in the process of the tests, which has the SDKs loaded. */
+/** Creates a runner that evaluates programs in the test process, which avoids loading the SDKs for each program. */
 export function evaluating(program?: () => unknown): ProgramRunner {
   return async (launch) => {
     const { cwd, config, secretKeys } = launch;
     const monitor = new MockMonitor(launch);
-    const load = program ?? (() => exportsOf(resolve(cwd, launch.program)));
-    const before = process.cwd();
+    const load = program ?? (() => loadProgram(resolve(cwd, launch.program)));
+    const previousCwd = process.cwd();
     process.chdir(cwd);
     try {
       const { errors } = await withOwnState(() => {
@@ -33,13 +33,18 @@ export function evaluating(program?: () => unknown): ProgramRunner {
       monitor.errors.push(...errors);
       return { code: errors.length, errorOutput: "", findings: monitor };
     } finally {
-      process.chdir(before);
+      process.chdir(previousCwd);
     }
   };
 }
 
-/** What a module exports, loaded anew; the package that it imports is the one of the sources. */
-function exportsOf(file: string): unknown {
+/**
+ * Loads a program and returns its exports. The CLI needs no equivalent, because it starts a process for each program.
+ *
+ * Node.js has no API to reload or redirect a CommonJS module, so this edits `require.cache`. Evicting the program makes
+ * it run again. Seeding bin/index.js makes it import the already loaded sources, not a second, compiled copy.
+ */
+function loadProgram(file: string): unknown {
   const load = createRequire(file);
   const compiled = join(projectFolder, "bin", "index.js");
   Object.assign(load.cache, { [compiled]: { exports: ownPackage, loaded: true, children: [] } });
@@ -48,12 +53,12 @@ function exportsOf(file: string): unknown {
   return load(path);
 }
 
-/** Rehearses a project's own program, without a process for it. */
+/** Evaluates a project's program in the test process. */
 export function rehearseHere(options: EvaluationOptions): Promise<Evaluation> {
   return evaluateProgram(options, evaluating());
 }
 
-/** Rehearses a function as the program of a project of its own; without one, what the options name. */
+/** Evaluates a function as the program of a temporary project. Without a function, `options` selects the program. */
 export function rehearseFunction(
   program: (() => unknown) | undefined,
   files: Readonly<Record<string, string>> = {},
@@ -68,8 +73,8 @@ export function rehearseFunction(
 const key = "key";
 
 /**
- * What a program declares that runs in this process; as a text, it is JavaScript. `config` is what the file of its stack
- * says.
+ * Evaluates a function or JavaScript source in the test process, and returns its snapshot. `config` is the stack
+ * configuration.
  */
 export async function sideInProcess(
   program: string | (() => unknown),

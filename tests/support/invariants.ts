@@ -4,14 +4,14 @@ import { deploy, type Looked, type Recorded } from "./mocks";
 import { minimal, scenarios } from "./scenarios";
 import { at, isObject, type Json, type JsonObject, listAt, textAt } from "./wire";
 
-/** An object of a scenario, as it is applied. */
+/** A Kubernetes resource of a scenario. */
 export interface Applied extends Recorded {
   readonly kind: string;
-  /** Kind and name in the cluster. */
+  /** The kind and the name in the cluster, such as "Service one". */
   readonly object: string;
 }
 
-/** A pod, wherever its template stands. */
+/** The pod template of any workload. */
 export interface Pod {
   readonly owner: Applied;
   readonly labels: JsonObject;
@@ -19,7 +19,7 @@ export interface Pod {
   readonly containers: readonly JsonObject[];
 }
 
-/** What is wrong with the objects of one scenario. */
+/** Returns the violations of an invariant in one scenario. */
 export type Check = (objects: readonly Applied[], pods: readonly Pod[]) => readonly string[];
 
 const s3 = {
@@ -28,7 +28,7 @@ const s3 = {
   accessKeyId: "canary-key-id",
   secretAccessKey: "canary-key",
 };
-const restored = {
+const restoreArgs = {
   ...minimal,
   encryptMonitoring: true,
   restore: { repository: { volume: { existingClaim: "nas" } }, password: "canary-restored" },
@@ -36,14 +36,14 @@ const restored = {
   remotes: [{ path: "hooks/login", content: "canary-hook", secret: true }],
 };
 
-/** Objects that each scenario looks up. */
+/** The objects that each scenario reads from the cluster, by scenario name. */
 export const lookedUp = new Map<string, readonly Looked[]>();
 
 type Deployed = ReadonlyMap<string, readonly Applied[]>;
 
 let deployed: Promise<Deployed> | undefined;
 
-/** The objects of every scenario, and of a restore with secrets of every kind; made once. */
+/** Returns the resources of every scenario, and of a restore that uses every kind of secret. The result is cached. */
 export function deployedScenarios(): Promise<Deployed> {
   deployed ??= deployScenarios();
   return deployed;
@@ -53,13 +53,13 @@ async function deployScenarios(): Promise<Deployed> {
   const all = new Map<string, readonly Applied[]>();
   for (const [scenario, args] of Object.entries({
     ...scenarios,
-    restored,
+    restored: restoreArgs,
   })) {
     const { resources, lookups } = await deploy(args);
     lookedUp.set(scenario, lookups);
     const applied = resources.map((resource) => {
       const kind = textAt(resource.inputs, "kind");
-      // The mocks end a name that Pulumi makes like this.
+      // The mocks append this suffix to auto-named resources.
       const name = textAt(resource.inputs, "metadata.name") || `${resource.name}-1a2b3c`;
       return { ...resource, kind, object: `${kind} ${name}` };
     });
@@ -68,14 +68,14 @@ async function deployScenarios(): Promise<Deployed> {
   return all;
 }
 
-/** Makes a test of each check, which is to find nothing in any scenario. */
+/** Defines a test for each invariant, which must hold in every scenario. */
 export function itHolds(checks: Readonly<Record<string, Check>>): void {
   before(deployedScenarios);
 
   for (const [title, check] of Object.entries(checks)) {
     it(title, async () => {
       for (const [scenario, objects] of await deployedScenarios()) {
-        expect(check(objects, podsOf(objects)), scenario).to.deep.equal([]);
+        expect(check(objects, listPods(objects)), scenario).to.deep.equal([]);
       }
     });
   }
@@ -86,7 +86,7 @@ export function objectAt(value: Json | undefined, path: string): JsonObject {
   return isObject(found) ? found : {};
 }
 
-function podsOf(objects: readonly Applied[]): Pod[] {
+function listPods(objects: readonly Applied[]): Pod[] {
   return objects.flatMap((owner) => {
     const template = templateOf(owner.inputs);
     const containers = containersOf(template);
@@ -95,20 +95,24 @@ function podsOf(objects: readonly Applied[]): Pod[] {
   });
 }
 
-/** Labels that pods get from the StatefulSet's controller, and from the pod that leads. */
+/** Pod labels that are added at run time, by the StatefulSet controller and by the leader. */
 export const givenLater = {
   podName: "statefulset.kubernetes.io/pod-name",
   leader: "opennebula-kubernetes/leader",
 };
 
-/** The pods that have the labels of a selector, but for those that they get later. */
+/** Returns the pods that match a selector, ignoring labels that are added at run time. */
 export function selected(pods: readonly Pod[], selector: JsonObject): Pod[] {
-  const own = Object.entries(selector).filter(([key]) => !Object.values(givenLater).includes(key));
-  return pods.filter(({ labels }) => own.every(([key, value]) => labels[key] === value));
+  const staticLabels = Object.entries(selector).filter(
+    ([key]) => !Object.values(givenLater).includes(key),
+  );
+  return pods.filter(({ labels }) => staticLabels.every(([key, value]) => labels[key] === value));
 }
 
 export function portsOf(pods: readonly Pod[]): JsonObject[] {
-  return pods.flatMap(({ containers }) => containers.flatMap((one) => listAt(one, "ports")));
+  return pods.flatMap(({ containers }) =>
+    containers.flatMap((container) => listAt(container, "ports")),
+  );
 }
 
 /**
@@ -124,14 +128,14 @@ export function resolvesPort(pods: readonly Pod[], target?: Json, protocol?: Jso
   );
 }
 
-/** Which of these values aren't as they should be. */
-export function missing(owner: string, found: JsonObject, wanted: JsonObject): string[] {
-  return Object.entries(wanted)
-    .filter(([key, value]) => JSON.stringify(found[key]) !== JSON.stringify(value))
+/** Lists the keys whose actual values differ from the expected ones, each prefixed with `owner`. */
+export function missing(owner: string, actual: JsonObject, expected: JsonObject): string[] {
+  return Object.entries(expected)
+    .filter(([key, value]) => JSON.stringify(actual[key]) !== JSON.stringify(value))
     .map(([key]) => `${owner} ${key}`);
 }
 
-/** What stands in a list more than once. */
+/** Lists the repeated occurrences in a list. */
 export function twice(names: readonly string[]): string[] {
   return names.filter((name, index) => names.indexOf(name) !== index);
 }

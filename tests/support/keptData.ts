@@ -1,83 +1,87 @@
-/** Backups in a repository: the passwords that open it, and what the last one holds. */
+/** A backup repository: the passwords that open it, and the contents of its latest backup. */
 interface Repository {
   opens: Set<string>;
   readonly cloud: string;
   readonly key: string;
 }
 
-/** A volume, a bucket or a database server, and what it has. */
-interface Place {
-  /** The cloud to which the files on a data volume belong. */
+/** The contents of a volume, bucket or database server. */
+interface Store {
+  /** The cloud that the files on a data volume belong to. */
   cloud?: string;
-  /** The cloud whose database is there. */
+  /** The cloud whose database is stored here. */
   database?: string;
-  /** The last backup that was restored there. */
+  /** The last restore request that was applied here. */
   restored?: string;
   repository?: Repository;
 }
 
-/** What a front-end's pod mounts and connects to. */
+/** The volumes, database and restore settings of a front-end's pod. */
 export interface Pod {
   readonly claims: readonly string[];
   readonly database: string;
   readonly movesFromSqlite: boolean;
   /** oneadmin's SSH key. */
   readonly key: string;
-  /** The backup with which it begins; "" without. */
+  /** The restore request that the pod starts with, or "". */
   readonly request: string;
   readonly isForced: boolean;
 }
 
-/** Data that must outlive every change of settings. */
+/** A model of the data that must survive every configuration change. */
 export class KeptData {
   readonly broken: string[] = [];
   private isGivenUp = false;
-  private readonly places = new Map<string, Place>();
-  /** Clouds that people have used. */
+  private readonly places = new Map<string, Store>();
+  /** Clouds that have been in use, and whose databases must therefore survive. */
   private readonly used = new Set<string>();
 
-  at(name: string): Place {
+  at(name: string): Store {
     const found = this.places.get(name) ?? {};
     this.places.set(name, found);
     return found;
   }
 
-  /** Somebody copies the data to a volume of his own, unless that has some. */
+  /** Simulates a user copying the data to another volume, unless that volume already has data. */
   copy(from: string, to: string): void {
     const { cloud, database } = this.at(from);
-    const own = this.at(to);
-    if (own.cloud === undefined && cloud !== undefined) Object.assign(own, { cloud, database });
+    const target = this.at(to);
+    if (target.cloud === undefined && cloud !== undefined) {
+      Object.assign(target, { cloud, database });
+    }
   }
 
-  /** Runs what somebody does to delete data. */
+  /** Runs `remove` as a deliberate deletion, which doesn't count as data loss. */
   giveUp(remove: () => void): void {
     this.isGivenUp = true;
     remove();
     this.isGivenUp = false;
   }
 
-  /** Deletes a volume, or a namespace with all volumes in it. */
+  /** Deletes a volume, or a namespace with all its volumes. */
   remove(kind: string, name: string): void {
-    const gone = [...this.places].filter(([place]) =>
-      kind === "Namespace" ? place.startsWith(`${name}/`) : place === name,
+    const deleted = [...this.places].filter(([location]) =>
+      kind === "Namespace" ? location.startsWith(`${name}/`) : location === name,
     );
-    for (const [place, content] of gone) {
-      this.places.delete(place);
+    for (const [location, content] of deleted) {
+      this.places.delete(location);
       if (this.isGivenUp) this.used.delete(content.database ?? "");
       else if (Object.keys(content).length > 0) {
-        this.broken.push(`an \`up\` deletes ${place} with ${Object.keys(content).join(", ")}`);
+        this.broken.push(`an \`up\` deletes ${location} with ${Object.keys(content).join(", ")}`);
       }
     }
   }
 
-  /** What the pod does before OpenNebula starts. Returns the cloud that runs then. */
-  start({ claims: [claim = ""], database: place, ...pod }: Pod, backup?: Repository): string {
-    const [volume, server] = [this.at(claim), this.at(place)];
+  /** Simulates the pod's init containers, and returns the cloud that starts. */
+  start({ claims: [claim = ""], database: location, ...pod }: Pod, backup?: Repository): string {
+    const [volume, server] = [this.at(claim), this.at(location)];
     if (pod.movesFromSqlite && server !== volume && server.database === undefined) {
       [server.database, volume.database] = [volume.database, undefined];
     }
     if (pod.request !== "" && volume.restored !== pod.request && backup) {
-      if (server.database !== undefined && !pod.isForced) throw new Error("it has users already");
+      if (server.database !== undefined && !pod.isForced) {
+        throw new Error("the database already has users");
+      }
       this.used.delete(server.database ?? "");
       Object.assign(volume, { restored: pod.request, cloud: backup.cloud });
       server.database = backup.cloud;
@@ -87,50 +91,59 @@ export class KeptData {
     }
     server.database ??= `cloud ${String(this.used.size + 1)} on ${claim}`;
     volume.cloud ??= server.database;
-    if (volume.cloud !== server.database) throw new Error("volume and database are of two clouds");
+    if (volume.cloud !== server.database) {
+      throw new Error("the volume and the database belong to different clouds");
+    }
     this.used.add(volume.cloud);
     return volume.cloud;
   }
 
-  /** Makes a backup as the image does: a new password is added by one that opens the repository. */
+  /** Simulates a backup. As in the image, adding a new password requires one that already opens the repository. */
   save(
     name: string,
-    [password = "", former]: readonly string[],
+    [password = "", previous]: readonly string[],
     known: readonly string[],
-    given: ReadonlySet<string>,
+    userPasswords: ReadonlySet<string>,
     saved: Pick<Repository, "cloud" | "key">,
   ): void {
-    const place = this.at(name);
-    const opens = place.repository?.opens ?? new Set([password]);
+    const location = this.at(name);
+    const opens = location.repository?.opens ?? new Set([password]);
     if (!opens.has(password)) {
-      if (![former, ...known].some((one) => one !== undefined && opens.has(one))) {
-        // A Job asks for a password that somebody has.
-        if ([...opens].some((one) => given.has(one))) return;
-        this.broken.push(`no password that a backup has opens ${name}`);
+      if (
+        ![previous, ...known].some((candidate) => candidate !== undefined && opens.has(candidate))
+      ) {
+        // The Job fails and asks for a password that the user has, so nothing is lost.
+        if ([...opens].some((candidate) => userPasswords.has(candidate))) return;
+        this.broken.push(`the backup Job has no password that opens ${name}`);
         return;
       }
       opens.add(password);
-    } else if (former === undefined) {
+    } else if (previous === undefined) {
       opens.clear();
       opens.add(password);
     }
-    place.repository = { ...saved, opens };
+    location.repository = { ...saved, opens };
   }
 
   /**
-   * Looks at what must be true after each update. `known` are passwords that the stack or somebody has. Those in the cluster
-   * are lost with it, as its volumes are.
+   * Checks the invariants after an update. `known` lists the passwords that the state or the user has. Passwords in
+   * `inCluster` count only for repositories on volumes, because both are lost with the cluster.
    */
   judge(known: readonly string[], inCluster: readonly string[]): void {
     const all = [...this.places];
     for (const [name, { repository }] of all) {
-      const having = name.includes("/") ? [...known, ...inCluster] : known;
-      if (repository === undefined || having.some((one) => repository.opens.has(one))) continue;
-      this.broken.push(`nobody has a password for the backups in ${name}`);
+      const available = name.includes("/") ? [...known, ...inCluster] : known;
+      if (
+        repository === undefined ||
+        available.some((candidate) => repository.opens.has(candidate))
+      ) {
+        continue;
+      }
+      this.broken.push(`no known password opens the backups in ${name}`);
     }
     for (const cloud of this.used) {
       if (all.some(([, { database }]) => database === cloud)) continue;
-      this.broken.push(`the database of ${cloud} is gone`);
+      this.broken.push(`the database of ${cloud} is lost`);
     }
   }
 }

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
 import { type CommandOptions, type CommandResult, outputOf, runCommand } from "./command";
 
-/** Runs kubectl against the current context, and answers with what came of it. */
+/** Runs kubectl against the current context. A failure is returned, not thrown. */
 export function tryKubectl(
   args: readonly string[],
   options: CommandOptions = {},
@@ -11,68 +11,68 @@ export function tryKubectl(
   return runCommand("kubectl", args, options);
 }
 
-/** Runs kubectl, which must succeed. */
+/** Runs kubectl and returns its stdout. Throws if the command fails. */
 export function kubectl(args: readonly string[], options: CommandOptions = {}): Promise<string> {
   return outputOf("kubectl", args, options);
 }
 
-/** An object of the cluster, or undefined if there is none. */
+/** Reads an object, or returns undefined if it doesn't exist. */
 export async function find<T>(args: readonly string[]): Promise<T | undefined> {
   const text = await kubectl(["get", "--ignore-not-found", "-o", "json", ...args]);
   return text.trim() === "" ? undefined : (JSON.parse(text) as T);
 }
 
-/** What a template of JSONPath shows of objects, such as "{.metadata.uid}". */
+/** Reads objects through a JSONPath template, such as "{.metadata.uid}". */
 export function read(template: string, ...objects: readonly string[]): Promise<string> {
   return kubectl(["get", "-o", `jsonpath=${template}`, ...objects]);
 }
 
 /**
- * Follows what a template shows of objects, in one line, until that passes the test, and fails with the question when time
- * is up. One process does it all, since each start of kubectl takes a tenth of a second of a processor.
+ * Watches objects through a one-line JSONPath template until a line matches, and throws with `description` on timeout.
+ * A watch is cheaper than polling, because each kubectl start costs 0.1 s of CPU time.
  */
 export async function follow(
-  question: string,
-  test: (line: string) => boolean,
+  description: string,
+  predicate: (line: string) => boolean,
   seconds: number,
   template: string,
   ...objects: readonly string[]
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
   const args = ["get", "--watch", "-o", `jsonpath=${template}{"\\n"}`, ...objects];
-  // The API server may end it earlier.
-  for (let left = seconds * 1000; left > 0; left = deadline - Date.now()) {
+  // Restart the watch if the API server closes it early.
+  for (let remainingMs = seconds * 1000; remainingMs > 0; remainingMs = deadline - Date.now()) {
     const stdio = ["ignore", "pipe", "ignore"] as const;
     const child = spawn("kubectl", args, {
       stdio: [...stdio],
-      timeout: left,
+      timeout: remainingMs,
       killSignal: "SIGKILL",
     });
     try {
-      for await (const line of createInterface(child.stdout)) if (test(line)) return;
+      for await (const line of createInterface(child.stdout)) if (predicate(line)) return;
     } finally {
       child.kill("SIGKILL");
     }
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
-  throw new Error(`not within ${seconds} s: ${question}`);
+  throw new Error(`Timed out after ${seconds} s waiting until ${description}`);
 }
 
-/** Objects as one text for kubectl's stdin. */
+/** Serializes objects as a List for kubectl's stdin. */
 export function listOf(objects: readonly object[]): string {
   return JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
 }
 
 /**
- * Applies what a GitOps tool would, by the fields that are declared, as Pulumi does: kubectl by itself would compare ports
- * by their number alone, and take the one of TCP away with the one of UDP.
+ * Applies manifests with server-side apply, as Pulumi does. Client-side apply merges ports by number alone, so removing
+ * a UDP port would also remove the TCP port with the same number.
  */
 export async function apply(manifests: readonly object[]): Promise<void> {
   const input = listOf(manifests);
   await kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], { input });
 }
 
-/** Makes storage classes like the cluster's own first one, but for these settings. */
+/** Creates StorageClasses with these settings and the provisioner of the cluster's first StorageClass. */
 export async function makeClasses(names: readonly string[], settings: object): Promise<void> {
   const provisioner = await read("{.items[0].provisioner}", "storageclass");
   const kind = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass" };
@@ -80,25 +80,25 @@ export async function makeClasses(names: readonly string[], settings: object): P
   await apply(names.map((name) => ({ ...common, metadata: { name } })));
 }
 
-/** Runs the Job of a CronJob now, which must go well, and returns its log. */
+/** Runs a CronJob's Job now, and returns its log. Throws if the Job fails. */
 export async function runJob(namespace: string, cronJob: string, job = "now"): Promise<string> {
   await kubectl(["create", "job", "-n", namespace, `--from=cronjob/${cronJob}`, job]);
   return completed(namespace, job);
 }
 
-/** Waits until a Job has gone well, and returns its log. */
+/** Waits for a Job to finish, and returns its log. Throws if the Job fails. */
 export async function completed(namespace: string, job: string): Promise<string> {
-  const place = ["-n", namespace, `job/${job}`];
-  // Whichever condition comes true, also that it has failed.
-  const ended = "jsonpath={.status.conditions[?(@.status=='True')].type}";
-  const wait = ["wait", ...place, `--for=${ended}`, "--timeout=590s"];
+  const jobArgs = ["-n", namespace, `job/${job}`];
+  // Matches any true condition, including Failed.
+  const anyCondition = "jsonpath={.status.conditions[?(@.status=='True')].type}";
+  const wait = ["wait", ...jobArgs, `--for=${anyCondition}`, "--timeout=590s"];
   const { stderr } = await tryKubectl(wait, { seconds: 600 });
-  const log = await kubectl(["logs", ...place]);
-  if ((await read("{.status.succeeded}", ...place)) !== "1") throw new Error(`${stderr}\n${log}`);
+  const log = await kubectl(["logs", ...jobArgs]);
+  if ((await read("{.status.succeeded}", ...jobArgs)) !== "1") throw new Error(`${stderr}\n${log}`);
   return log;
 }
 
-/** Makes a pod, and waits until it is ready. */
+/** Creates a pod and waits until it is ready. */
 export async function startPod(namespace: string, name: string, spec: object): Promise<void> {
   const pod = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, spec };
   await kubectl(["create", "-f", "-"], { input: JSON.stringify(pod) });
@@ -106,43 +106,43 @@ export async function startPod(namespace: string, name: string, spec: object): P
   await kubectl(["wait", "-n", namespace, `pod/${name}`, ...ready]);
 }
 
-/** Takes a pod away at once, as the loss of its node does. */
+/** Force-deletes a pod to simulate the loss of its node. */
 export async function losePod({ namespace, pod }: Place): Promise<void> {
-  const atOnce = ["--force", "--grace-period=0", "--wait=false"];
-  await kubectl(["delete", "pod", "-n", namespace, pod, ...atOnce]);
+  const forceFlags = ["--force", "--grace-period=0", "--wait=false"];
+  await kubectl(["delete", "pod", "-n", namespace, pod, ...forceFlags]);
 }
 
-/** Which container of which pod. */
+/** Identifies a container in a pod. */
 export interface Place {
   namespace: string;
   pod: string;
   container?: string;
 }
 
-const execution = ({ namespace, pod, container }: Place, script: string): string[] => {
-  const where = ["-n", namespace, pod, ...(container === undefined ? [] : ["-c", container])];
-  return ["exec", "-i", ...where, "--", "bash", "-c", script];
+const buildExecArgs = ({ namespace, pod, container }: Place, script: string): string[] => {
+  const targetArgs = ["-n", namespace, pod, ...(container === undefined ? [] : ["-c", container])];
+  return ["exec", "-i", ...targetArgs, "--", "bash", "-c", script];
 };
 
 /** Runs a script in a container. */
-export function runIn(place: Place, script: string, input = ""): Promise<CommandResult> {
-  return tryKubectl(execution(place, script), { input });
+export function runIn(target: Place, script: string, input = ""): Promise<CommandResult> {
+  return tryKubectl(buildExecArgs(target, script), { input });
 }
 
-/** What a script in a container printed; it must succeed. */
-export async function outputIn(place: Place, script: string, input = ""): Promise<string> {
-  return (await kubectl(execution(place, script), { input })).trim();
+/** Runs a script in a container and returns its trimmed stdout. Throws if the script fails. */
+export async function outputIn(target: Place, script: string, input = ""): Promise<string> {
+  return (await kubectl(buildExecArgs(target, script), { input })).trim();
 }
 
-/** Makes a namespace for the tests of a chapter, and answers with its name. */
-export function namespaceForChapter(beginning: string, labels: object = {}): string {
-  const name = `${beginning}-${randomBytes(4).toString("hex")}`;
+/** Creates a namespace for the duration of the suite, and returns its name. */
+export function namespaceForChapter(prefix: string, labels: object = {}): string {
+  const name = `${prefix}-${randomBytes(4).toString("hex")}`;
   before(() => apply([{ apiVersion: "v1", kind: "Namespace", metadata: { name, labels } }]));
   after(() => removeNamespace(name));
   return name;
 }
 
-/** Has the cluster remove a namespace with all that is in it and its retained volumes, which it does in its time. */
+/** Deletes a namespace and its retained volumes, without waiting. */
 export async function removeNamespace(name: string): Promise<void> {
   const retained = `{range .items[?(@.metadata.annotations.opennebula-kubernetes/previous-reclaim-policy)]}{.spec.claimRef.namespace} {.metadata.name}{"\\n"}{end}`;
   const lines = (await read(retained, "pv")).split("\n").map((line) => line.split(" "));

@@ -7,58 +7,58 @@ import { rubyForks } from "./rubyForks";
 import { temporaryFolder } from "./scratch";
 import { skipWithout } from "./skip";
 
-const library = "usr/local/lib/opennebula-kubernetes";
-const written = [
+const libraryDir = "usr/local/lib/opennebula-kubernetes";
+const writableDirs = [
   ...["var/lib/one", "run/one", "etc/one", "etc/opennebula", "usr/lib/one", "tmp"],
   "usr/share/opennebula-kubernetes",
 ];
 const commands = ["usr/local/bin/entrypoint", "usr/local/bin/healthy"];
-const all = [library, ...commands, ...written].join("|");
-const places = new RegExp(`(?<![\\w.}/-])/(?=(?:${all})\\b)`, "g");
+const all = [libraryDir, ...commands, ...writableDirs].join("|");
+const relocatedPaths = new RegExp(`(?<![\\w.}/-])/(?=(?:${all})\\b)`, "g");
 
-/** Folder of a restic that opens what it made in no time. */
-const quickRestic = join(projectFolder, "tests", "fixtures", "restic");
+/** Directory of a restic wrapper that opens its own repositories quickly. */
+const fastResticDir = join(projectFolder, "tests", "fixtures", "restic");
 
-/** A file of the image, with its text between such paths. */
+/** A file of the image. Its text is split at each absolute path that the sandbox relocates. */
 interface ImageFile {
   readonly place: string;
   readonly mode: number;
   readonly texts: readonly string[];
 }
 
-let read: readonly ImageFile[] | undefined;
+let cachedFiles: readonly ImageFile[] | undefined;
 
-/** Most spec files install all of them. */
-function imageFiles(): readonly ImageFile[] {
-  read ??= [
-    ...[...imageScripts()].map(([name, file]) => [join(library, name), file] as const),
+/** Reads the image's scripts once, because most spec files install all of them. */
+function readImageFiles(): readonly ImageFile[] {
+  cachedFiles ??= [
+    ...[...imageScripts()].map(([name, file]) => [join(libraryDir, name), file] as const),
     ...commands.map((name) => [name, join(projectFolder, "docker", basename(name))] as const),
-  ].map(([place, file]) => ({
-    place,
+  ].map(([imagePath, file]) => ({
+    place: imagePath,
     mode: statSync(file).mode,
-    texts: readFileSync(file, "utf8").split(places),
+    texts: readFileSync(file, "utf8").split(relocatedPaths),
   }));
-  return read;
+  return cachedFiles;
 }
 
-/** The scripts of the image on this machine: what they read and write as "/run/one" and the like is in a folder of their own. */
+/** Runs the image's scripts locally. Absolute paths such as "/run/one" are relocated to a temporary directory. */
 export class Library {
   private root = "";
-  /** Whether programs in Ruby begin in forks of a process that has loaded the large libraries. */
+  /** Whether Ruby programs are forked from a server process that has preloaded the large libraries. */
   forksRuby = true;
 
   private copy(): void {
     this.root = temporaryFolder();
-    const files = imageFiles();
-    for (const folder of new Set(files.map(({ place }) => dirname(place)))) {
-      mkdirSync(join(this.root, folder), { recursive: true });
+    const files = readImageFiles();
+    for (const directory of new Set(files.map(({ place: imagePath }) => dirname(imagePath)))) {
+      mkdirSync(join(this.root, directory), { recursive: true });
     }
-    for (const { place, mode, texts } of files) {
-      writeFileSync(join(this.root, place), texts.join(`${this.root}/`), { mode });
+    for (const { place: imagePath, mode, texts: segments } of files) {
+      writeFileSync(join(this.root, imagePath), segments.join(`${this.root}/`), { mode });
     }
   }
 
-  /** The scripts for the tests of a chapter, which are skipped aloud where a command is missing that they need. */
+  /** Installs the scripts for the suite, and skips the suite if one of the commands is missing. */
   static forChapter(...commands: string[]): Library {
     const scripts = new Library();
     skipWithout("bash", ...commands);
@@ -68,7 +68,7 @@ export class Library {
     return scripts;
   }
 
-  /** Runs a Bash script as the role oned does, with an empty home; paths in `variables` are real ones. */
+  /** Runs a Bash script in oned's environment, with an empty home directory. Paths in `variables` are not relocated. */
   async script(
     text: string,
     input = "",
@@ -76,23 +76,21 @@ export class Library {
     seconds?: number,
   ): Promise<CommandResult> {
     const ruby = this.forksRuby ? (await rubyForks()).variables : {};
-    for (const folder of written) {
-      rmSync(join(this.root, folder), { recursive: true, force: true });
-      mkdirSync(join(this.root, folder), { recursive: true });
+    for (const directory of writableDirs) {
+      rmSync(join(this.root, directory), { recursive: true, force: true });
+      mkdirSync(join(this.root, directory), { recursive: true });
     }
-    // At level 1, Bash takes a socket as stdin for a remote login, and reads the user's files.
-    const own = {
+    // With SHLVL=1, Bash treats a socket on stdin as a remote login and reads the user's startup files.
+    const sandboxEnv = {
       HOME: this.path("/var/lib/one"),
       TMPDIR: this.path("/tmp"),
       LANG: "C.UTF-8",
       SHLVL: "2",
-      ...{
-        LIBRARY: join(this.root, library),
-        ROLE: "oned",
-      },
+      LIBRARY: join(this.root, libraryDir),
+      ROLE: "oned",
     };
-    const path = `${quickRestic}:${ruby["PATH"] ?? process.env["PATH"] ?? ""}`;
-    const env = { ...process.env, ...ruby, PATH: path, ...own, ...variables };
+    const path = `${fastResticDir}:${ruby["PATH"] ?? process.env["PATH"] ?? ""}`;
+    const env = { ...process.env, ...ruby, PATH: path, ...sandboxEnv, ...variables };
     const bash = ["--norc", "-euo", "pipefail", "-c", this.moved(text)];
     return runCommand("bash", bash, {
       env,
@@ -102,12 +100,12 @@ export class Library {
     });
   }
 
-  /** Where the scripts have a path such as "/run/one". */
-  path(place: string): string {
-    return this.moved(place);
+  /** Returns the real location of a path in the image, such as "/run/one". */
+  path(imagePath: string): string {
+    return this.moved(imagePath);
   }
 
   private moved(text: string): string {
-    return text.replaceAll(places, `${this.root}/`);
+    return text.replaceAll(relocatedPaths, `${this.root}/`);
   }
 }

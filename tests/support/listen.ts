@@ -3,9 +3,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
-/** A server of a test's own on the loopback interface, of which each kind answers in its way. */
+/** Base class of fake HTTP servers on the loopback interface. */
 export abstract class Stub {
-  /** Host and port, once it has started. */
+  /** The host and port, set by `start`. */
   address = "";
   readonly server = createServer((request, response) => {
     void text(request).then((body) => {
@@ -25,21 +25,21 @@ export abstract class Stub {
   protected abstract answer(request: IncomingMessage, response: ServerResponse, body: string): void;
 }
 
-/** Has a server listen on the loopback interface, on a free port unless one is named; answers with address and port. */
-export async function listen(server: Server, wanted = 0): Promise<string> {
-  server.listen(wanted, "127.0.0.1");
+/** Starts listening on the loopback interface, by default on a free port, and returns "HOST:PORT". */
+export async function listen(server: Server, requestedPort = 0): Promise<string> {
+  server.listen(requestedPort, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
   return `127.0.0.1:${port}`;
 }
 
-/** Ends it at once, even while clients are connected. */
+/** Closes a server and all its connections. */
 export function shut(server: Server): void {
   server.closeAllConnections();
   server.close();
 }
 
-/** Address on the loopback interface that is free for another program. */
+/** Returns a free loopback "HOST:PORT" for another program to listen on. */
 export async function freeAddress(): Promise<string> {
   const server = createServer();
   const address = await listen(server);

@@ -5,15 +5,15 @@ import type { ApiStub } from "./apiStub";
 import { kubeconfigOf } from "./operation";
 import { withOwnState } from "./settle";
 
-/** Returns the guards' client for a stub API server. */
+/** Returns the guards' client for a fake API server. */
 export async function connectToStub({ address }: ApiStub): Promise<Cluster> {
   const settings = { kubeconfig: kubeconfigOf(address) };
   return new Cluster(await openRestClient(settings, { cwd: ".", env: {} }));
 }
 
-/** Returns front-end "one" in namespace "one" of a stub API server. */
-export function frontEndIn(stub: ApiStub): LiveFrontEnd {
-  return { name: "one", namespace: "one", cluster: () => connectToStub(stub) };
+/** Returns front-end "one" in namespace "one" of a fake API server. */
+export function frontEndIn(server: ApiStub): LiveFrontEnd {
+  return { name: "one", namespace: "one", cluster: () => connectToStub(server) };
 }
 
 /** Runs a guard as in a preview or an update. Returns its error message, or "" if it passes, and its warnings. */

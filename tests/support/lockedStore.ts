@@ -9,17 +9,17 @@ import { temporaryFolder } from "./scratch";
 import { executableOnPath } from "./searchPath";
 import { skipBecause } from "./skip";
 
-/** The only key to a store, and its region. */
+/** The credentials and region of the store. */
 const access = {
   accessKeyId: "an-id",
   secretAccessKey: "a-secret-key",
   region: "eu-central-1",
 } as const;
 
-/** Stores with versions and Object Lock, by their command: MinIO's and SeaweedFS's. */
+/** The commands of S3 servers with versioning and Object Lock: MinIO and SeaweedFS. */
 type StoreCommand = "minio" | "weed";
 
-/** A store that speaks S3 on the loopback interface. */
+/** An S3-compatible object store on the loopback interface. */
 export class LockedStore {
   private constructor(
     private readonly programs: Programs,
@@ -28,34 +28,35 @@ export class LockedStore {
   ) {}
 
   static async start(command: StoreCommand, certificate?: CertificateFiles): Promise<LockedStore> {
-    const ports = await freePorts(8);
-    const folder = temporaryFolder();
-    const words = command === "minio" ? minioWords(ports, folder) : weedWords(ports, folder);
+    const ports = await findFreePorts(8);
+    const directory = temporaryFolder();
+    const args =
+      command === "minio" ? buildMinioArgs(ports, directory) : buildWeedArgs(ports, directory);
     if (certificate) {
-      writeFileSync(join(folder, "public.crt"), certificate["tls.crt"]);
-      writeFileSync(join(folder, "private.key"), certificate["tls.key"]);
+      writeFileSync(join(directory, "public.crt"), certificate["tls.crt"]);
+      writeFileSync(join(directory, "private.key"), certificate["tls.key"]);
     }
     const address = `127.0.0.1:${ports[0] ?? ""}`;
-    // MinIO says by plain HTTP that it wants TLS.
-    const answers = (): Promise<boolean> =>
+    // With TLS enabled, MinIO responds to plain HTTP with status 400.
+    const isReady = (): Promise<boolean> =>
       fetch(`http://${address}`).then(
         ({ status }) => status === (certificate ? 400 : 403),
         () => false,
       );
     const programs = new Programs();
-    const env = { ...process.env, ...minioVariables, HOME: folder };
-    await programs.start(command, words, answers, env);
+    const env = { ...process.env, ...minioVariables, HOME: directory };
+    await programs.start(command, args, isReady, env);
     return new LockedStore(programs, ports, `http${certificate ? "s" : ""}://${address}`);
   }
 
-  /** Access to a bucket, as the component's argument `s3`. */
+  /** Returns the component's `s3` argument for a bucket. */
   bucket(bucket: string, prefix?: string) {
     return { endpoint: this.endpoint, bucket, ...(prefix && { prefix }), ...access };
   }
 
   async stop(): Promise<void> {
     await this.programs.stop();
-    // SeaweedFS leaves its sockets there.
+    // SeaweedFS leaves its sockets in /tmp.
     for (const file of readdirSync("/tmp").filter((name) => name.startsWith("seaweedfs-"))) {
       if (this.ports.some((port) => file.endsWith(`-${port}.sock`))) rmSync(join("/tmp", file));
     }
@@ -67,18 +68,18 @@ const minioVariables = {
   MINIO_ROOT_PASSWORD: access.secretAccessKey,
   MINIO_SITE_REGION: access.region,
   MINIO_BROWSER: "off",
-  // It would ask its maker for a newer version.
+  // Disables the online update check.
   MINIO_UPDATE: "off",
 };
 
-function minioWords([port = ""]: readonly string[], folder: string): string[] {
-  const place = ["--address", `127.0.0.1:${port}`, "--certs-dir", folder];
-  return ["server", "--quiet", ...place, join(folder, "data")];
+function buildMinioArgs([port = ""]: readonly string[], directory: string): string[] {
+  const flags = ["--address", `127.0.0.1:${port}`, "--certs-dir", directory];
+  return ["server", "--quiet", ...flags, join(directory, "data")];
 }
 
-/** It is four servers in one, each with two ports. */
-function weedWords(ports: readonly string[], folder: string): string[] {
-  const config = join(folder, "keys.json");
+/** SeaweedFS runs four servers in one process, each with an HTTP and a gRPC port. */
+function buildWeedArgs(ports: readonly string[], directory: string): string[] {
+  const config = join(directory, "keys.json");
   const { accessKeyId: accessKey, secretAccessKey: secretKey } = access;
   const identities = [
     { name: "all", credentials: [{ accessKey, secretKey }], actions: ["Admin"] },
@@ -89,18 +90,18 @@ function weedWords(ports: readonly string[], folder: string): string[] {
     },
   ];
   writeFileSync(config, JSON.stringify({ identities }));
-  const numbers = ["s3", "master", "volume", "filer"].flatMap((name, index) => [
+  const portFlags = ["s3", "master", "volume", "filer"].flatMap((name, index) => [
     `-${name}.port=${ports[index] ?? ""}`,
     `-${name}.port.grpc=${ports[index + 4] ?? ""}`,
   ]);
   return [
-    ...["server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", `-dir=${folder}`, ...numbers],
+    ...["server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", `-dir=${directory}`, ...portFlags],
     ...["-s3", `-s3.config=${config}`, "-s3.port.iceberg=0", "-volume.max=0"],
     "-master.volumeSizeLimitMB=64",
   ];
 }
 
-async function freePorts(count: number): Promise<string[]> {
+async function findFreePorts(count: number): Promise<string[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const addresses = await Promise.all(servers.map((server) => listen(server)));
   for (const server of servers) shut(server);
@@ -108,26 +109,23 @@ async function freePorts(count: number): Promise<string[]> {
 }
 
 /**
- * The first of these stores that is installed, for the tests of a chapter. They are skipped aloud where there is none, or no SDK of S3 for
- * Ruby. With an authority, which only MinIO takes, it has a certificate.
+ * Runs the first installed store for the duration of the suite. Skips the suite if there is none, or if Ruby lacks the
+ * S3 SDK. With `ca`, the store serves TLS (MinIO only).
  */
-export function lockedStore(
-  commands: readonly StoreCommand[],
-  authority?: Authority,
-): () => LockedStore {
+export function lockedStore(commands: readonly StoreCommand[], ca?: Authority): () => LockedStore {
   const started: LockedStore[] = [];
   const scripts = Library.forChapter("ruby", "restic");
   before(async function () {
     const command = commands.find((name) => executableOnPath(name, process.env));
-    if (command === undefined) skipBecause(this, `there is no ${commands.join(" or ")} on PATH`);
+    if (command === undefined) skipBecause(this, `${commands.join(" or ")} is not on PATH`);
     const { code } = await scripts.script("ruby -r aws-sdk-s3 -r webrick -e 0");
-    if (code !== 0) skipBecause(this, "Ruby has no aws-sdk-s3 or no webrick");
-    started.push(await LockedStore.start(command, await authority?.issue(["127.0.0.1"])));
+    if (code !== 0) skipBecause(this, "the Ruby gem aws-sdk-s3 or webrick is not installed");
+    started.push(await LockedStore.start(command, await ca?.issue(["127.0.0.1"])));
   });
   after(() => Promise.all(started.map((store) => store.stop())));
   return () => {
     const [store] = started;
-    if (store === undefined) throw new Error("the store hasn't started");
+    if (store === undefined) throw new Error("The object store hasn't started");
     return store;
   };
 }

@@ -11,49 +11,51 @@ import { stackOf } from "./declaredStack";
 
 type Given = JsonObject | readonly JsonObject[];
 
-/** What else is special about a cluster. */
+/** Overrides of the fake API server's behavior. */
 export interface Special {
-  /** What it answers to requests that contain a text. */
-  readonly refuses?: readonly [request: string, ...answer: [code: number, message: string]];
+  /** Rejects requests that contain `request` with this status code and message. */
+  readonly refuses?: readonly [request: string, ...response: [code: number, message: string]];
   readonly denies?: ApiStub["denies"];
 }
 
-/** What a stack declares, what is in the cluster already, and what the doctor says of it: nothing, if it is "". */
+/** The desired objects, the live objects, and a pattern for the findings. "" means no findings. */
 export type Look = readonly [
-  declared: Given,
-  there: Given | (() => Promise<JsonObject>),
-  said: RegExp | "",
-  special?: Special,
+  desired: Given,
+  live: Given | (() => Promise<JsonObject>),
+  expected: RegExp | "",
+  overrides?: Special,
 ];
 
-/** Tests one of the doctor's looks at a cluster. */
+/** Defines a suite for one `doctor` check. Each test also asserts that the check doesn't modify the cluster. */
 export function doctorSays(
   subject: string,
-  find: (
+  check: (
     subject: PreflightContext,
   ) => readonly PreflightFinding[] | Promise<readonly PreflightFinding[]>,
-  looks: readonly Look[],
+  cases: readonly Look[],
 ): void {
   describe(`doctor, ${subject}`, () => {
-    const stub = clusterForEach();
-    for (const [index, [declared, there, said, special = {}]] of looks.entries()) {
-      it(`${String(index + 1)}: ${said === "" ? "has nothing to say" : said.source}`, async () => {
-        const { refuses = [], denies } = special;
+    const server = clusterForEach();
+    for (const [index, [desired, live, expected, overrides = {}]] of cases.entries()) {
+      it(`${String(index + 1)}: reports ${expected === "" ? "no findings" : expected.source}`, async () => {
+        const { refuses = [], denies } = overrides;
         const [part, code = 0, message = ""] = refuses;
-        stub.refuses = (request): Refused | undefined =>
+        server.refuses = (request): Refused | undefined =>
           part !== undefined && request.includes(part) ? { code, message } : undefined;
-        if (denies !== undefined) stub.denies = denies;
-        stub.objects.push(...[typeof there === "function" ? await there() : there].flat());
-        const stack = stackOf(...[declared].flat());
+        if (denies !== undefined) server.denies = denies;
+        server.objects.push(...[typeof live === "function" ? await live() : live].flat());
+        const stack = stackOf(...[desired].flat());
         const text = formatPreflightFindings(
-          addSubject(subject, ...(await find({ api: await stub.api(), stack }))),
+          addSubject(subject, ...(await check({ api: await server.api(), stack }))),
         );
-        if (said === "") expect(text).to.equal("");
-        else expect(text).to.match(said);
-        const idle = said === "" && [there].flat().length === 0;
-        if (idle) expect(stub.requests).to.deep.equal([]);
-        const changing = stub.requests.filter((one) => !/^GET |accessreviews|dryRun=All/.test(one));
-        expect(changing).to.deep.equal([]);
+        if (expected === "") expect(text).to.equal("");
+        else expect(text).to.match(expected);
+        const hasNothingToCheck = expected === "" && [live].flat().length === 0;
+        if (hasNothingToCheck) expect(server.requests).to.deep.equal([]);
+        const writes = server.requests.filter(
+          (request) => !/^GET |accessreviews|dryRun=All/.test(request),
+        );
+        expect(writes).to.deep.equal([]);
       });
     }
   });

@@ -1,5 +1,5 @@
-/** What a hook of the chapter has made; nothing of it is there before. */
-export function made<T>(part: T | undefined): T {
-  if (part === undefined) throw new Error("the chapter has not begun");
-  return part;
+/** Returns a value that a `before` hook sets, and throws if the hook hasn't run yet. */
+export function made<T>(value: T | undefined): T {
+  if (value === undefined) throw new Error("The suite's before hook hasn't run");
+  return value;
 }

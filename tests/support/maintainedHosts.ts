@@ -1,6 +1,6 @@
 import { library, PlayedScripts } from "./playedScripts";
 
-/** A virtual machine of tests/fixtures/machines.rb. */
+/** A VM in tests/fixtures/machines.rb. */
 export interface TestMachine {
   readonly host: string;
   readonly state?: number;
@@ -10,51 +10,51 @@ export interface TestMachine {
   readonly cpu?: number;
   readonly template?: string;
   readonly requires?: string;
-  /** Of its datastore: "local", if there is none. */
+  /** The datastore's transfer driver. Default: "local". */
   readonly driver?: string;
-  /** Number of its datastore: 0, if there is none. */
+  /** The datastore ID. Default: 0. */
   readonly datastore?: number;
-  /** Seconds until it has arrived on another host. */
+  /** The duration of a migration in seconds. */
   readonly moves?: number;
-  /** OpenNebula doesn't manage to migrate it. */
+  /** Whether migrations fail. */
   readonly fails?: boolean;
-  /** What OpenNebula says of that. */
+  /** The error that OpenNebula reports for a failed migration. */
   readonly error?: string;
   readonly name?: string;
-  /** Number of a user. */
+  /** The owner's user ID. */
   readonly owner?: number;
-  /** XML of its USER_TEMPLATE. */
+  /** The XML content of USER_TEMPLATE. */
   readonly attributes?: string;
 }
 
-interface Maintenance {
+interface MaintenanceResult {
   readonly code: number | undefined;
   readonly lines: readonly string[];
-  /** What changed something. */
+  /** The API calls that changed something. */
   readonly changes: readonly string[];
 }
 
-/** The cloud of tests/fixtures/machines.rb, as its programs see it. */
+/** Runs host maintenance against the fake cloud in tests/fixtures/machines.rb. */
 export class MaintainedHosts {
   private readonly scripts = new PlayedScripts();
 
-  /** Runs a program of docker/library there. */
+  /** Runs one of the image's Ruby programs against the fake cloud. */
   run(program: string, cloud: object, agent = "") {
     const variables = { OPENNEBULA_LOGIN_AGENT: agent };
-    const given = { variables, play: "machines.rb" };
-    return this.scripts.run(`played ${library}/${program}`, cloud, given);
+    const options = { variables, play: "machines.rb" };
+    return this.scripts.run(`played ${library}/${program}`, cloud, options);
   }
 
   async maintain(
-    words: string,
+    args: string,
     machines: Readonly<Record<string, TestMachine>>,
     hosts: object = { kvm1: {}, kvm2: {}, kvm3: { cluster: 1 } },
     { groups = "", clusters = "" } = {},
-  ): Promise<Maintenance> {
-    const agent = words.startsWith("patch ") ? "agent" : "";
+  ): Promise<MaintenanceResult> {
+    const agent = args.startsWith("patch ") ? "agent" : "";
     const cloud = { hosts, machines, groups, clusters };
-    const { code, stdout, stderr } = await this.run(`caretaker.rb maintain ${words}`, cloud, agent);
-    const { changes } = JSON.parse(this.scripts.left()) as Pick<Maintenance, "changes">;
+    const { code, stdout, stderr } = await this.run(`caretaker.rb maintain ${args}`, cloud, agent);
+    const { changes } = JSON.parse(this.scripts.left()) as Pick<MaintenanceResult, "changes">;
     return { code, lines: (stdout + stderr).trimEnd().split("\n"), changes };
   }
 }

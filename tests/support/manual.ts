@@ -12,9 +12,9 @@ export interface Commands {
 }
 
 /** Returns the commands under a heading or symptom of the manual, verbatim. */
-export function commandsOf(page: string, place: string): string {
-  const found = commandsOn(page).find((one) => one.place === place);
-  if (found === undefined) throw new Error(`docs/${page} has no commands at "${place}"`);
+export function commandsOf(page: string, location: string): string {
+  const found = commandsOn(page).find((commands) => commands.place === location);
+  if (found === undefined) throw new Error(`docs/${page} has no commands at "${location}"`);
   return found.text;
 }
 
@@ -22,33 +22,39 @@ export function commandsOf(page: string, place: string): string {
 export function commandsOn(page: string): Commands[] {
   const found: Commands[] = [];
   let heading = "";
-  const add = (place: string, text: string): void => {
-    const number = found.filter((one) => one.place.replace(/, \d+$/, "") === place).length;
-    found.push({ page, place: number === 0 ? place : `${place}, ${number + 1}`, text });
+  const add = (location: string, text: string): void => {
+    const count = found.filter(
+      (commands) => commands.place.replace(/, \d+$/, "") === location,
+    ).length;
+    found.push({ page, place: count === 0 ? location : `${location}, ${count + 1}`, text });
   };
   const text = readFileSync(join(projectFolder, "docs", page), "utf8");
   const parts =
     /^ *```(?<language>\w*)\n(?<block>[^]*?)^ *```$|^#+ (?<heading>.+)$|^\| (?<seen>[^|]+?) +\| `(?<typed>(?:npx|npm|kubectl) [^`]+)`/gm;
   for (const { groups = {} } of text.matchAll(parts)) {
     heading = groups["heading"] ?? heading;
-    if (groups["language"] === "sh") add(heading, unindented(groups["block"] ?? ""));
+    if (groups["language"] === "sh") add(heading, dedent(groups["block"] ?? ""));
     if (groups["seen"] !== undefined) add(groups["seen"], groups["typed"] ?? "");
   }
   return found;
 }
 
-/** A block as it is copied out of a list. */
-function unindented(block: string): string {
+/** Removes the indentation of a code block inside a list item. */
+function dedent(block: string): string {
   const indent = /^ */.exec(block)?.[0] ?? "";
   return block.replaceAll(new RegExp(`^${indent}`, "gm"), "");
 }
 
-/** What specs run of the manual, as "page: place": a spec names both in its call of `commandsOf`. */
+/**
+ * Lists the manual's commands that specs run, as "page: location", by scanning the specs for `readManualCommands`
+ * calls.
+ */
 export function placesRun(): Set<string> {
   const tests = join(projectFolder, "tests");
   const specs = readdirSync(tests, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".spec.ts"))
     .map((file) => readFileSync(join(tests, file), "utf8"));
-  const calls = specs.join("\n").matchAll(/\bcommandsOf\(\s*"([^"]+)",\s*"([^"]+)"/g);
-  return new Set([...calls].map(([, page = "", place = ""]) => `${page}: ${place}`));
+  const pattern = new RegExp(String.raw`\b${commandsOf.name}\(\s*"([^"]+)",\s*"([^"]+)"`, "g");
+  const calls = specs.join("\n").matchAll(pattern);
+  return new Set([...calls].map(([, page = "", location = ""]) => `${page}: ${location}`));
 }

@@ -6,7 +6,10 @@ import { namedRepository } from "./repository";
 
 const request = { resources: { requests: { cpu: "1m" } } };
 
-/** Several pods have to find room on a small node. oned keeps its own share, or all others would go before it. */
+/**
+ * Minimal CPU requests, so that several pods fit on a small node. oned keeps its default, or the others would starve
+ * it.
+ */
 export const little = {
   hem: request,
   fireedge: request,
@@ -17,42 +20,44 @@ export const little = {
 };
 
 const off = { enabled: false };
-/** Without the daemons that only users need. */
+/** Disables the services that only end users need. */
 export const few = { hem: off, guacd: off, fireedge: off, oneflow: off };
 
-/** All whose ports others reach: each container takes half a second of a processor to start. */
+/** Enables only the services with externally reachable ports. Each container costs 0.5 s of CPU time to start. */
 export const reached = { ...little, hem: off, guacd: off };
 
-/** The same, with only OneFlow and OneGate of the daemons beside oned. */
+/** Enables only the externally reachable services, without FireEdge. */
 export const fewer = { ...reached, fireedge: off };
 
-/** What a front-end is declared with whose replicas a test can have. */
+/** Arguments that let a front-end with several replicas run in the test cluster. */
 export const forMembers = {
   storage: { size: "1Gi", datastores: { size: "1Gi", accessMode: "ReadWriteMany" } },
   services: little,
 } as const;
 
-/** What the replicas of the tests are: OpenNebula's own servers where the environment names its packages. */
-export const ofWhat =
-  namedRepository() === undefined ? "a stand-in that replicates nothing" : "OpenNebula";
+/** Describes the servers under test, for test titles: real OpenNebula if a package repository is configured. */
+export const ofWhat = namedRepository() === undefined ? "a stub without replication" : "OpenNebula";
 
-/** Names of the three. */
+/** The pod names of a front-end with three replicas. */
 export const all = ["one-0", "one-1", "one-2"];
 
-/** The pod that leads, as soon as there is one, and it isn't the one that was lost. */
+/** Waits until exactly one pod is the leader, other than `previousLeader`, and returns its name. */
 export async function leaderOf(
   { namespace }: Pick<FrontEnd, "namespace">,
-  lost?: string,
-  pause?: number,
+  previousLeader?: string,
+  pauseMs?: number,
 ): Promise<string> {
   let names: string[] = [];
-  const isLed = async (): Promise<boolean> => {
+  const hasLeader = async (): Promise<boolean> => {
     const label = ["-l", "opennebula-kubernetes/leader=true"];
     const found = await find<{ items: Pod[] }>(["pods", "-n", namespace, ...label]);
     names = (found?.items ?? []).map(({ metadata }) => metadata.name);
-    return names.length === 1 && names[0] !== lost;
+    return names.length === 1 && names[0] !== previousLeader;
   };
-  const question = lost === undefined ? "one pod leads" : `another pod than ${lost} leads`;
-  await eventually(question, isLed, 60, pause);
+  const description =
+    previousLeader === undefined
+      ? "a leader is elected"
+      : `a pod other than ${previousLeader} is the leader`;
+  await eventually(description, hasLeader, 60, pauseMs);
   return names[0] ?? "";
 }

@@ -13,49 +13,49 @@ import { temporaryFolder } from "./scratch";
 import { settle } from "./settle";
 import { covered, opened, type JsonObject } from "./wire";
 
-/** A resource as the program registered it, with `[secret]` in the place of each secret input. */
+/** A registered resource. Each secret input is replaced with `[secret]`. */
 export interface Recorded extends ResourceRequest {
-  /** Id of the existing object that it takes over; "" if it makes one. */
+  /** The ID of the existing object to import, or "" if the resource is created. */
   readonly importId: string;
-  /** URNs of what must be there first. */
+  /** URNs of the resource's dependencies. */
   readonly dependencies: readonly string[];
-  /** Inputs with secrets in the clear. */
+  /** The inputs with secrets in plain text. */
   readonly open: JsonObject;
 }
 
-/** Where and as what a program runs. Default: an update, where a load balancer gives the address 192.0.2.1. */
+/** Options of the mock providers. Default: an update in which the load balancer assigns 192.0.2.1. */
 export type Circumstances = Partial<World>;
 
-/** What a program deployed. */
+/** The result of running a program against the mocks. */
 export interface Deployment<T> {
   readonly result: T;
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   readonly resources: readonly Recorded[];
-  /** Objects that it looks up, with the URNs of what must be there first. */
+  /** The objects that the program read from the cluster. */
   readonly lookups: readonly Looked[];
-  /** Names of its hooks; none without an engine. */
+  /** Names of the registered resource hooks. */
   readonly hooks: readonly string[];
 }
 
-/** An object as the program looked it up. */
+/** A read of an existing object. */
 export interface Looked {
   readonly name: string;
-  /** URN of the parent, by whose provider it is read. */
+  /** URN of the parent, whose provider performs the read. */
   readonly parent: string;
   readonly dependencies: readonly string[];
-  /** Resources that were made before it was asked for, such as "Job one-start". */
+  /** The resources that had been created before the read, such as "Job one-start". */
   readonly made: readonly string[];
 }
 
-/** Runs a program on mocks, in an empty working directory. */
+/** Runs a program against the mocks, in an empty working directory. */
 export async function run<T>(
   program: () => T,
   { preview = false, balancer = [{ ip: "192.0.2.1" }], namespace, written }: Circumstances = {},
 ): Promise<Deployment<T>> {
   const resources: Recorded[] = [];
   const lookups: Looked[] = [];
-  const made: string[] = [];
+  const created: string[] = [];
   const hooks: string[] = [];
   const warnings = recordWarnings();
   await pulumi.runtime.setMocks(
@@ -68,49 +68,51 @@ export async function run<T>(
     "dev",
     preview,
   );
-  recordRegistrations(resources, made);
-  recordLookups(lookups, made);
+  recordRegistrations(resources, created);
+  recordLookups(lookups, created);
   recordHooks(hooks);
-  const settled = await inEmptyFolder(() => settle(program));
-  return { ...settled, warnings, resources, lookups, hooks };
+  const outcome = await runInEmptyDir(() => settle(program));
+  return { ...outcome, warnings, resources, lookups, hooks };
 }
 
-/** Deploys one front-end on mocks. */
+/** Deploys one front-end against the mocks. */
 export function deploy(
   args: OpenNebulaArgs,
-  circumstances: Circumstances = {},
+  options: Circumstances = {},
   name = "one",
 ): Promise<Deployment<OpenNebula>> {
-  return run(() => new OpenNebula(name, args), circumstances);
+  return run(() => new OpenNebula(name, args), options);
 }
 
-/** The resources of one type, such as "kubernetes:core/v1:Service". */
+/** Lists the resources of a type, such as "kubernetes:core/v1:Service". */
 export function allOf({ resources }: Pick<Deployment<unknown>, "resources">, type: string) {
   return resources.filter((resource) => resource.type === type);
 }
 
-/** The one resource of this type, and of this name if there are several. */
+/** Returns the only resource with this type and, if given, this name. Throws unless exactly one matches. */
 export function oneOf(
   deployment: Pick<Deployment<unknown>, "resources">,
   type: string,
   name?: string,
 ): Recorded {
-  const found = allOf(deployment, type).filter((r) => name === undefined || r.name === name);
+  const found = allOf(deployment, type).filter(
+    (resource) => name === undefined || resource.name === name,
+  );
   const [first] = found;
   if (first === undefined || found.length > 1) {
-    throw new Error(`${found.length} resources are ${type} ${name ?? ""}`);
+    throw new Error(`Expected one resource ${type} ${name ?? ""}, found ${found.length}`);
   }
   return first;
 }
 
-type Answered = (...answer: readonly unknown[]) => void;
+type RpcCallback = (...response: readonly unknown[]) => void;
 
 interface Monitor {
-  registerResource(message: RegisterResourceRequest, callback: Answered): unknown;
+  registerResource(message: RegisterResourceRequest, callback: RpcCallback): unknown;
   readResource(message: ReadResourceRequest, callback: unknown): unknown;
 }
 
-function recordLookups(lookups: Looked[], made: readonly string[]): void {
+function recordLookups(lookups: Looked[], created: readonly string[]): void {
   const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
   const read = monitor.readResource.bind(monitor);
   monitor.readResource = (message, callback) => {
@@ -118,15 +120,15 @@ function recordLookups(lookups: Looked[], made: readonly string[]): void {
       name: message.getName(),
       parent: message.getParent(),
       dependencies: message.getDependenciesList(),
-      made: [...made],
+      made: [...created],
     });
     return read(message, callback);
   };
 }
 
-// The mocks of the SDK take none.
+// The SDK's mock monitor doesn't implement hook registration.
 function recordHooks(hooks: string[]): void {
-  const take = (
+  const record = (
     message: RegisterErrorHookRequest | RegisterResourceHookRequest,
     done: (error: null) => void,
   ): void => {
@@ -134,11 +136,12 @@ function recordHooks(hooks: string[]): void {
     done(null);
   };
   const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
-  Object.assign(monitor, { registerResourceHook: take, registerErrorHook: take });
+  Object.assign(monitor, { registerResourceHook: record, registerErrorHook: record });
 }
 
-// The mocks aren't told of parents and options, and get a secret inside of an input as one around the whole of it.
-function recordRegistrations(resources: Recorded[], made: string[]): void {
+// Intercepts the monitor, because mocks receive no parents or options, and see a nested secret as a wholly secret
+// input.
+function recordRegistrations(resources: Recorded[], created: string[]): void {
   const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
   const register = monitor.registerResource.bind(monitor);
   monitor.registerResource = (message, callback) => {
@@ -150,14 +153,14 @@ function recordRegistrations(resources: Recorded[], made: string[]): void {
       inputs: covered(request.inputs),
       open: opened(request.inputs),
     });
-    return register(message, (...answer) => {
-      made.push(`${getResourceClass(request.type)} ${request.name}`);
-      callback(...answer);
+    return register(message, (...response) => {
+      created.push(`${getResourceClass(request.type)} ${request.name}`);
+      callback(...response);
     });
   };
 }
 
-// Without an engine the SDK prints warnings.
+// Without an engine, the SDK would print warnings to the console.
 function recordWarnings(): string[] {
   const warnings: string[] = [];
   Object.assign(pulumi.log, {
@@ -169,14 +172,14 @@ function recordWarnings(): string[] {
   return warnings;
 }
 
-const empty = temporaryFolder();
+const emptyDir = temporaryFolder();
 
-async function inEmptyFolder<T>(work: () => Promise<T>): Promise<T> {
-  const before = process.cwd();
-  process.chdir(empty);
+async function runInEmptyDir<T>(work: () => Promise<T>): Promise<T> {
+  const previousCwd = process.cwd();
+  process.chdir(emptyDir);
   try {
     return await work();
   } finally {
-    process.chdir(before);
+    process.chdir(previousCwd);
   }
 }

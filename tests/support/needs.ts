@@ -1,28 +1,33 @@
 import { runCommand } from "./command";
 import { executableOnPath, executablesOnPath } from "./searchPath";
 
-/** Why something can't run on this machine; undefined if it can. */
+/** The reason why a test can't run on this machine, or undefined if it can. */
 export type Gap = string | undefined;
 
-/** The registry that test images are pushed to; naming one is also the leave to change the current cluster. */
+/** Returns the registry for test images. Setting one also permits the tests to modify the current cluster. */
 export function testRegistry(): string | undefined {
-  const named = process.env["OPENNEBULA_TEST_REGISTRY"] ?? process.env["TESTBED_REGISTRY"] ?? "";
-  return named === "" ? undefined : named;
+  const configured =
+    process.env["OPENNEBULA_TEST_REGISTRY"] ?? process.env["TESTBED_REGISTRY"] ?? "";
+  return configured === "" ? undefined : configured;
 }
 
-function lastLine(text: string): string {
+function getLastLine(text: string): string {
   return text.trim().split("\n").at(-1) ?? "";
 }
 
-async function commandGap(command: string, args: readonly string[], what: string): Promise<Gap> {
+async function checkCommand(
+  command: string,
+  args: readonly string[],
+  failure: string,
+): Promise<Gap> {
   const found = executableOnPath(command, process.env);
-  if (found === undefined) return `there is no ${command} command on PATH`;
+  if (found === undefined) return `${command} is not on PATH`;
   const result = await runCommand(found, args, { seconds: 15 });
-  return result.code === 0 ? undefined : `${what} (${lastLine(result.stderr)})`;
+  return result.code === 0 ? undefined : `${failure} (${getLastLine(result.stderr)})`;
 }
 
-// Up to version 20 BuildKit is part of the client; since 23 it takes the plugin buildx.
-async function buildsWithBuildKit(client: string): Promise<boolean> {
+// Docker 20 and earlier include BuildKit in the client. Docker 23 and later need the buildx plugin.
+async function supportsBuildKit(client: string): Promise<boolean> {
   const { code, stdout } = await runCommand(client, ["--version"]);
   if (code !== 0) {
     return false;
@@ -31,11 +36,13 @@ async function buildsWithBuildKit(client: string): Promise<boolean> {
   return major < 23 || (await runCommand(client, ["buildx", "version"])).code === 0;
 }
 
-/** The first Docker client on PATH that can build the image; a machine may have several. */
+/** Returns the first Docker client on PATH that supports BuildKit. */
 export async function dockerClient(): Promise<string | undefined> {
-  const named = process.env["TEST_DOCKER"];
-  for (const client of named === undefined ? executablesOnPath("docker", process.env) : [named]) {
-    if (await buildsWithBuildKit(client)) {
+  const configured = process.env["TEST_DOCKER"];
+  for (const client of configured === undefined
+    ? executablesOnPath("docker", process.env)
+    : [configured]) {
+    if (await supportsBuildKit(client)) {
       return client;
     }
   }
@@ -45,50 +52,55 @@ export async function dockerClient(): Promise<string | undefined> {
 export async function dockerGap(): Promise<Gap> {
   const client = await dockerClient();
   if (client === undefined) {
-    return "there is no docker command on PATH that builds with BuildKit (since Docker 23 that takes the plugin buildx)";
+    return "no docker command on PATH supports BuildKit (Docker 23 and later need the buildx plugin)";
   }
   const { code, stderr } = await runCommand(client, ["version"], { seconds: 15 });
-  return code === 0 ? standinGap() : `no Docker engine answers (${lastLine(stderr)})`;
+  return code === 0
+    ? checkStubTools()
+    : `the Docker engine is unreachable (${getLastLine(stderr)})`;
 }
 
-/** The stand-ins for OpenNebula's packages are made on the spot. */
-function standinGap(): Gap {
+/** Checks for the tools that build the stub OpenNebula packages. */
+function checkStubTools(): Gap {
   const real = process.env["OPENNEBULA_TEST_REPOSITORY"] ?? "";
   const missing = ["bash", "dpkg-deb", "gpg"].filter(
     (name) => executableOnPath(name, process.env) === undefined,
   );
   return real !== "" || missing.length === 0
     ? undefined
-    : `the stand-in packages are made with ${missing.join(" and ")}; install that, or name a repository of packages in OPENNEBULA_TEST_REPOSITORY`;
+    : `building the stub packages requires ${missing.join(" and ")}. Install the missing tools, or set OPENNEBULA_TEST_REPOSITORY to a package repository`;
 }
 
 export async function clusterGap(): Promise<Gap> {
   if (testRegistry() === undefined) {
-    return "no registry is named in OPENNEBULA_TEST_REGISTRY; naming one allows the tests to change the current kube context";
+    return "OPENNEBULA_TEST_REGISTRY is not set. Setting it allows the tests to modify the cluster of the current kubeconfig context";
   }
   return (
-    (await commandGap(
+    (await checkCommand(
       "kubectl",
       ["get", "--raw", "/version", "--request-timeout=10s"],
-      "the current kube context does not answer",
+      "the cluster of the current kubeconfig context is unreachable",
     )) ?? dockerGap()
   );
 }
 
-/** CI compiles the engine while other tests run: this command waits for it, and prints the PATH that has it. */
-async function awaitedEngineGap(): Promise<Gap> {
+/**
+ * CI compiles Pulumi while other tests run. OPENNEBULA_TEST_ENGINE is a command that waits for it and prints the new
+ * PATH.
+ */
+async function waitForEngineBuild(): Promise<Gap> {
   const command = process.env["OPENNEBULA_TEST_ENGINE"];
   if (command === undefined) return undefined;
   const { code, stdout, stderr } = await runCommand("bash", ["-c", command], { seconds: 2700 });
-  if (code !== 0) return `Pulumi's engine couldn't be built (${lastLine(stderr)})`;
+  if (code !== 0) return `the Pulumi engine failed to build (${getLastLine(stderr)})`;
   process.env["PATH"] = stdout.trim();
   return undefined;
 }
 
 export async function engineGap(): Promise<Gap> {
   return (
-    (await awaitedEngineGap()) ??
-    (await commandGap("pulumi", ["version"], "the Pulumi CLI does not start")) ??
+    (await waitForEngineBuild()) ??
+    (await checkCommand("pulumi", ["version"], "the Pulumi CLI failed to start")) ??
     clusterGap()
   );
 }

@@ -2,32 +2,32 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { escaped, plain } from "../image/xmlRpc";
 import { Stub } from "./listen";
 
-/** A call of oned's API: the method without "one.", and its parameters. */
+/** A call of oned's XML-RPC API. `method` omits the prefix "one.". */
 export interface Call {
-  /** Name and password, with a colon between them. */
+  /** The session string, "USER:PASSWORD". */
   readonly login: string;
   readonly method: string;
-  /** The parameters after the login. */
+  /** The parameters after the session string. */
   readonly values: readonly string[];
 }
 
-/** Returns what a call is answered, or refuses it by an error. */
-type Answer = (call: Call) => string;
+/** Returns the result of a call, or throws to make the call fail. */
+type CallHandler = (call: Call) => string;
 
-/** Speaks as oned's API does. */
+/** A fake of oned's XML-RPC API. */
 export class OnedStub extends Stub {
-  private constructor(private readonly answerTo: Answer) {
+  private constructor(private readonly answerTo: CallHandler) {
     super();
   }
 
-  /** Runs during a chapter's tests. */
-  static forChapter(answer: Answer): OnedStub {
-    const stub = new OnedStub(answer);
-    before(() => stub.start());
+  /** Runs a server for the duration of the suite. */
+  static forChapter(handler: CallHandler): OnedStub {
+    const server = new OnedStub(handler);
+    before(() => server.start());
     after(() => {
-      stub.stop();
+      server.stop();
     });
-    return stub;
+    return server;
   }
 
   get port(): string {
@@ -38,7 +38,7 @@ export class OnedStub extends Stub {
     const method = /<methodName>one\.(.*?)</.exec(body)?.[1] ?? "";
     const found = body.matchAll(/<value>\s*<(?:string|i4|boolean)(?:\/>|>([^<]*)<)/g);
     const [login = "", ...values] = [...found].map(([, value = ""]) => plain(value));
-    const [succeeded, value] = tried(() => this.answerTo({ login, method, values }));
+    const [succeeded, value] = attempt(() => this.answerTo({ login, method, values }));
     const fields = `<value><boolean>${succeeded ? 1 : 0}</boolean></value><value><string>${escaped(value)}</string></value>`;
     response.end(
       `<?xml version="1.0"?><methodResponse><params><param><value><array><data>${fields}</data></array></value></param></params></methodResponse>`,
@@ -46,9 +46,9 @@ export class OnedStub extends Stub {
   }
 }
 
-function tried(answer: () => string): [boolean, string] {
+function attempt(handler: () => string): [boolean, string] {
   try {
-    return [true, answer()];
+    return [true, handler()];
   } catch (error) {
     return [false, error instanceof Error ? error.message : String(error)];
   }

@@ -10,15 +10,18 @@ import { ApiStub } from "./apiStub";
 
 export const userRange = "openshift.io/sa.scc.uid-range";
 
-/** What a security context constraint allows. All of them want SELinux labels, which OpenShift adds by itself. */
+/**
+ * What a security context constraint (SCC) allows. SELinux labels are omitted, because OpenShift adds them
+ * automatically.
+ */
 interface Constraint {
   readonly name: string;
-  /** Any user but root, any user, or one of the namespace's range. */
+  /** The allowed UIDs: any, any except root, or those in the namespace's range. */
   readonly users: "any" | "nonRoot" | "range";
   readonly allowsHost: boolean;
 }
 
-/** Some of those that each cluster has, in the order in which they are tried. */
+/** A subset of the default SCCs, in the order in which admission tries them. */
 const constraints: readonly Constraint[] = [
   { name: "anyuid", users: "any", allowsHost: false },
   { name: "restricted-v2", users: "range", allowsHost: false },
@@ -27,11 +30,11 @@ const constraints: readonly Constraint[] = [
 ];
 
 /**
- * A cluster that admits pods by security context constraints. One counts if the pod's own account or who makes the pod may
- * use it, and the first that fits the whole pod is taken.
+ * A fake API server with OpenShift's SCC admission. An SCC applies if the pod's ServiceAccount or creator may use it.
+ * The pod is admitted by the first SCC that allows all of its settings.
  */
 export class OpenShift extends ApiStub {
-  /** The groups that were given a constraint. */
+  /** Maps each granted SCC to the group that may use it. */
   readonly given = new Map<string, string>([["restricted-v2", "system:authenticated"]]);
 
   protected override answer(
@@ -39,7 +42,7 @@ export class OpenShift extends ApiStub {
     response: ServerResponse,
     body: string,
   ): void {
-    const maker = String(request.headers["impersonate-user"] ?? "admin");
+    const creator = String(request.headers["impersonate-user"] ?? "admin");
     if (request.url === "/apis/security.openshift.io/v1") {
       const kind = "SecurityContextConstraints";
       const resources = [{ kind, name: kind.toLowerCase(), namespaced: false, verbs: [] }];
@@ -47,66 +50,76 @@ export class OpenShift extends ApiStub {
       response.end(JSON.stringify({ kind: "APIResourceList", resources }));
       return;
     }
-    this.denies = (wanted) =>
-      !this.isUsable(getString(wanted, "name") ?? "", maker, getString(wanted, "namespace") ?? "");
-    this.refuses = () => (body.includes('"kind":"Pod"') ? this.refusal(maker, body) : undefined);
+    this.denies = (attributes) =>
+      !this.isUsable(
+        getString(attributes, "name") ?? "",
+        creator,
+        getString(attributes, "namespace") ?? "",
+      );
+    this.refuses = () => (body.includes('"kind":"Pod"') ? this.refusal(creator, body) : undefined);
     super.answer(request, response, body);
   }
 
-  private refusal(maker: string, body: string) {
+  private refusal(creator: string, body: string) {
     const pod = JSON.parse(body) as JsonObject;
-    const home = getString(pod, "metadata", "namespace") ?? "";
-    const namespace = this.objects.find((one) => getString(one, "metadata", "name") === home);
-    if (namespace === undefined) return { code: 404, message: `namespaces "${home}" not found` };
-    const range = getString(namespace, "metadata", "annotations", userRange) ?? "";
-    // Without the range, which a controller adds to new namespaces, each pod has to wait.
-    if (range === "") return refused(`unable to find annotation ${userRange}`);
-    const problems = constraints.map((one) =>
-      this.isUsable(one.name, maker, home)
-        ? problemsOf(one, pod, range)
-        : [`provider "${one.name}": Forbidden: not usable by user or serviceaccount`],
+    const namespaceName = getString(pod, "metadata", "namespace") ?? "";
+    const namespace = this.objects.find(
+      (object) => getString(object, "metadata", "name") === namespaceName,
     );
-    if (problems.some((found) => found.length === 0)) return undefined;
+    if (namespace === undefined) {
+      return { code: 404, message: `namespaces "${namespaceName}" not found` };
+    }
+    const range = getString(namespace, "metadata", "annotations", userRange) ?? "";
+    // Pods are rejected until a controller adds the UID range to a new namespace.
+    if (range === "") return buildForbidden(`unable to find annotation ${userRange}`);
+    const problems = constraints.map((constraint) =>
+      this.isUsable(constraint.name, creator, namespaceName)
+        ? listViolations(constraint, pod, range)
+        : [`provider "${constraint.name}": Forbidden: not usable by user or serviceaccount`],
+    );
+    if (problems.some((violations) => violations.length === 0)) return undefined;
     const all = problems.flat().join(", ");
-    return refused(`unable to validate against any security context constraint: [${all}]`);
+    return buildForbidden(`unable to validate against any security context constraint: [${all}]`);
   }
 
-  private isUsable(constraint: string, maker: string, home: string): boolean {
-    const accounts = ["system:authenticated", `system:serviceaccounts:${home}`];
-    return maker === "admin" || accounts.includes(this.given.get(constraint) ?? "");
+  private isUsable(constraint: string, creator: string, namespaceName: string): boolean {
+    const accounts = ["system:authenticated", `system:serviceaccounts:${namespaceName}`];
+    return creator === "admin" || accounts.includes(this.given.get(constraint) ?? "");
   }
 }
 
-function refused(reason: string) {
+function buildForbidden(reason: string) {
   return { code: 403, message: `pods "one-doctor-" is forbidden: ${reason}` };
 }
 
-function problemsOf({ name, users, allowsHost }: Constraint, pod: JsonObject, range: string) {
+function listViolations({ name, users, allowsHost }: Constraint, pod: JsonObject, range: string) {
   const [first = 0, count = 0] = range.split("/").map(Number);
   const last = first + count - 1;
   const context = getObject(pod, "spec", "securityContext");
   const group = Number(context["fsGroup"] ?? first);
-  const found: string[] = [];
-  // Of the range, only the first number is allowed for a group.
+  const violations: string[] = [];
+  // `fsGroup` must be the first ID of the range.
   if (users === "range" && group !== first) {
     const value = `[]int64{${group}}: ${group}`;
-    found.push(`.spec.securityContext.fsGroup: Invalid value: ${value} is not an allowed group`);
+    violations.push(
+      `.spec.securityContext.fsGroup: Invalid value: ${value} is not an allowed group`,
+    );
   }
   if (!allowsHost && getValue(pod, "spec", "hostNetwork") === true) {
     const reason = "Invalid value: true: Host network is not allowed to be used";
-    found.push(`.spec.securityContext.hostNetwork: ${reason}`);
+    violations.push(`.spec.securityContext.hostNetwork: ${reason}`);
   }
   for (const [index, container] of getObjects(pod, "spec", "containers").entries()) {
-    const own = getValue(container, "securityContext", "runAsUser") ?? context["runAsUser"];
-    const user = Number(own ?? first);
+    const runAsUser = getValue(container, "securityContext", "runAsUser") ?? context["runAsUser"];
+    const user = Number(runAsUser ?? first);
     const at = `.containers[${index}].runAsUser: Invalid value: ${user}`;
     const isWithin = user >= first && user <= last;
     if (users === "range" && !isWithin) {
-      found.push(`${at}: must be in the ranges: [${first}, ${last}]`);
+      violations.push(`${at}: must be in the ranges: [${first}, ${last}]`);
     }
     if (users === "nonRoot" && user === 0) {
-      found.push(`${at}: running with the root UID is forbidden`);
+      violations.push(`${at}: running with the root UID is forbidden`);
     }
   }
-  return found.map((problem) => `provider ${name}: ${problem}`);
+  return violations.map((problem) => `provider ${name}: ${problem}`);
 }

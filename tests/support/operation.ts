@@ -10,23 +10,23 @@ import { dispatch } from "../../cli/run";
 import { PulumiStub } from "./pulumiStub";
 import { Scratch, temporaryFolder } from "./scratch";
 
-/** What a command ended with. */
+/** The result of a CLI command. */
 export interface Outcome {
-  /** Undefined where it failed by itself. */
+  /** The exit code, or undefined if the command threw. */
   readonly code?: number;
-  /** What it said, or why it failed. */
+  /** The logged messages, or the thrown error. */
   readonly said: string;
-  /** What it printed. */
+  /** The command's output. */
   readonly text?: string;
 }
 
-/** A project in a folder of its own, whose program is in "program", with a stand-in for Pulumi. */
+/** Runs CLI commands in a temporary project with a fake Pulumi CLI. The project's program is in program/. */
 export class Operation {
   readonly home = temporaryFolder();
   readonly folder = join(this.home, "project");
   private readonly files = new Scratch(this.folder);
   readonly pulumi = new PulumiStub();
-  /** What commands that look at a stack have said on the side. */
+  /** The messages logged by commands that `runWithState` ran. */
   readonly said: string[] = [];
   readonly env: NodeJS.ProcessEnv = {
     HOME: this.home,
@@ -41,36 +41,36 @@ export class Operation {
     return this.files.write(file, text);
   }
 
-  /** Writes a kubeconfig with this context as its current one. */
+  /** Writes a kubeconfig whose current context points to `server`. */
   writeKubeconfig(server: string, context = "sample", file = "kubeconfig"): string {
     return this.write(file, kubeconfigOf(server, context));
   }
 
-  /** Runs a verb that leaves the work to Pulumi, such as `up`. */
-  async run(line: string, env: NodeJS.ProcessEnv = {}): Promise<Outcome> {
-    const said: string[] = [];
+  /** Runs a command that delegates to Pulumi, such as `up`. */
+  async run(commandLine: string, env: NodeJS.ProcessEnv = {}): Promise<Outcome> {
+    const logged: string[] = [];
     try {
-      const { code, text } = await dispatch(line.split(" "), this.tools(env, said));
-      return { code, text, said: said.join("\n") };
+      const { code, text } = await dispatch(commandLine.split(" "), this.tools(env, logged));
+      return { code, text, said: logged.join("\n") };
     } catch (error) {
       return { said: String(error) };
     }
   }
 
-  /** Runs a command that looks at a stack, whose program declares this, or fails. */
+  /** Runs a command whose offline evaluation returns `stack`, or throws it if it is an error. */
   look(
     command: CommandHandler,
     stack: DesiredState | Error,
-    line = "",
+    commandLine = "",
     env: NodeJS.ProcessEnv = {},
   ): Promise<CommandResult> {
-    const tools = this.tools(env, this.said, stack);
-    return command(line === "" ? [] : line.split(" "), tools).catch(toErrorResult);
+    const context = this.tools(env, this.said, stack);
+    return command(commandLine === "" ? [] : commandLine.split(" "), context).catch(toErrorResult);
   }
 
   private tools(
     env: NodeJS.ProcessEnv,
-    said: string[],
+    logged: string[],
     stack?: DesiredState | Error,
   ): CommandContext {
     return {
@@ -78,16 +78,16 @@ export class Operation {
       pulumi: this.pulumi,
       evaluate: () =>
         stack === undefined || stack instanceof Error
-          ? Promise.reject(stack ?? new Error("this verb needs no rehearsal"))
+          ? Promise.reject(stack ?? new Error("This command must not evaluate the program"))
           : Promise.resolve(stack),
-      log: (text) => void said.push(text),
+      log: (text) => void logged.push(text),
     };
   }
 }
 
-/** The text of a kubeconfig. */
+/** Builds the text of a kubeconfig. */
 export function kubeconfigOf(server: string, context = "sample"): string {
-  // The client speaks to a server without TLS only if it may trust any server.
+  // The Kubernetes client allows plain HTTP only with `insecure-skip-tls-verify`.
   const trust = server.startsWith("http:") ? { "insecure-skip-tls-verify": true } : {};
   return JSON.stringify({
     "current-context": context,

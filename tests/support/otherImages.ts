@@ -7,29 +7,33 @@ import { pushed } from "./testImage";
 
 const built = new Map<string, Promise<string>>();
 
-/** Builds the image of a folder below tests/ once in a process. */
-function imageOf(folder: string, tag: string, args: Record<string, string> = {}): Promise<string> {
-  const context = join(projectFolder, "tests", folder);
-  const image = built.get(folder) ?? buildImage({ context, tag, args });
-  built.set(folder, image);
+/** Builds the image in a subdirectory of tests/, once per process. */
+function buildOnce(
+  directory: string,
+  tag: string,
+  args: Record<string, string> = {},
+): Promise<string> {
+  const context = join(projectFolder, "tests", directory);
+  const image = built.get(directory) ?? buildImage({ context, tag, args });
+  built.set(directory, image);
   return image;
 }
 
-/** The image of a hypervisor; it has OpenNebula's node package where the tests have OpenNebula's packages. */
+/** Builds the hypervisor image. It includes OpenNebula's node package if real packages are configured. */
 export function outsideImage(): Promise<string> {
   const packages = namedRepository();
   const tag = `opennebula-test-outside-host:${packages === undefined ? "bare" : "node-kvm"}`;
-  return imageOf("outside-host", tag, packages && packageArguments(packages));
+  return buildOnce("outside-host", tag, packages && packageArguments(packages));
 }
 
-/** Debian's MariaDB in the clothes of the official image. */
+/** Builds a database image from Debian's MariaDB that mimics the official image's interface. */
 export function databaseImage(): Promise<string> {
   const registry = testRegistry();
-  const place = registry === undefined ? "" : `${registry}/`;
-  return imageOf("database-server", `${place}opennebula-test-database-server:mariadb`);
+  const prefix = registry === undefined ? "" : `${registry}/`;
+  return buildOnce("database-server", `${prefix}opennebula-test-database-server:mariadb`);
 }
 
-/** The same, as the cluster finds it. */
+/** Builds and pushes the database image, and returns a reference that the cluster can pull. */
 export async function databaseImageInCluster(): Promise<string> {
   return pushed(await databaseImage());
 }

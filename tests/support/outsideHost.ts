@@ -11,60 +11,63 @@ import { outputOf, runCommand, type CommandResult } from "./command";
 import { client, docker, eventually } from "./docker";
 import type { Gap } from "./needs";
 import { outsideImage } from "./otherImages";
+import { projectFolder } from "./projectFiles";
 
-const oneadmin = 9869;
+const oneadminUid = 9869;
 const home = "/var/lib/one";
 
-function testbed(): string | undefined {
-  const folder = process.env["TESTBED"] ?? "";
-  return folder === "" ? undefined : join(folder, "testbed");
+function getTestbedCommand(): string | undefined {
+  const directory = process.env["TESTBED"] ?? "";
+  return directory === "" ? undefined : join(directory, "testbed");
 }
 
-/** Why there are no machines outside the cluster; undefined if there are. */
+/** Returns a skip reason if hosts outside the cluster are unavailable. */
 export function outsideGap(): Gap {
-  return testbed() === undefined
-    ? "TESTBED names no test bed, which has the machines outside the cluster"
+  return getTestbedCommand() === undefined
+    ? "TESTBED doesn't name a test bed, which provides the hosts outside the cluster"
     : undefined;
 }
 
 type Spawned = ChildProcessByStdio<null, Readable, Readable>;
 
-/** A machine outside the cluster: a network of its own, and the files of an image. */
+/** A host outside the cluster: a network namespace and the root file system of an image. */
 export class OutsideHost {
   private constructor(
     readonly name: string,
     readonly address: string,
-    /** Folder that is the machine's "/". */
+    /** The directory that is the host's root file system. */
     readonly root: string,
   ) {}
 
   /**
-   * Adds a machine. One with files has an SSH server, and OpenNebula's node package where the tests have OpenNebula's
-   * packages; the others are there for their address.
+   * Adds a host. With `hasFiles`, it has an SSH server and, if real packages are configured, OpenNebula's node package.
+   * Otherwise it only provides an IP address.
    */
   static async add(hasFiles = true): Promise<OutsideHost> {
     const name = `kvm-${randomBytes(3).toString("hex")}`;
-    const root = hasFiles ? await unpacked() : "";
-    await host("add", name);
-    const line = (await host("list")).split("\n").find((entry) => entry.startsWith(`${name} `));
+    const root = hasFiles ? await unpackImage() : "";
+    await runHostCommand("add", name);
+    const line = (await runHostCommand("list"))
+      .split("\n")
+      .find((entry) => entry.startsWith(`${name} `));
     return new OutsideHost(name, line?.split(" ")[1] ?? "", root);
   }
 
-  /** Writes a file of oneadmin's, below the home directory. */
+  /** Writes a file in oneadmin's home directory, owned by oneadmin. */
   write(path: string, content: string): void {
     const file = join(this.root, home, path);
     fs.writeFileSync(file, content);
     fs.chmodSync(file, 0o600);
-    fs.chownSync(file, oneadmin, oneadmin);
+    fs.chownSync(file, oneadminUid, oneadminUid);
   }
 
-  /** Starts the SSH server, and libvirt if there is one; they end with the machine. */
+  /** Starts sshd and, if installed, libvirt. Both stop when the host is removed. */
   async startSshd(): Promise<void> {
-    // One key, since RSA's takes a second of a processor.
+    // Generate only an Ed25519 key, because an RSA key costs a second of CPU time.
     const key = "/etc/ssh/ssh_host_ed25519_key";
-    const make = `[ -e ${key} ] || ssh-keygen -q -t ed25519 -N '' -f ${key}`;
-    await outputOf("chroot", [this.root, "sh", "-c", make]);
-    // Devices and processes are mounted for this command alone, and gone with it.
+    const generateKey = `[ -e ${key} ] || ssh-keygen -q -t ed25519 -N '' -f ${key}`;
+    await outputOf("chroot", [this.root, "sh", "-c", generateKey]);
+    // The mounts are private to this process and disappear with it.
     const script = `mount --bind /dev "$1/dev" && mount -t proc proc "$1/proc" && mount -t sysfs sysfs "$1/sys" &&
       if [ -e "$1/usr/sbin/libvirtd" ]; then chroot "$1" virtlogd -d && chroot "$1" libvirtd -d; fi &&
       exec chroot "$1" /usr/sbin/sshd -D -e`;
@@ -72,54 +75,56 @@ export class OutsideHost {
     await this.listens(this.spawn(...isolated, "sh", this.root));
   }
 
-  /** Waits until the SSH server answers that this process becomes. */
+  /** Waits until the process `server` accepts SSH connections. */
   async listens(server: Spawned): Promise<void> {
-    let said = "";
-    server.stderr.on("data", (data: Buffer) => (said += data.toString()));
-    await eventually(`the SSH server of ${this.name} answers`, async () => {
-      const end = server.exitCode ?? server.signalCode;
-      if (end !== null) throw new Error(`${this.name} has ended with ${end}:\n${said}`);
+    let stderr = "";
+    server.stderr.on("data", (data: Buffer) => (stderr += data.toString()));
+    await eventually(`the SSH server of ${this.name} accepts connections`, async () => {
+      const exit = server.exitCode ?? server.signalCode;
+      if (exit !== null) {
+        throw new Error(`The SSH server of ${this.name} exited with ${exit}:\n${stderr}`);
+      }
       return (await this.unreachable(this.address, [22])).length === 0;
     });
   }
 
-  /** Runs a command as oneadmin, in the machine's network and with its files. */
+  /** Runs a command on the host as oneadmin. */
   run(command: string): Promise<CommandResult> {
-    const user = ["--userspec", `${oneadmin}:${oneadmin}`, this.root];
+    const user = ["--userspec", `${oneadminUid}:${oneadminUid}`, this.root];
     const shell = ["env", `HOME=${home}`, "bash", "-c", `cd && ${command}`];
     return this.exec("chroot", ...user, ...shell);
   }
 
-  /** Runs a command as its administrator would. */
+  /** Runs a command on the host as root. Throws if the command fails. */
   async runAsRoot(command: string): Promise<void> {
     const { code, stderr } = await this.exec("chroot", this.root, "bash", "-c", command);
     if (code !== 0) throw new Error(`${this.name}: ${stderr}`);
   }
 
-  /** The TCP ports that don't answer from here. */
+  /** Lists the TCP ports that the host cannot connect to. */
   async unreachable(address: string, ports: readonly number[]): Promise<number[]> {
-    const connects = 'timeout 5 bash -c "</dev/tcp/$1/$port" 2>/dev/null || echo $port';
-    const script = `for port in "\${@:2}"; do ${connects} & done; wait`;
+    const probe = 'timeout 5 bash -c "</dev/tcp/$1/$port" 2>/dev/null || echo $port';
+    const script = `for port in "\${@:2}"; do ${probe} & done; wait`;
     const { stdout } = await this.exec("bash", "-c", script, "bash", address, ...ports.map(String));
     return stdout.split("\n").filter(Boolean).map(Number);
   }
 
-  /** Lets the machine find a name, as its administrator's DNS would. */
+  /** Adds an entry to the host's /etc/hosts. */
   knows(name: string, address: string): void {
     fs.appendFileSync(join(this.root, "etc", "hosts"), `${address} ${name}\n`);
   }
 
-  /** Public SSH host key, once the SSH server has started. */
+  /** Reads the public SSH host key, which exists after `startSshd`. */
   hostKey(): string {
     return fs.readFileSync(join(this.root, "etc/ssh/ssh_host_ed25519_key.pub"), "utf8").trim();
   }
 
-  /** The machine as a front-end's hypervisor, once the SSH server has started. */
+  /** Returns the host's entry for the `hypervisors` argument. Call `startSshd` first. */
   declared(name = this.name): { name: string; address: string; sshHostKey: string } {
     return { name, address: this.address, sshHostKey: this.hostKey() };
   }
 
-  /** Drops packets of a chain of iptables until the answer is called. */
+  /** Drops matching packets in an iptables chain, and returns a function that removes the rule. */
   async block(chain: string, ...match: string[]): Promise<() => Promise<void>> {
     const rule = (action: string) =>
       this.exec("iptables", "-w", action, chain, ...match, "-j", "DROP");
@@ -130,60 +135,62 @@ export class OutsideHost {
     };
   }
 
-  /** Starts one of this machine's own programs in the network of the other; it ends with the other at the latest. */
+  /** Starts a local program in the host's network namespace. Removing the host kills the program. */
   spawn(...command: string[]): Spawned {
     const args = ["host", "exec", this.name, "--", ...command];
-    return spawn(testbed() ?? "", args, { stdio: ["ignore", "pipe", "pipe"] });
+    return spawn(getTestbedCommand() ?? "", args, { stdio: ["ignore", "pipe", "pipe"] });
   }
 
-  /** Runs a program of tests/outside-host in its network, and hands over each line that it prints. */
+  /**
+   * Runs a program from tests/outside-host in the host's network namespace, and calls `onLine` for each line of output.
+   */
   async program(
     name: string,
     args: readonly string[],
-    take: (line: string) => void,
+    onLine: (line: string) => void,
   ): Promise<void> {
-    const script = join(__dirname, "..", "outside-host", `${name}.ts`);
+    const script = join(projectFolder, "tests", "outside-host", `${name}.ts`);
     const child = this.spawn(process.execPath, "--import", require.resolve("tsx"), script, ...args);
-    createInterface(child.stdout).on("line", take);
+    createInterface(child.stdout).on("line", onLine);
     const closed = once(child, "close") as Promise<[number | null]>;
-    const [said, [code]] = await Promise.all([text(child.stderr), closed]);
-    if (code !== 0) throw new Error(`${name} failed: ${said}`);
+    const [stderr, [code]] = await Promise.all([text(child.stderr), closed]);
+    if (code !== 0) throw new Error(`${name} failed: ${stderr}`);
   }
 
-  /** Sends a text without line breaks: as one datagram, or over a TCP connection of its own. */
+  /** Sends a single-line string as one datagram or over a new TCP connection. */
   async send(
     address: string,
     port: number,
     text: string,
-    by: "udp" | "tcp" = "udp",
+    protocol: "udp" | "tcp" = "udp",
   ): Promise<void> {
-    const script = `printf %s "$1" >/dev/${by}/${address}/${port}`;
+    const script = `printf %s "$1" >/dev/${protocol}/${address}/${port}`;
     await this.exec("bash", "-c", script, "bash", text);
   }
 
   async remove(): Promise<void> {
-    await host("rm", this.name);
+    await runHostCommand("rm", this.name);
     if (this.root !== "") await removeRoot(this.root);
   }
 
-  /** Runs one of this machine's own programs in the network of the other. */
+  /** Runs a local program in the host's network namespace. */
   exec(...command: string[]): Promise<CommandResult> {
-    return runCommand(testbed() ?? "", ["host", "exec", this.name, "--", ...command], {
+    return runCommand(getTestbedCommand() ?? "", ["host", "exec", this.name, "--", ...command], {
       seconds: 60,
     });
   }
 }
 
-function host(...args: string[]): Promise<string> {
-  return outputOf(testbed() ?? "", ["host", ...args]);
+function runHostCommand(...args: string[]): Promise<string> {
+  return outputOf(getTestbedCommand() ?? "", ["host", ...args]);
 }
 
-/** A folder with the files of the image, in memory: a disk takes long to write and remove so many. */
-async function unpacked(): Promise<string> {
+/** Unpacks the hypervisor image into a tmpfs, because writing and deleting so many files on disk is slow. */
+async function unpackImage(): Promise<string> {
   const container = (await docker(["create", await outsideImage()])).trim();
   const root = fs.mkdtempSync(join(tmpdir(), "outside-host-"));
   try {
-    // sshd wants a "/" that is nobody's but root's.
+    // sshd requires a root directory that only root can write to.
     await outputOf("mount", ["-t", "tmpfs", "-o", "mode=755,size=2g", "outside-host", root]);
     const unpack = '"$1" export "$2" | tar -x -C "$3" && chmod 755 "$3"';
     await outputOf("bash", ["-o", "pipefail", "-c", unpack, "bash", client, container, root]);

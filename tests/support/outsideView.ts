@@ -6,31 +6,31 @@ import { outsideGap, OutsideHost } from "./outsideHost";
 import { Remains } from "./remains";
 import { skipBecause } from "./skip";
 
-/** A front-end, and a machine outside the cluster that lets its oneadmin in: for all tests of a chapter. */
+/** A front-end, and a host outside the cluster that authorizes its oneadmin key. All tests of a suite share them. */
 export class OutsideView {
   private frontEndMade: FrontEnd | undefined;
   private hostMade: OutsideHost | undefined;
 
   private constructor() {
-    // Only `forChapter` makes one.
+    // Use `forSuite`.
   }
 
-  /** Sets both up before the chapter, or skips its tests aloud where they can't be had. */
+  /** Sets up the front-end and the host before the suite, or skips the suite if the test bed can't provide them. */
   static forChapter(): OutsideView {
-    const view = new OutsideView();
-    const remains = new Remains();
+    const fixture = new OutsideView();
+    const cleanup = new Remains();
     before(async function () {
-      const gap = outsideGap() ?? balancerGap();
-      if (gap !== undefined) skipBecause(this, gap);
-      const host = remains.outsideHost().then((made) => (view.hostMade = made));
+      const reason = outsideGap() ?? balancerGap();
+      if (reason !== undefined) skipBecause(this, reason);
+      const host = cleanup.outsideHost().then((created) => (fixture.hostMade = created));
       const frontEnd = await FrontEnd.deploy({ services: little });
-      remains.add(() => frontEnd.remove());
-      view.frontEndMade = frontEnd;
+      cleanup.add(() => frontEnd.remove());
+      fixture.frontEndMade = frontEnd;
       (await host).write(".ssh/authorized_keys", `${frontEnd.sshKey.publicKey}\n`);
-      await view.host.startSshd();
+      await fixture.host.startSshd();
     });
-    after(() => remains.remove());
-    return view;
+    after(() => cleanup.remove());
+    return fixture;
   }
 
   get frontEnd(): FrontEnd {
@@ -41,18 +41,18 @@ export class OutsideView {
     return made(this.hostMade);
   }
 
-  /** Address of the load balancer. */
+  /** The load balancer address. */
   get address(): string {
     return made(this.frontEnd.address);
   }
 }
 
-/** Questions to oned from a machine outside the cluster, ten a second, each over a connection of its own. */
+/** Calls oned from outside the cluster 10 times per second, with a new connection for each call. */
 export class Questions {
   answered = 0;
-  /** Why there was no good answer, for each question without one. */
+  /** The reason for each failed call. */
   readonly failures: string[] = [];
-  /** Settles when the last one has been asked and answered. */
+  /** Settles when the last call has completed. */
   readonly ended: Promise<void>;
 
   constructor({ host, address, frontEnd }: OutsideView, seconds: number) {

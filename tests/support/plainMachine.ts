@@ -18,14 +18,14 @@ const packages: HostSetupOptions = {
   timeoutSeconds: 300,
 };
 
-/** Notes its call, and does what is told of it in the file of its name. */
-const standIn = `#!/bin/sh
+/** A stub command that records its call, then sources the file with its name in does/. */
+const stubCommand = `#!/bin/sh
 name=\${0##*/}
 echo "$name $*" >>"$FOLDER/calls"
 [ ! -e "$FOLDER/does/$name" ] || . "$FOLDER/does/$name"
 `;
 
-/** What comes with OpenNebula's packages. */
+/** A script that creates the libvirt configuration, as installing OpenNebula's packages does. */
 export const libvirt = `mkdir -p "$FOLDER/etc/libvirt" && touch "$FOLDER/etc/libvirt/libvirtd.conf"`;
 
 const commands = [
@@ -53,74 +53,83 @@ const commands = [
   "apparmor_parser",
 ];
 
-/** A machine that is to become a hypervisor: a folder with stand-ins of the commands that change it. */
+/** Runs the hypervisor setup script in a temporary directory, with stubs for the commands that modify the system. */
 export class PlainMachine {
   readonly folder = scratchForEach();
 
-  /** A new machine, in a folder. */
-  make(system: string, does: Readonly<Record<string, string>> = {}): void {
+  /**
+   * Creates a fresh host. `system` is "ID VERSION" from os-release, and `behaviors` maps stub commands to shell code.
+   */
+  make(system: string, behaviors: Readonly<Record<string, string>> = {}): void {
     for (const name of commands) {
-      this.folder.write(`bin/${name}`, standIn);
+      this.folder.write(`bin/${name}`, stubCommand);
       chmodSync(this.folder.at(`bin/${name}`), 0o755);
     }
-    const own = {
+    const scripts = {
       id: "echo 0",
       install: `for last; do :; done; mkdir -p "$last"`,
       "apt-helper": `for last; do :; done; echo "-----BEGIN PGP PUBLIC KEY BLOCK-----" >"$last"`,
       "apt-get": `case "$*" in *node-kvm) ${libvirt} ;; esac`,
-      ...does,
+      ...behaviors,
     };
-    for (const [name, action] of Object.entries(own)) this.folder.write(`does/${name}`, action);
+    for (const [name, action] of Object.entries(scripts)) this.folder.write(`does/${name}`, action);
     const [id = "", version = ""] = system.split(" ");
     this.folder.write("etc/os-release", `ID=${id}\nVERSION_ID="${version}"\nVERSION="not ours"\n`);
-    const places = ["etc/apt/sources.list.d", "etc/apt/preferences.d", "etc/yum.repos.d", "home"];
-    for (const place of [...places, "run/systemd/system"]) this.folder.write(`${place}/.keep`);
+    const directories = [
+      "etc/apt/sources.list.d",
+      "etc/apt/preferences.d",
+      "etc/yum.repos.d",
+      "home",
+    ];
+    for (const directory of [...directories, "run/systemd/system"]) {
+      this.folder.write(`${directory}/.keep`);
+    }
   }
 
-  /** Runs the script there. */
+  /** Runs the complete setup script. */
   private async run(
-    more: Partial<HostSetupOptions> = {},
+    overrides: Partial<HostSetupOptions> = {},
     hostname = "one.example.net",
   ): Promise<CommandResult> {
     const secrets = { ssh: keys, host: { ...keys, valid: ["ssh-ed25519 AAAAhost"] } };
     const script = await valueOf(
-      buildHostSetupScript({ ...packages, ...more }, { hostname } as never, secrets as never),
+      buildHostSetupScript({ ...packages, ...overrides }, { hostname } as never, secrets as never),
     );
     return this.execute(script);
   }
 
   private execute(script: string): Promise<CommandResult> {
-    const moved = script
+    const relocated = script
       .replaceAll(/(?<![\w"'])\/(etc|run)\//g, `${this.folder.path}/$1/`)
       .replaceAll("/usr/lib/apt/", "")
       .replaceAll("/dev/watchdog", this.folder.at("dev/watchdog"))
-      // Not ten minutes, since a stand-in for `sleep` takes its time, too.
+      // Shorten the 10-minute timeout, because each call of the `sleep` stub still starts a process.
       .replace("patience=600", "patience=120")
       .replace("~oneadmin", this.folder.at("home"));
     const env = {
       FOLDER: this.folder.path,
       PATH: `${this.folder.at("bin")}:${process.env["PATH"] ?? ""}`,
     };
-    // As ssh gives it to a shell: from stdin, which no command may read.
-    return runCommand("sh", ["-s"], { env, input: `${moved}\necho whole\n` });
+    // Pass the script on stdin, as ssh does. "whole" is printed only if no command consumed stdin.
+    return runCommand("sh", ["-s"], { env, input: `${relocated}\necho whole\n` });
   }
 
-  /** Installs only the packages, as `quickstart` does before the whole script comes. */
+  /** Installs only the packages, as `quickstart` does before it runs the complete script. */
   async installsPackages(): Promise<void> {
     const { code, stdout } = await this.execute(buildPackageInstallScript(packages));
     expect(code, stdout).to.equal(0);
   }
 
-  /** Runs it, which has to go well; answers with what it says. */
-  async succeeds(more?: Partial<HostSetupOptions>, hostname?: string): Promise<string> {
-    const { code, stdout, stderr } = await this.run(more, hostname);
+  /** Runs the setup script, asserts that it succeeds, and returns its stdout. */
+  async succeeds(overrides?: Partial<HostSetupOptions>, hostname?: string): Promise<string> {
+    const { code, stdout, stderr } = await this.run(overrides, hostname);
     expect(code, stdout + stderr).to.equal(0);
     return stdout;
   }
 
-  /** Runs it in vain; answers with the exit code and its last words. */
-  async fails(more?: Partial<HostSetupOptions>): Promise<string> {
-    const { code, stdout } = await this.run(more);
+  /** Runs the setup script, and returns its exit code and last line of output. */
+  async fails(overrides?: Partial<HostSetupOptions>): Promise<string> {
+    const { code, stdout } = await this.run(overrides);
     return `${code} ${stdout.trimEnd().split("\n").at(-1) ?? ""}`;
   }
 
@@ -128,7 +137,7 @@ export class PlainMachine {
     return readFileSync(this.folder.at(file), "utf8");
   }
 
-  /** The commands that were called. */
+  /** Lists the recorded calls of the stub commands. */
   calls(): string[] {
     return this.text("calls").split("\n").filter(Boolean);
   }

@@ -10,19 +10,19 @@ import { kubectl, makeClasses } from "./kubectl";
 import { EngineProject } from "./project";
 import { typicalBase, type TypicalChange, typicalChanges } from "./typicalChanges";
 
-/** The class of the front-end's claim, and another one, both of which the tests make: each process its own. */
+/** The StorageClass of the front-end's PVC, and a second StorageClass. Each test process creates its own pair. */
 export const claimClass = `grows-${process.pid}`;
 export const otherClass = `other-${process.pid}`;
 
-// The engine's front-end is built, and its hypervisors are names that nobody answers to.
-const { image: _, storage: __, version: ___, ...given } = typicalBase;
+// The engine project builds its own image, and the hypervisor names don't resolve.
+const { image: _, storage: __, version: ___, ...baseArgs } = typicalBase;
 const base = {
-  ...given,
+  ...baseArgs,
   storage: { size: "2Gi", storageClass: claimClass },
   enrolment: { onFailure: "warn", timeoutSeconds: 10, preflight: false },
 };
 
-/** Typical changes as the test's cluster can carry them out; another version needs packages of its own. */
+/** The typical changes, adapted to the test cluster. Version changes are omitted, because they need other packages. */
 export const deployableChanges: readonly Pick<TypicalChange, "title" | "args">[] = typicalChanges
   .filter(({ args }) => args.version === undefined)
   .map(({ title, args: { image, storage, ...args } }) => ({
@@ -30,19 +30,19 @@ export const deployableChanges: readonly Pick<TypicalChange, "title" | "args">[]
     args: {
       ...args,
       ...(image?.pullPolicy === undefined ? {} : { image: { pullPolicy: image.pullPolicy } }),
-      ...(storage === undefined ? {} : { storage: deployableStorage(storage) }),
+      ...(storage === undefined ? {} : { storage: toDeployableStorage(storage) }),
     },
   }));
 
-function deployableStorage({ size, storageClass }: Storage): Storage {
-  const { size: formerSize, storageClass: formerClass } = typicalBase.storage ?? {};
+function toDeployableStorage({ size, storageClass }: Storage): Storage {
+  const { size: baseSize, storageClass: baseClass } = typicalBase.storage ?? {};
   return {
-    size: size === formerSize ? base.storage.size : "4Gi",
-    storageClass: storageClass === formerClass ? claimClass : otherClass,
+    size: size === baseSize ? base.storage.size : "4Gi",
+    storageClass: storageClass === baseClass ? claimClass : otherClass,
   };
 }
 
-/** The front-end that typical changes begin with, deployed by the real engine. */
+/** The base front-end of the typical changes, deployed by the real Pulumi engine. */
 export class PlannedStack {
   private image: unknown;
 
@@ -53,7 +53,7 @@ export class PlannedStack {
 
   static async deploy(name: string, image?: Record<string, string>): Promise<PlannedStack> {
     const stack = await PlannedStack.prepare(name, image);
-    // Until an object's first update, the provider's previews still have what is removed from its lists.
+    // Update every object once. Before its first update, the provider's previews still show removed list items.
     const first = { labels: { deployed: "first" } };
     stack.configure(first);
     await stack.project.stack.up();
@@ -62,7 +62,7 @@ export class PlannedStack {
     return stack;
   }
 
-  /** Declares the front-end, and deploys nothing. */
+  /** Configures the stack without deploying it. */
   static async prepare(name: string, image?: Record<string, string>): Promise<PlannedStack> {
     const stack = new PlannedStack(name, await EngineProject.withFrontEnd(name, image));
     await makeClasses([claimClass, otherClass], { allowVolumeExpansion: true });
@@ -73,18 +73,18 @@ export class PlannedStack {
     return stack;
   }
 
-  /** Declares these arguments beside those that are declared already. */
+  /** Sets the base arguments and `args` in the stack configuration. */
   configure(args: object): void {
     this.write((config) => {
       for (const [name, value] of Object.entries({ ...base, ...args })) {
         const key = `${packageName}:${name}`;
-        // How the image is built is the project's own.
-        config[key] = name === "image" ? merged(config[key], value) : value;
+        // Keep the project's image build settings.
+        config[key] = name === "image" ? deepMerge(config[key], value) : value;
       }
     });
   }
 
-  /** Takes back what was declared beside the base. */
+  /** Removes `args` from the stack configuration and restores the base arguments. */
   reset(args: object): void {
     this.write((config) => {
       for (const key of Object.keys(args)) Reflect.deleteProperty(config, `${packageName}:${key}`);
@@ -93,7 +93,7 @@ export class PlannedStack {
     this.configure({});
   }
 
-  /** Calls the component otherwise from now on, with its present name as an alias; its namespace stays. */
+  /** Renames the component, with its current name as an alias. The namespace stays the same. */
   rename(name: string, args: object): void {
     const program = join(this.project.folder, "stack", "index.ts");
     const text = readFileSync(program, "utf8");
@@ -102,7 +102,7 @@ export class PlannedStack {
     this.configure({ ...args, name, namespace: this.name });
   }
 
-  /** What is declared now, as a comparison of two commits sees it. */
+  /** Evaluates the current configuration offline, as a comparison of two commits does. */
   side(): Promise<StackSnapshot> {
     return evaluateSnapshot(this.project.folder, "test", "key");
   }
@@ -112,7 +112,7 @@ export class PlannedStack {
     await kubectl(["delete", "storageclass", claimClass, otherClass, "--ignore-not-found"]);
   }
 
-  // Lists and maps, which the engine's own command doesn't take whole.
+  // Edits the file directly, because `pulumi config set` doesn't accept whole lists and maps.
   private write(change: (config: Record<string, unknown>) => void): void {
     const file = join(this.project.folder, "Pulumi.test.yaml");
     const content = load(readFileSync(file, "utf8")) as { config: Record<string, unknown> };
@@ -121,8 +121,11 @@ export class PlannedStack {
   }
 }
 
-function merged(one: unknown, other: unknown): unknown {
-  if (!isObject(one) || !isObject(other)) return other;
-  const entries = Object.entries(other).map(([key, value]) => [key, merged(one[key], value)]);
-  return { ...one, ...(Object.fromEntries(entries) as object) };
+function deepMerge(target: unknown, source: unknown): unknown {
+  if (!isObject(target) || !isObject(source)) return source;
+  const entries = Object.entries(source).map(([key, value]) => [
+    key,
+    deepMerge(target[key], value),
+  ]);
+  return { ...target, ...(Object.fromEntries(entries) as object) };
 }

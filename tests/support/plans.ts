@@ -5,56 +5,56 @@ import type { PlanStep } from "../../cli/lib/plan/compare/step";
 import { type EnginePreview, type StackPlan, computePlan } from "../../cli/lib/plan/plan";
 import { frontEnd, objectIn, sideOf } from "./sides";
 
-/** A step in which a field of a Role changes. */
+/** Builds a plan step that changes one field of a Role. */
 export function roleStep(before: string, after: string, name = "one"): PlanStep {
   const [step] = computeSteps(
     sideOf(objectIn("Role", { text: before }, name)),
     sideOf(objectIn("Role", { text: after }, name)),
   );
-  if (step === undefined) throw new Error("nothing changes");
+  if (step === undefined) throw new Error("The two Roles are identical");
   return step;
 }
 
-/** A plan of front-end one with one sentence, a grave one if it begins with "!". */
+/** Builds a plan with one item for the front-end "one". A leading "!" marks the item as destructive. */
 export function planOf(
-  words: string,
+  markedText: string,
   steps: readonly PlanStep[] = [],
   engine?: EnginePreview,
 ): StackPlan {
-  const [grave, text] = [words.startsWith("!"), words.replace(/^!/, "")];
-  const sentences = [
-    { code: "ResourceChanged", category: "object", destructive: grave, text, steps: [] },
+  const [destructive, text] = [markedText.startsWith("!"), markedText.replace(/^!/, "")];
+  const items = [
+    { code: "ResourceChanged", category: "object", destructive, text, steps: [] },
   ] as const;
-  const chapters = [{ frontEnd: "one", items: sentences }];
-  return { stack: "dev", sections: chapters, steps, ...(engine === undefined ? {} : { engine }) };
+  const sections = [{ frontEnd: "one", items }];
+  return { stack: "dev", sections, steps, ...(engine === undefined ? {} : { engine }) };
 }
 
 export const quietPlan: StackPlan = { stack: "dev", sections: [], steps: [] };
 
-/** What happens to each resource, such as "update Role one", in the alphabet's order. */
+/** Lists a plan's steps in alphabetical order, such as "update Role one". */
 export function stepNames({ steps }: Pick<StackPlan, "steps">): string[] {
   return steps.map(({ operation, kind, name }) => `${operation} ${kind} ${name}`).sort();
 }
 
-/** The plan's sentences in their order; a grave one begins with "!". */
+/** Lists the texts of a plan's items in order. A destructive item starts with "!". */
 export function texts({ sections }: Pick<StackPlan, "sections">): string[] {
   return sections.flatMap(({ items }) =>
     items.map(({ destructive, text }) => `${destructive ? "!" : ""}${text}`),
   );
 }
 
-/** Expects that the plan has these sentences. Of each, the beginning is enough. */
+/** Asserts that the plan's items start with the expected texts. */
 export function expectTexts(plan: Pick<StackPlan, "sections">, expected: readonly string[]): void {
-  const said = texts(plan);
-  const beginnings = said.map((text, i) => text.slice(0, (expected[i] ?? "").length));
-  expect(beginnings).to.deep.equal(expected, said.join("\n"));
+  const actual = texts(plan);
+  const prefixes = actual.map((text, i) => text.slice(0, (expected[i] ?? "").length));
+  expect(prefixes).to.deep.equal(expected, actual.join("\n"));
 }
 
-/** What a front-end has before or after a change. */
+/** A front-end's resources before or after a change. */
 export type Given = SnapshotResource | readonly SnapshotResource[] | undefined;
 
-/** The plan for a front-end that gets and loses these resources. */
+/** Computes the plan for a front-end whose resources change from `before` to `after`. */
 export function changeOf(before: Given, after: Given): StackPlan {
-  const side = (given: Given = []) => sideOf(frontEnd, ...[given].flat());
-  return computePlan(side(before), side(after));
+  const toSnapshot = (resources: Given = []) => sideOf(frontEnd, ...[resources].flat());
+  return computePlan(toSnapshot(before), toSnapshot(after));
 }

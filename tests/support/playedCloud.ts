@@ -1,21 +1,21 @@
 type Attributes = Record<string, string>;
 
-/** An object of tests/standin/opennebula: its own fields, and those of its template. Values are XML. */
+/** An object of the OpenNebula stub in tests/standin/opennebula: its fields and its template. Values are XML. */
 export interface Item {
   fields: Attributes;
   template: Attributes;
-  /** XML beside them. */
+  /** Additional XML. */
   more?: string;
-  /** What its owner has written; virtual machines only. */
+  /** The USER_TEMPLATE of a VM. */
   notes?: Attributes;
   records?: readonly Attributes[];
-  /** What goes wrong with it. */
+  /** Injected faults. */
   plays?: { fails?: string; silent?: boolean };
 }
 
 export type Call = readonly [method: string, ...values: (string | number | boolean)[]];
 
-/** What a program leaves of it. */
+/** The stub's state after a program has run. */
 export interface State {
   readonly objects: Readonly<Record<string, Readonly<Record<string, Item>>>>;
   readonly calls: readonly Call[];
@@ -23,10 +23,10 @@ export interface State {
   readonly last: Readonly<Record<string, number>>;
 }
 
-/** Password of the user who may speak for all others. */
+/** The password of serveradmin, who can act on behalf of any user. */
 export const serveradmin = "server-secret";
 
-/** What the stand-in of OpenNebula has, before a program asks it, and afterwards. */
+/** The state of the OpenNebula stub. A program reads it as JSON, and `read` loads the result. */
 export class PlayedCloud {
   readonly datastores = new Map<string, Item>([
     ["1", { fields: { NAME: "default", TYPE: "0" }, template: {} }],
@@ -42,15 +42,15 @@ export class PlayedCloud {
   ]);
   readonly users = new Map<string, Item>();
   readonly groups = new Map<string, Item>();
-  /** What oned encrypts when it writes an object. */
+  /** The attributes that oned encrypts when it stores an object. */
   encrypted = ["RESTIC_PASSWORD", "RESTIC_S3_SECRET_ACCESS_KEY"];
-  /** Megabytes of a new datastore. */
+  /** The capacity of a new datastore in megabytes. */
   room = 1000;
-  /** What it was asked to change. */
+  /** The API calls that changed something. */
   calls: readonly Call[] = [];
-  /** What it has fetched, by the name of the image. */
+  /** The downloaded contents by image name. */
   fetched: Readonly<Record<string, string>> = {};
-  /** Numbers of objects that there were. */
+  /** The last allocated ID of each pool. */
   private last: Readonly<Record<string, number>> = { vm: 76, backupjob: 99, datastore: 100 };
 
   private get pools(): Readonly<Record<string, Map<string, Item>>> {
@@ -59,31 +59,27 @@ export class PlayedCloud {
       backupjob: this.jobs,
       vm: this.machines,
       image: this.images,
-      ...{
-        template: this.templates,
-        vn: this.networks,
-        cluster: this.clusters,
-        host: this.hosts,
-      },
-      ...{
-        user: this.users,
-        group: this.groups,
-      },
+      template: this.templates,
+      vn: this.networks,
+      cluster: this.clusters,
+      host: this.hosts,
+      user: this.users,
+      group: this.groups,
     };
   }
 
-  /** As the stand-in reads it. */
+  /** Serializes the state in the stub's format. */
   toJSON(): object {
     const { encrypted, room, fetched, last } = this;
-    const pools = Object.entries(this.pools).map(([kind, all]): [string, object] => [
+    const pools = Object.entries(this.pools).map(([kind, pool]): [string, object] => [
       kind,
-      Object.fromEntries(all),
+      Object.fromEntries(pool),
     ]);
     const objects = Object.fromEntries(pools);
     return { objects, encrypted, room, fetched, last, serveradmin };
   }
 
-  /** Takes over what a program has made of it. */
+  /** Loads the state that a program left behind. */
   read(text: string): State {
     const state = JSON.parse(text) as State;
     for (const [kind, pool] of Object.entries(this.pools)) {
@@ -96,42 +92,42 @@ export class PlayedCloud {
     return state;
   }
 
-  /** Adds a machine; by default it runs. */
+  /** Adds a VM, which is running by default. */
   run(
     id: string,
     name: string,
     { state = "3", wish = "", more = "", owner = "2", nic = "", host = 0 } = {},
   ): void {
-    for (const [kind, all] of Object.entries({ user: this.users, group: this.groups })) {
-      all.set(owner, all.get(owner) ?? { fields: { NAME: `${kind}${owner}` }, template: {} });
+    for (const [kind, pool] of Object.entries({ user: this.users, group: this.groups })) {
+      pool.set(owner, pool.get(owner) ?? { fields: { NAME: `${kind}${owner}` }, template: {} });
     }
-    const own = { UID: owner, GID: owner, UNAME: `user${owner}`, DEPLOY_ID: `one-${id}` };
-    const fields = { ...own, NAME: name, STATE: state, LCM_STATE: "3", STIME: "1700000000" };
+    const ownership = { UID: owner, GID: owner, UNAME: `user${owner}`, DEPLOY_ID: `one-${id}` };
+    const fields = { ...ownership, NAME: name, STATE: state, LCM_STATE: "3", STIME: "1700000000" };
     const template = { NIC: `<BRIDGE>onebr9</BRIDGE><MAC>02:00:c0:00:02:0a</MAC>${nic}` };
     const notes = { BACKUP: wish };
     const HOSTNAME = this.hosts.get(String(host))?.fields["NAME"] ?? "";
-    const place = { SEQ: "0", HID: String(host), HOSTNAME, DS_ID: "0", TM_MAD: "local" };
-    this.machines.set(id, { fields, template, notes, more, records: [place] });
+    const history = { SEQ: "0", HID: String(host), HOSTNAME, DS_ID: "0", TM_MAD: "local" };
+    this.machines.set(id, { fields, template, notes, more, records: [history] });
   }
 
-  /** Has OpenNebula fail at whatever it does with a machine. */
-  fail(machine: string, reason = "the datastore is full"): void {
-    const found = this.machines.get(machine);
+  /** Makes every operation on a VM fail. */
+  fail(vmId: string, reason = "the datastore is full"): void {
+    const found = this.machines.get(vmId);
     if (found) found.plays = { fails: reason };
   }
 
-  /** Adds the datastore that backups are in, which else the first of the settings makes. */
+  /** Adds the backup datastore, which the backup settings otherwise create on their first run. */
   addBackupDatastore(): void {
     const template = { RESTIC_PASSWORD: "a-password-of-12" };
     this.datastores.set("101", { fields: { NAME: "vm-backup", TYPE: "3" }, template });
   }
 
-  /** Adds a backup of a machine, as OpenNebula keeps it. */
-  addBackup(machine: string, time: number, job = "100"): void {
-    const place = { TYPE: "6", STATE: "1", DATASTORE_ID: "101", SIZE: "5", SOURCE: "5eed0000" };
-    const own = { NAME: `${machine} backup`, UID: "2", REGTIME: String(time) };
+  /** Adds the backup image of a VM. */
+  addBackup(vmId: string, time: number, job = "100"): void {
+    const storage = { TYPE: "6", STATE: "1", DATASTORE_ID: "101", SIZE: "5", SOURCE: "5eed0000" };
+    const identity = { NAME: `${vmId} backup`, UID: "2", REGTIME: String(time) };
     this.images.set(String(200 + this.images.size), {
-      fields: { ...place, ...own, VMS: `<ID>${machine}</ID>` },
+      fields: { ...storage, ...identity, VMS: `<ID>${vmId}</ID>` },
       template: { BACKUP_JOB_ID: job },
     });
   }

@@ -8,33 +8,35 @@ import { scratchForEach } from "./scratch";
 
 const fixtures = join(projectFolder, "tests/fixtures");
 
-/** Where the image has its scripts. */
+/** The directory of the scripts in the image. */
 export const library = "/usr/local/lib/opennebula-kubernetes";
 
-/** What goes to a script of PlayedScripts. */
-interface Given {
+/** Options of `FakeCloudScripts.run`. */
+interface RunOptions {
   readonly input?: string;
   readonly variables?: NodeJS.ProcessEnv;
-  /** A file of tests/fixtures with a cloud of its own kind. */
+  /** A file in tests/fixtures that customizes the fake cloud. */
   readonly play?: string;
 }
 
-/** The scripts of the image beside the stand-in of OpenNebula, which `played PROGRAM` asks instead of oned. It is `ruby` with that. */
+/**
+ * Runs the image's scripts against a fake cloud. In a script, `played PROGRAM` runs Ruby with the stub in place of
+ * oned.
+ */
 export class PlayedScripts {
   readonly scripts: Library;
   private readonly folder = scratchForEach();
 
   constructor(...commands: string[]) {
     this.scripts = Library.forChapter("ruby", ...commands);
-    this.scripts.forksRuby = true;
     needNokogiri(this.scripts);
   }
 
-  /** Runs a script as oneadmin, with what the cloud has before it. */
+  /** Runs a script as oneadmin, with `cloud` as the initial state. */
   run(
     script: string,
     cloud: object,
-    { input = "", variables = {}, play }: Given = {},
+    { input = "", variables = {}, play }: RunOptions = {},
   ): Promise<CommandResult> {
     this.folder.write("cloud", JSON.stringify(cloud));
     return this.scripts.script(
@@ -51,7 +53,7 @@ export class PlayedScripts {
     );
   }
 
-  /** What the programs have made of the cloud, in JSON. */
+  /** Reads the cloud's state after the last script, as JSON. */
   left(): string {
     return readFileSync(this.folder.at("cloud"), "utf8");
   }

@@ -4,13 +4,15 @@ import { GetSchemaRequest, type GetSchemaResponse } from "@pulumi/pulumi/proto/p
 import { promisifyRpc } from "../../cli/lib/evaluate/monitor/promisify";
 import { startPluginProcess } from "../../cli/lib/evaluate/runtime/pluginProcess";
 
-/** The schema that a plugin answers with. */
-export async function pluginSchema(...of: Parameters<typeof startPluginProcess>): Promise<string> {
-  const service = await startPluginProcess(...of);
+/** Starts a plugin and returns the schema that it serves. */
+export async function pluginSchema(
+  ...args: Parameters<typeof startPluginProcess>
+): Promise<string> {
+  const service = await startPluginProcess(...args);
   const client = new ResourceProviderClient(service.address, credentials.createInsecure());
-  const answer = await promisifyRpc<GetSchemaResponse>((done) =>
+  const response = await promisifyRpc<GetSchemaResponse>((done) =>
     client.getSchema(new GetSchemaRequest(), done),
   );
   service.stop();
-  return answer.getSchema();
+  return response.getSchema();
 }

@@ -7,7 +7,7 @@ export interface ContainerStatus {
   state?: { running?: object; waiting?: { reason: string }; terminated?: { exitCode: number } };
 }
 
-/** A pod, as far as the tests look at it. */
+/** The fields of a pod that the tests read. */
 export interface Pod {
   metadata: { uid: string; name: string };
   spec: { containers: { name: string }[]; initContainers: { name: string }[] };
@@ -24,35 +24,37 @@ export function isReady(pod: Pod): boolean {
   );
 }
 
-function statuses({ status }: Pod): ContainerStatus[] {
+function listStatuses({ status }: Pod): ContainerStatus[] {
   return [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
 }
 
-/** How often each container was started again. */
+/** Returns the restart count of each container. */
 export function restarts(pod: Pod): Record<string, number> {
-  return Object.fromEntries(statuses(pod).map(({ name, restartCount }) => [name, restartCount]));
+  return Object.fromEntries(
+    listStatuses(pod).map(({ name, restartCount }) => [name, restartCount]),
+  );
 }
 
-/** Kills the role of a container: the one child of its first process, which no signal kills from inside. */
+/** A script that kills a container's main process, the only child of PID 1. PID 1 can't be killed from inside. */
 export const killRole = "kill -9 $(</proc/1/task/1/children)";
 
-/** Why a container doesn't run, in Kubernetes' word; undefined if it does. */
+/** Returns the reason why a container is waiting, or undefined if it isn't. */
 export function waitingFor(pod: Pod, container: string): string | undefined {
-  return statuses(pod).find(({ name }) => name === container)?.state?.waiting?.reason;
+  return listStatuses(pod).find(({ name }) => name === container)?.state?.waiting?.reason;
 }
 
-/** Names of the containers that run as long as the pod. */
+/** Lists the names of the running containers, including sidecars. */
 export function roles(pod: Pod): string[] {
-  return statuses(pod)
+  return listStatuses(pod)
     .filter(({ state }) => state?.running !== undefined)
     .map(({ name }) => name);
 }
 
-/** What there is to say of a pod that is not as it should be. */
+/** Collects a pod's status, events and logs for a failure message. */
 export async function diagnosis(namespace: string, pod: string): Promise<string> {
-  // All containers at once have no log while one of them waits, and just then it is wanted.
+  // Read each log separately, because `--all-containers` fails while any container is waiting.
   const found = await find<Pod>(["pod", "-n", namespace, pod]);
-  const names = found === undefined ? [] : statuses(found).map(({ name }) => name);
+  const names = found === undefined ? [] : listStatuses(found).map(({ name }) => name);
   const commands = [
     ["get", "pod", pod, "-o", "wide"],
     ["get", "events", "--sort-by=.lastTimestamp"],

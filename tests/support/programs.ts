@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { eventually } from "./docker";
 
-/** Programs of others that serve on the loopback interface, for as long as a test needs them. */
+/** Third-party server processes that run on the loopback interface for the duration of a test. */
 export class Programs {
   private readonly started: ChildProcess[] = [];
 
-  /** Starts one, and waits until it is ready, which may be seen in what it has printed. A question that fails is a no. */
+  /** Starts a server and polls `isReady` with its stdout so far. An error from `isReady` counts as not ready. */
   async start(
     command: string,
     args: readonly string[],
@@ -17,8 +17,8 @@ export class Programs {
     this.started.push(program);
     let output = "";
     program.stdout.on("data", (text: Buffer) => (output += text.toString()));
-    const ask = async (): Promise<boolean> => isReady(output);
-    await eventually(`${command} is ready`, () => ask().catch(() => false), 150, 50);
+    const check = async (): Promise<boolean> => isReady(output);
+    await eventually(`${command} is ready`, () => check().catch(() => false), 150, 50);
   }
 
   async stop(): Promise<void> {

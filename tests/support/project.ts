@@ -23,14 +23,16 @@ const sources = [
   "bin",
 ];
 
-/** Settings with the roles of the other levels' image, so that its packages aren't installed again. */
+/**
+ * Configuration that enables the same services as the shared test image, so that the build reuses its package layers.
+ */
 export const rolesOfTestImage = {
   "tproxy.enabled": "true",
   "services.oneform.enabled": "true",
   "services.oneks.enabled": "true",
 } as const;
 
-/** A front-end's stack for all tests of a chapter, with what is configured beyond the least; nothing is deployed yet. */
+/** Provides a front-end stack with this additional configuration for the suite. The stack is not deployed yet. */
 export function engineForChapter(
   name: string,
   values: Readonly<Record<string, string>>,
@@ -48,9 +50,9 @@ export function engineForChapter(
   };
 }
 
-/** This repository's own stack, in a copy with a state of its own, under the real engine. */
+/** A copy of this repository's stack with a local backend, run by the real Pulumi engine. */
 export class EngineProject {
-  /** The packages that the image of a front-end is made of. */
+  /** The package repository that the front-end's image is built from. */
   private repository: Repository | undefined;
 
   private constructor(
@@ -59,18 +61,21 @@ export class EngineProject {
   ) {}
 
   static async create(stackName: string): Promise<EngineProject> {
-    const folder = temporaryFolder();
+    const directory = temporaryFolder();
     const root = packageRoot();
     for (const path of sources) {
-      cpSync(join(root, path), join(folder, path), { recursive: true, preserveTimestamps: true });
+      cpSync(join(root, path), join(directory, path), {
+        recursive: true,
+        preserveTimestamps: true,
+      });
     }
-    symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+    symlinkSync(join(root, "node_modules"), join(directory, "node_modules"));
     useInstalledEngine();
     const stack = await automation.LocalWorkspace.createOrSelectStack(
-      { stackName, workDir: folder },
-      { envVars: engineEnvironment(folder) },
+      { stackName, workDir: directory },
+      { envVars: engineEnvironment(directory) },
     );
-    return new EngineProject(folder, stack);
+    return new EngineProject(directory, stack);
   }
 
   /** Sets configuration by path, such as "image.build.registry". */
@@ -79,7 +84,7 @@ export class EngineProject {
     await this.stack.setAllConfig(Object.fromEntries(config), true);
   }
 
-  /** What the stack's file declares. */
+  /** The text of the stack configuration file. */
   get declared(): string {
     return readFileSync(this.settingsFile, "utf8");
   }
@@ -92,7 +97,7 @@ export class EngineProject {
     return join(this.folder, `Pulumi.${this.stack.name}.yaml`);
   }
 
-  /** A stack with what every front-end of the tests needs, in a namespace of its name. It builds its image unless one is given. */
+  /** Creates a stack for a front-end in the namespace `name`. The stack builds the image unless `image` is given. */
   static async withFrontEnd(
     name: string,
     image?: Readonly<Record<string, string>>,
@@ -103,14 +108,15 @@ export class EngineProject {
     await project.configure({
       name,
       version: repository.version,
-      ...(image ?? ((await hasDockerProvider()) ? buildOf(repository) : await builtImage())),
+      ...(image ??
+        ((await hasDockerProvider()) ? buildImageConfig(repository) : await builtImage())),
       "expose.type": "LoadBalancer",
       "storage.size": "2Gi",
     });
     return project;
   }
 
-  /** Takes everything away with the namespace, which the cluster does alone: the engine would wait for each object. */
+  /** Cleans up by deleting the namespace, which is faster than `destroy` because nothing waits for each object. */
   async end(name: string): Promise<void> {
     await this.repository?.stop();
     await removeNamespace(name);
@@ -120,13 +126,13 @@ export class EngineProject {
     await this.stack.setConfig(path, { value, secret: true }, true);
   }
 
-  /** The file in which the backend keeps the state. */
+  /** The path of the state file. */
   get stateFile(): string {
     const project = "opennebula-kubernetes";
     return join(this.folder, ".pulumi", "stacks", project, `${this.stack.name}.json`);
   }
 
-  /** All that the backend keeps on disk: state, its backups and the history. */
+  /** Reads everything that the backend stores: the state, its backups and the history. */
   stateText(): string {
     const backend = join(this.folder, ".pulumi");
     const files = readdirSync(backend, { recursive: true, withFileTypes: true });
@@ -137,7 +143,7 @@ export class EngineProject {
   }
 }
 
-/** Whether Pulumi can build images here. */
+/** Returns true if Pulumi's Docker provider is installed. */
 async function hasDockerProvider(): Promise<boolean> {
   if (executableOnPath("pulumi-resource-docker", process.env) !== undefined) return true;
   const plugins = JSON.parse(await outputOf("pulumi", ["plugin", "ls", "--json"])) as {
@@ -146,7 +152,7 @@ async function hasDockerProvider(): Promise<boolean> {
   return plugins.some(({ name }) => name === "docker");
 }
 
-function buildOf({ url, keyUrl }: Repository): Record<string, string> {
+function buildImageConfig({ url, keyUrl }: Repository): Record<string, string> {
   return {
     "image.build.registry": testRegistry() ?? "",
     "image.build.network": "host",
@@ -155,30 +161,30 @@ function buildOf({ url, keyUrl }: Repository): Record<string, string> {
   };
 }
 
-/** The image that all levels look at, as configuration. */
+/** Returns the configuration that selects the shared test image. */
 export async function builtImage(): Promise<Record<string, string>> {
   return { "image.reference": (await testImage()).reference };
 }
 
-/** Takes npm's own wrapper of the CLI off PATH, which downloads an engine of its own. */
+/** Removes node_modules from PATH, because npm's `pulumi` wrapper downloads its own engine. */
 export function useInstalledEngine(): void {
   const folders = (process.env["PATH"] ?? "").split(delimiter);
   process.env["PATH"] = folders
-    .filter((folder) => !folder.includes("node_modules"))
+    .filter((directory) => !directory.includes("node_modules"))
     .join(delimiter);
 }
 
-/** A state and a passphrase that belong to one test run alone. */
-export function engineEnvironment(folder: string): Record<string, string> {
+/** Returns the environment for a local backend in `directory`, with a test passphrase. */
+export function engineEnvironment(directory: string): Record<string, string> {
   return {
-    PULUMI_BACKEND_URL: `file://${folder}`,
+    PULUMI_BACKEND_URL: `file://${directory}`,
     PULUMI_CONFIG_PASSPHRASE: "only for tests",
     PULUMI_SKIP_UPDATE_CHECK: "true",
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
   };
 }
 
-/** What the engine said of a run that must fail. */
+/** Runs an operation that must fail, and returns its error message. */
 export async function failureOf(run: () => Promise<unknown>): Promise<string> {
   try {
     await run();

@@ -3,13 +3,13 @@ import { outputsByType } from "../../cli/lib/evaluate/resources/placeholders";
 import { publicKeyOf, sampleKeys } from "./sampleKeys";
 import { isObject, textAt, type JsonObject } from "./wire";
 
-/** One address of a load balancer, as the status of a Service has it. */
+/** A load balancer address in a Service's status. */
 export interface Ingress {
   readonly ip?: string;
   readonly hostname?: string;
 }
 
-/** What the providers make: known here, so that a test can tell where it went. */
+/** The values that the mock providers generate. They are fixed, so that tests can trace them. */
 export const made = {
   password: "canary-made-password",
   privateKey: (name: string): string => `canary-made-key-of-${name}\n`,
@@ -20,7 +20,7 @@ export const made = {
   digest: `sha256:${"d".repeat(64)}`,
 };
 
-/** What the Job of a restore takes out of a backup. */
+/** The credentials that the restore Job extracts from a backup. */
 export const restored = {
   "oneadmin-password": "canary-restored-password",
   "ssh-private-key": sampleKeys.pkcs1.privateKey,
@@ -28,45 +28,45 @@ export const restored = {
   "monitor-private-key": sampleKeys.pkcs1.privateKey,
 };
 
-/** What the world is like that the providers act on. */
+/** The environment that the mock providers simulate. */
 export interface World {
-  /** At preview nothing is made yet: what is missing in an answer is unknown then. */
+  /** True during a preview, in which nothing is created and missing outputs are unknown. */
   readonly preview: boolean;
   /**
-   * What the cluster's load balancer says in the status of a Service, if need be by its name; "unknown" at the preview
-   * of a new one.
+   * The load balancer addresses in a Service's status, or a function of the Service name. "unknown" simulates the
+   * preview of a new Service.
    */
   readonly balancer:
     | readonly Ingress[]
     | "unknown"
     | ((service: string, isRead: boolean) => readonly Ingress[]);
-  /** Metadata of the namespace, if it is there already. */
+  /** The metadata of the namespace, if it already exists. */
   readonly namespace: object | undefined;
-  /** What a Job has written, if it has. */
+  /** The result that a Job has written to its ConfigMap, if any. */
   readonly written: string | undefined;
 }
 
-/** Answers as the real providers would. Without an answer of its own a type loses its outputs. */
+/** Returns a resource's state as the real provider would. A type without a mock gets no outputs. */
 export function answer(
   type: string,
   name: string,
   inputs: JsonObject,
-  world: World,
+  environment: World,
 ): pulumi.runtime.MockResourceResult {
-  if (type.startsWith("kubernetes:")) return kubernetesObject(type, name, inputs, world);
-  const { preview } = world;
-  const outputs = preview ? {} : providerOutputs(type, name, inputs);
+  if (type.startsWith("kubernetes:")) return mockKubernetesObject(type, name, inputs, environment);
+  const { preview } = environment;
+  const outputs = preview ? {} : buildProviderOutputs(type, name, inputs);
   return { id: preview ? undefined : `${name}-id`, state: { ...inputs, ...outputs } };
 }
 
-/** Answers what the program asks a provider: tls reads the keys that this run has made, and refuses others. */
+/** Mocks provider function calls. `getPublicKey` of the tls provider derives the key, and throws for an invalid one. */
 export function answerToCall(token: string, inputs: JsonObject): JsonObject {
   if (token !== "tls:index/getPublicKey:getPublicKey") return {};
   const form = "privateKeyPem" in inputs ? "privateKeyPem" : "privateKeyOpenssh";
   return { publicKeyOpenssh: `${publicKeyOf(textAt(inputs, form))}\n` };
 }
 
-const values: Readonly<Record<string, (name: string) => string>> = {
+const outputGenerators: Readonly<Record<string, (name: string) => string>> = {
   privateKeyOpenssh: made.privateKey,
   publicKeyOpenssh: (name) => `${made.publicKey(name)}\n`,
   privateKeyPem: made.privateKeyPem,
@@ -75,41 +75,41 @@ const values: Readonly<Record<string, (name: string) => string>> = {
   result: () => made.password,
 };
 
-/** The same outputs as in `manifests`, with values in the place of placeholders. */
-function providerOutputs(type: string, name: string, inputs: JsonObject): JsonObject {
+/** Returns the same outputs as the `manifests` command, with values instead of placeholders. */
+function buildProviderOutputs(type: string, name: string, inputs: JsonObject): JsonObject {
   if (type === "docker:index/image:Image") {
     const image = textAt(inputs, "imageName").replace(/:[^:/]+$/, "");
     return { repoDigest: `${image}@${made.digest}` };
   }
   const outputs = (outputsByType[type] ?? []).filter((key) => !(key in inputs));
   return Object.fromEntries(
-    outputs.map((key) => [key, values[key]?.(name) ?? `${key}-of-${name}\n`]),
+    outputs.map((key) => [key, outputGenerators[key]?.(name) ?? `${key}-of-${name}\n`]),
   );
 }
 
-function kubernetesObject(
+function mockKubernetesObject(
   type: string,
   name: string,
   inputs: JsonObject,
-  world: World,
+  environment: World,
 ): pulumi.runtime.MockResourceResult {
-  const given = isObject(inputs["metadata"]) ? inputs["metadata"] : {};
+  const inputMetadata = isObject(inputs["metadata"]) ? inputs["metadata"] : {};
   const metadata = {
-    ...given,
-    name: given["name"] ?? `${name}-1a2b3c`,
-    ...metadataInCluster(type, name, world),
+    ...inputMetadata,
+    name: inputMetadata["name"] ?? `${name}-1a2b3c`,
+    ...getLiveMetadata(type, name, environment),
   };
   const spec = type === "kubernetes:core/v1:Service" ? { spec: withClusterIp(inputs) } : {};
-  const state = { ...inputs, ...spec, metadata, ...foundInCluster(type, name, world) };
-  return { id: world.preview ? undefined : `${name}-id`, state };
+  const state = { ...inputs, ...spec, metadata, ...getLiveFields(type, name, environment) };
+  return { id: environment.preview ? undefined : `${name}-id`, state };
 }
 
 function withClusterIp({ spec }: JsonObject): object {
   return { clusterIP: "10.43.0.9", ...(isObject(spec) ? spec : {}) };
 }
 
-// Only a namespace that is there has a place for other objects.
-function metadataInCluster(type: string, name: string, { namespace }: World): object {
+// Other objects can already exist only if the namespace does.
+function getLiveMetadata(type: string, name: string, { namespace }: World): object {
   if (namespace === undefined) return {};
   if (type === "kubernetes:core/v1:Namespace" && name.endsWith("-namespace-found")) {
     return namespace;
@@ -117,14 +117,14 @@ function metadataInCluster(type: string, name: string, { namespace }: World): ob
   return type === "kubernetes:core/v1:Service" ? { uid: `uid-of-${name}` } : {};
 }
 
-function encoded(texts: Readonly<Record<string, string>>): JsonObject {
+function encodeValues(texts: Readonly<Record<string, string>>): JsonObject {
   return Object.fromEntries(
     Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString("base64")]),
   );
 }
 
-// What somebody else than the program has put into the object.
-function foundInCluster(type: string, name: string, { balancer, written }: World): JsonObject {
+// Returns the fields that controllers and Jobs have written to the object.
+function getLiveFields(type: string, name: string, { balancer, written }: World): JsonObject {
   if (type === "kubernetes:core/v1:Service" && balancer !== "unknown") {
     const addresses =
       typeof balancer === "function"
@@ -133,7 +133,7 @@ function foundInCluster(type: string, name: string, { balancer, written }: World
     return { status: { loadBalancer: { ingress: addresses.map((address) => ({ ...address })) } } };
   }
   if (type === "kubernetes:core/v1:Secret" && name.endsWith("-restored-credentials")) {
-    return { data: encoded(restored) };
+    return { data: encodeValues(restored) };
   }
   if (type !== "kubernetes:core/v1:ConfigMap" || written === undefined) return {};
   if (/-hypervisor(-states|s-last)$/.test(name)) return { data: { hypervisors: written } };

@@ -3,22 +3,22 @@ import { request } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 
-/** A name of https as its clients have it, wherever it leads. */
+/** An HTTPS host name, and the address that it resolves to. */
 export interface PublicName {
   readonly name: string;
   readonly address: string;
   readonly port?: number;
-  /** Certificate of the authority that its clients trust. */
+  /** The CA certificate that clients trust. */
   readonly authority: string;
 }
 
-/** What was answered. */
+/** An HTTP response. */
 export interface Answer {
   readonly status: number;
   readonly text: string;
 }
 
-/** Asks for a path; with a body, by POST. */
+/** Sends a GET request, or a POST request if there is a body. */
 export function ask(
   { name, address: host, port = 443, authority: ca }: PublicName,
   path: string,
@@ -28,22 +28,24 @@ export function ask(
   const method = body === undefined ? "GET" : "POST";
   const options = { host, port, path, method, headers, ca, servername: name, timeout: 120_000 };
   return new Promise((resolve, reject) => {
-    const asked = request({ ...options, agent: false }, (response) => {
-      text(response).then((told) => {
-        resolve({ status: response.statusCode ?? 0, text: told });
+    const outgoing = request({ ...options, agent: false }, (response) => {
+      text(response).then((responseText) => {
+        resolve({ status: response.statusCode ?? 0, text: responseText });
       }, reject);
     });
-    asked.on("error", reject).on("timeout", () => asked.destroy(new Error("there is no answer")));
-    asked.end(body);
+    outgoing
+      .on("error", reject)
+      .on("timeout", () => outgoing.destroy(new Error("The request timed out")));
+    outgoing.end(body);
   });
 }
 
-/** Serial number of the certificate that is shown; "" if nobody speaks TLS whom its clients trust. */
-export async function serialOf(place: PublicName): Promise<string> {
-  const { name, address: host, port = 443, authority: ca } = place;
+/** Returns the serial number of the server's certificate, or "" if the TLS handshake or verification fails. */
+export async function serialOf(endpoint: PublicName): Promise<string> {
+  const { name, address: host, port = 443, authority: ca } = endpoint;
   const socket = connect({ host, port, ca, servername: name });
-  const spoken = once(socket, "secureConnect");
-  const serial = await spoken.then(
+  const handshake = once(socket, "secureConnect");
+  const serial = await handshake.then(
     () => socket.getPeerCertificate().serialNumber,
     () => "",
   );

@@ -10,55 +10,55 @@ import { hasPassphrase } from "../../cli/lib/pulumi/state/localBackend";
 import { type JsonObject, getObjects } from "../../cli/lib/util/json";
 import { begins } from "./engineEvents";
 
-/** A stack as a backend has it. */
+/** A stack in the fake backend. */
 export interface StubStack {
-  /** Values by key; a secret one is shown only if it is asked for. */
+  /** Configuration values by key. A secret is revealed only on request. */
   readonly config?: Readonly<Record<string, string | { readonly secret: string }>>;
-  /** What an ESC environment sets for an update. A secret one is hidden without a passphrase. */
+  /** Environment variables from an ESC environment. A secret is hidden without a passphrase. */
   readonly variables?: Readonly<Record<string, string | { readonly secret: string }>>;
-  /** Inputs of Kubernetes providers in the state by their names, each with one object. */
+  /** Inputs of the Kubernetes providers in the state, by name. Each provider manages one object. */
   readonly providers?: Readonly<Record<string, JsonObject>>;
-  /** Nobody has the passphrase of the state's secrets, or only a file has it. */
+  /** True if the passphrase of the state is unavailable, or the file that is its only source. */
   readonly isSealed?: boolean | { readonly file: string };
-  /** Why Pulumi can't read its settings, whatever the passphrase. */
+  /** An error with which decrypting the stack fails, regardless of the passphrase. */
   readonly fault?: string;
   /** Other resources in the state. */
   readonly resources?: readonly JsonObject[];
-  /** What an interrupted command was doing. */
+  /** Pending operations of an interrupted update. */
   readonly pending?: JsonObject[];
 }
 
-/** Plays Pulumi's command line, with backends and their stacks. */
+/** A fake Pulumi CLI with in-memory backends and stacks. */
 export class PulumiStub implements PulumiCli {
-  /** Commands of which the user sees the output. */
+  /** The commands that ran with their output shown to the user. */
   readonly ran: string[] = [];
-  /** Variables of the newest of these. */
+  /** The environment of the last command in `commands`. */
   env: NodeJS.ProcessEnv = {};
   /** Stacks by the URL of their backend. */
   readonly backends: Record<string, Record<string, StubStack>> = {};
   /** URL of the backend that the user is logged in to. */
   login: string | undefined = "https://cloud";
-  /** Exit codes of commands that fail. */
+  /** Exit codes by command. Default: 0. */
   readonly codes: Record<string, number> = {};
   version = "3.270.0";
-  /** What the engine logs of a preview, and of an update. */
+  /** The engine events of a preview and of an update. */
   readonly events: { preview: readonly EngineEvent[]; up: readonly EngineEvent[] } = {
     preview: [changeOf("create", true)],
     up: [changeOf("create", false)],
   };
-  /** Ends when an update has done its work. */
-  working: (place: ExecOptions) => Promise<void> = () => Promise.resolve();
-  /** The stack that is selected. */
+  /** Runs during an update, which finishes when the promise settles. */
+  working: (options: ExecOptions) => Promise<void> = () => Promise.resolve();
+  /** The selected stack. */
   selected: string | undefined;
-  /** Secrets that were set, by their paths. */
+  /** The values passed to `config set`, by path. */
   readonly typed: Record<string, string> = {};
   /** The state that was imported last. */
   imported: JsonObject | undefined;
-  /** Tags of the stacks. */
+  /** The stack tags. */
   readonly tags: Record<string, string> = {};
-  /** What Pulumi prints of a preview or an update. */
+  /** The output of a preview or an update. */
   output = "";
-  /** Answers everything else that is asked, such as with an error. */
+  /** If set, the result of every query except for the version and the selected stack. */
   answer: ProcessResult | undefined;
 
   query(
@@ -66,9 +66,9 @@ export class PulumiStub implements PulumiCli {
     { env }: ExecOptions,
     input = "",
   ): Promise<ProcessResult> {
-    if (command === "version") return Promise.resolve(printed(`v${this.version}`));
+    if (command === "version") return Promise.resolve(succeed(`v${this.version}`));
     if (command === "stack" && args[0] === "--show-name" && this.selected !== undefined) {
-      return Promise.resolve(printed(this.selected));
+      return Promise.resolve(succeed(this.selected));
     }
     if (this.answer !== undefined) return Promise.resolve(this.answer);
     const stacks = this.stacksFor(env);
@@ -78,7 +78,7 @@ export class PulumiStub implements PulumiCli {
       return Promise.resolve({ code: 3, stdout: "", stderr: `error: ${reason}\n` });
     }
     if (command === "stack" && args[0] === "ls") {
-      return Promise.resolve(printed(Object.keys(stacks).map((name) => ({ name }))));
+      return Promise.resolve(succeed(Object.keys(stacks).map((name) => ({ name }))));
     }
     const stack =
       stacks[args.at(args.includes("--stack") ? args.indexOf("--stack") + 1 : -1) ?? ""];
@@ -97,11 +97,11 @@ export class PulumiStub implements PulumiCli {
   ): ProcessResult {
     if (command === "config" && args[0] === "set") {
       this.typed[args.at(-3) ?? ""] = input;
-      return printed("");
+      return succeed("");
     }
     if (command === "config") {
-      const answer = args.includes("--json") ? configOf : tableOf;
-      return answer(stack, args, env);
+      const format = args.includes("--json") ? formatConfigJson : formatConfigTables;
+      return format(stack, args, env);
     }
     if (args[0] === "tag") return this.onTag(args.slice(1));
     if (args[0] === "rm" && (stack.resources ?? []).length > 0) {
@@ -109,23 +109,23 @@ export class PulumiStub implements PulumiCli {
     }
     if (args[0] === "rm") {
       Reflect.deleteProperty(stacks, args.at(-1) ?? "");
-      return printed("");
+      return succeed("");
     }
     if (args[0] === "rename") {
       Reflect.deleteProperty(stacks, args.at(-1) ?? "");
       stacks[args[1] ?? ""] = stack;
-      return printed("");
+      return succeed("");
     }
     if (args[0] === "import") {
       this.imported = JSON.parse(input) as JsonObject;
       Object.assign(stack, { resources: getObjects(this.imported, "deployment", "resources") });
     }
     const isShown = args.includes("--show-secrets");
-    if (isShown && isSealed(stack, env)) return hidden;
+    if (isShown && isSealed(stack, env)) return passphraseError;
     if (isShown && stack.fault !== undefined) {
       return { code: 255, stdout: "", stderr: `error: ${stack.fault}\n` };
     }
-    return printed(args[0] === "export" ? stateOf(stack) : "");
+    return succeed(args[0] === "export" ? exportState(stack) : "");
   }
 
   private onTag([action, name = "", value = ""]: readonly string[]): ProcessResult {
@@ -146,13 +146,13 @@ export class PulumiStub implements PulumiCli {
 
   async observe(
     args: readonly string[],
-    place: ExecOptions,
+    options: ExecOptions,
     { onEvent = () => undefined }: ObserveOptions,
   ): Promise<ObserveResult> {
-    const code = await this.run(args, place);
+    const code = await this.run(args, options);
     const isPreview = args[0] === "preview";
     this.events[isPreview ? "preview" : "up"].forEach(onEvent);
-    if (!isPreview) await this.working(place);
+    if (!isPreview) await this.working(options);
     return { code, output: this.output };
   }
 
@@ -168,58 +168,67 @@ function isSealed({ isSealed = false }: StubStack, env: NodeJS.ProcessEnv): bool
   return isWrong || env["PULUMI_CONFIG_PASSPHRASE_FILE"] !== isSealed.file;
 }
 
-/** The event with which the engine begins to create or change a ConfigMap. */
+/** Builds the event for the start of a step on a ConfigMap. */
 export function changeOf(op: "create" | "same" | "update", planning: boolean): EngineEvent {
   const inputs = { metadata: { name: "sample" } };
   const type = "kubernetes:core/v1:ConfigMap";
   return begins({ op, type, name: "sample", planning, inputs: [inputs, inputs] });
 }
 
-function printed(value: unknown): ProcessResult {
+function succeed(value: unknown): ProcessResult {
   const stdout = typeof value === "string" ? value : JSON.stringify(value, null, 2);
   return { code: 0, stdout: `${stdout}\n`, stderr: "" };
 }
 
-function configOf(
+function formatConfigJson(
   { config = {} }: StubStack,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): ProcessResult {
-  const shown = (value: string | { readonly secret: string }, isAsked: boolean): JsonObject => {
+  const formatValue = (
+    value: string | { readonly secret: string },
+    isRevealed: boolean,
+  ): JsonObject => {
     if (typeof value === "string") return { value, secret: false };
-    return isAsked ? { value: value.secret, secret: true } : { secret: true };
+    return isRevealed ? { value: value.secret, secret: true } : { secret: true };
   };
   if (args[0] !== "get") {
-    return printed(
-      Object.fromEntries(Object.entries(config).map(([key, value]) => [key, shown(value, false)])),
+    return succeed(
+      Object.fromEntries(
+        Object.entries(config).map(([key, value]) => [key, formatValue(value, false)]),
+      ),
     );
   }
   if (env["PULUMI_CONFIG_PASSPHRASE"] === undefined) {
-    return hidden;
+    return passphraseError;
   }
-  return printed(shown(config[args[1] ?? ""] ?? "", true));
+  return succeed(formatValue(config[args[1] ?? ""] ?? "", true));
 }
 
-const hidden = { code: 1, stdout: "", stderr: "error: passphrase must be set" };
+const passphraseError = { code: 1, stdout: "", stderr: "error: passphrase must be set" };
 
-/** The tables that Pulumi prints for people. */
-function tableOf(
+/** Formats the human-readable tables of `pulumi config`. */
+function formatConfigTables(
   { variables = {} }: StubStack,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
 ): ProcessResult {
   const isShown = args.includes("--show-secrets");
-  if (isShown && !hasPassphrase(env)) return hidden;
+  if (isShown && !hasPassphrase(env)) return passphraseError;
   const rows = Object.entries(variables).map(([name, value]) => {
     const text = typeof value === "string" ? value : isShown ? value.secret : "[secret]";
     return `${name.padEnd("ENVIRONMENT VARIABLE  ".length)}${text}\n`;
   });
-  return printed(
+  return succeed(
     `KEY   VALUE\na:b   ENVIRONMENT VARIABLE\n\nENVIRONMENT VARIABLE  VALUE\n${rows.join("")}`,
   );
 }
 
-function stateOf({ providers = {}, resources: others = [], pending = [] }: StubStack): JsonObject {
+function exportState({
+  providers = {},
+  resources: others = [],
+  pending = [],
+}: StubStack): JsonObject {
   const resources = Object.entries(providers).flatMap(([name, inputs]): JsonObject[] => {
     const urn = `urn:pulumi:dev::sample::pulumi:providers:kubernetes::${name}`;
     return [

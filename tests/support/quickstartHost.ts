@@ -35,17 +35,17 @@ export class QuickstartHost {
       tag: hostImage,
       args: {},
     });
-    const scratch = new Scratch(temporaryFolder());
+    const tempDir = new Scratch(temporaryFolder());
     const catalog =
       process.env["OPENNEBULA_TEST_CATALOG"] ??
-      scratch.write("catalog.json", JSON.stringify(alpineAppliances));
+      tempDir.write("catalog.json", JSON.stringify(alpineAppliances));
     const shared = [this.engine, ...(process.env["OPENNEBULA_TEST_MOUNTS"]?.split(":") ?? [])];
     const mounts = [
       `${realpathSync(process.execPath)}:/usr/local/bin/node`,
       `${kubernetes}:/opt/kubernetes`,
       `${projectFolder}:/opt/project`,
       `${catalog}:/srv/catalog.json`,
-      `${await saveImages(image, scratch)}:/srv/images.tar`,
+      `${await saveImages(image, tempDir)}:/srv/images.tar`,
       ...shared.map((directory) => `${directory}:${directory}`),
     ];
     await docker([
@@ -115,7 +115,7 @@ export class QuickstartHost {
 }
 
 /** Saves the pause image, and the front-end's image with the certificate of the test host's sites. Returns the archive's path. */
-async function saveImages(image: string, scratch: Scratch): Promise<string> {
+async function saveImages(image: string, tempDir: Scratch): Promise<string> {
   const dockerfiles = {
     "quickstart-pause": 'FROM debian:12-slim\nENTRYPOINT ["sleep", "infinity"]',
     [frontEndImage]: [
@@ -126,6 +126,6 @@ async function saveImages(image: string, scratch: Scratch): Promise<string> {
   for (const [tag, dockerfile] of Object.entries(dockerfiles)) {
     await docker(["build", "--tag", tag, "-"], dockerfile);
   }
-  await docker(["save", "--output", scratch.at("images.tar"), ...Object.keys(dockerfiles)]);
-  return scratch.at("images.tar");
+  await docker(["save", "--output", tempDir.at("images.tar"), ...Object.keys(dockerfiles)]);
+  return tempDir.at("images.tar");
 }

@@ -3,23 +3,23 @@ import { connect } from "node:net";
 import type * as automation from "@pulumi/pulumi/automation";
 import { outputIn } from "./kubectl";
 
-/** Whether something accepts connections there. */
+/** Returns true if a TCP port accepts connections. */
 export async function answers(host: string, port: number, seconds = 10): Promise<boolean> {
   const socket = connect({ host, port });
   const connected = once(socket, "connect", { signal: AbortSignal.timeout(seconds * 1000) });
-  const isThere = await connected.then(Boolean, () => false);
+  const isOpen = await connected.then(Boolean, () => false);
   socket.destroy();
-  return isThere;
+  return isOpen;
 }
 
-/** A stack output that must be a text. */
+/** Returns a stack output, and throws unless it is a string. */
 export function declaredOutput(outputs: automation.OutputMap, name: string): string {
   const value: unknown = outputs[name]?.value;
   if (typeof value !== "string") throw new Error(`The stack has no output ${name}.`);
   return value;
 }
 
-/** What a script printed that ran as oneadmin in the container of oned. */
+/** Runs a script as oneadmin in the oned container, and returns its stdout. */
 export function oneadmin(name: string, script: string): Promise<string> {
   return outputIn({ namespace: name, pod: `${name}-0`, container: "oned" }, script);
 }

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { temporaryFolder } from "./scratch";
 
-/** Commands on PATH that write down how they are called. Docker has an image once it has built it. */
+/** Creates fake `docker` and `kind` commands that record their calls. `docker image` succeeds after `docker build`. */
 export function recordedCommands(): { env: NodeJS.ProcessEnv; calls: () => string[] } {
   const bin = temporaryFolder();
   const log = join(bin, "calls");

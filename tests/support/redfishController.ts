@@ -3,18 +3,18 @@ import { Stub } from "./listen";
 
 const systems = "/redfish/v1/Systems";
 
-/** A management controller with the habits that makers give theirs, and that simulators lack. */
+/** A fake Redfish BMC with vendor quirks that Redfish simulators lack. */
 export class RedfishController extends Stub {
-  /** Each request, with the login if it had one. */
+  /** The requests received, each marked if it had credentials. */
   readonly asked: string[] = [];
   state = "On";
   uuid = "4C4C4544-0042-3510-8052-B7C04F305731";
   members = [`${systems}/1`];
-  /** Answers to this number of requests are "unavailable", as while it switches. */
+  /** The number of upcoming requests that get status 503, as during a power transition. */
   away = 0;
-  /** What it shows instead of the state, a reading each time, as after its own restart. */
+  /** Power states to report instead of `state`, one per request, as after a restart of the BMC. */
   readings: string[] = [];
-  /** Another answer for a request; undefined for the usual one. */
+  /** A custom handler. It returns true if it has responded, or undefined for the default response. */
   habit: ((request: IncomingMessage, response: ServerResponse) => true | undefined) | undefined;
 
   protected override answer(request: IncomingMessage, response: ServerResponse): void {
@@ -33,7 +33,7 @@ export class RedfishController extends Stub {
     if (method === "POST") {
       this.state = "Off";
       this.away = 2;
-      // Makers carry orders out as tasks.
+      // Real BMCs run power actions as asynchronous tasks.
       response.writeHead(202, { location: "/redfish/v1/TaskService/Tasks/7" });
       response.end('{ "@odata.type": "#Task.v1_4_3.Task", "TaskState": "Running" }');
       return;
@@ -50,11 +50,11 @@ export class RedfishController extends Stub {
   }
 }
 
-/** A redirect with this code from paths without a slash at the end, to another address if there is one. */
-export function slashed(code: number, other = ""): RedfishController["habit"] {
+/** Returns a quirk that redirects paths without a trailing slash, or all requests if `origin` is given. */
+export function slashed(code: number, origin = ""): RedfishController["habit"] {
   return ({ url = "" }, response) => {
-    if (url.endsWith("/") && other === "") return undefined;
-    response.writeHead(code, { location: `${other}${url.replace(/\/$/, "")}/` }).end();
+    if (url.endsWith("/") && origin === "") return undefined;
+    response.writeHead(code, { location: `${origin}${url.replace(/\/$/, "")}/` }).end();
     return true;
   };
 }

@@ -3,10 +3,10 @@ import { Problems } from "../../components/validation/problems";
 import type { OpenNebulaArgs } from "../../index";
 import { minimal } from "./scenarios";
 
-/** Arguments as another language or a stack file may give them: TypeScript checks neither. */
+/** Arguments without type checking, as another language or a stack configuration file can pass them. */
 export type LooseArgs = Readonly<Record<string, unknown>>;
 
-/** The minimal arguments and these, unchecked. */
+/** Merges unchecked arguments into the minimal ones. */
 export function loosely(args: LooseArgs): OpenNebulaArgs {
   return { ...minimal, ...args };
 }

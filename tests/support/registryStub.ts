@@ -1,18 +1,18 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Stub } from "./listen";
 
-/** Plays a registry, with a token server beside it where it wants a login. */
+/** A fake container registry with a built-in token server. */
 export class RegistryStub extends Stub {
   readonly requests: string[] = [];
-  /** How it wants users to log in. */
+  /** The authentication scheme that the registry requires. */
   login: "none" | "basic" | "bearer" = "none";
-  /** Status of an upload that somebody begins who is logged in. */
+  /** The status code for an authenticated request that starts an upload. */
   uploads = 202;
-  /** Where an upload goes on; here unless said otherwise. */
+  /** The Location header of a started upload. Default: a URL on this server. */
   location = "";
-  /** The logins that came, one for each request that had one. */
+  /** The Authorization headers received. */
   readonly logins: string[] = [];
-  /** Tags and digests that it has. */
+  /** The tags and digests that exist. */
   readonly images: string[] = [];
 
   protected override answer(request: IncomingMessage, response: ServerResponse): void {
@@ -34,12 +34,14 @@ export class RegistryStub extends Stub {
 
   private isKnown({ headers: { authorization } }: IncomingMessage): boolean {
     if (this.login === "none") return true;
-    return authorization === (this.login === "basic" ? basic("me", "right") : "Bearer a-token");
+    return (
+      authorization === (this.login === "basic" ? formatBasicAuth("me", "right") : "Bearer a-token")
+    );
   }
 
   private giveToken({ headers }: IncomingMessage, response: ServerResponse): void {
-    const isKnown = headers.authorization === basic("me", "right");
-    response.writeHead(isKnown ? 200 : 401).end(JSON.stringify({ token: "a-token" }));
+    const isAuthorized = headers.authorization === formatBasicAuth("me", "right");
+    response.writeHead(isAuthorized ? 200 : 401).end(JSON.stringify({ token: "a-token" }));
   }
 
   private serve(method: string, url: string, response: ServerResponse): void {
@@ -52,6 +54,6 @@ export class RegistryStub extends Stub {
   }
 }
 
-function basic(username: string, password: string): string {
+function formatBasicAuth(username: string, password: string): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
 }

@@ -5,17 +5,17 @@ import { type CommandResult, runCommand } from "./command";
 import { projectFolder } from "./projectFiles";
 import { Scratch, temporaryFolder } from "./scratch";
 
-const settings = [
+const gitConfig = [
   "user.name=Operator",
   "user.email=operator@example.net",
   "init.defaultBranch=main",
 ];
 
-/** A project of a user's own, which git can keep. */
+/** A user's Pulumi project in a temporary directory, with Git helpers. */
 export class RehearsalProject extends Scratch {
   readonly folder = this.path;
 
-  /** Files by name; `Pulumi.yaml` has a default. */
+  /** Writes the files, keyed by name. `Pulumi.yaml` has a default. */
   constructor(files: Readonly<Record<string, string>>) {
     super(temporaryFolder());
     const all = { "Pulumi.yaml": "name: sample\nruntime: nodejs\n", ...files };
@@ -28,38 +28,38 @@ export class RehearsalProject extends Scratch {
   }
 
   git(...args: string[]): string {
-    return execFileSync("git", [...settings.flatMap((each) => ["-c", each]), ...args], {
+    return execFileSync("git", [...gitConfig.flatMap((setting) => ["-c", setting]), ...args], {
       cwd: this.folder,
       encoding: "utf8",
     });
   }
 
-  /** Commits all that is there, in a repository that the first commit makes. */
+  /** Commits all files, and initializes the repository if necessary. */
   commit(message = "change"): void {
     this.git("init", "--quiet");
     this.git("add", "--all");
     this.git("commit", "--quiet", "--allow-empty", "--message", message);
   }
 
-  /** Runs one of the package's commands there, such as "opennebulaDiff". */
+  /** Runs one of the package's executables in the project, such as "opennebulaDiff". */
   cli(command: string, flags: readonly string[], env = {}): Promise<CommandResult> {
     const file = join(projectFolder, "bin", "cli", `${command}.js`);
-    const place = { cwd: this.folder, env: { ...process.env, ...env } };
-    return runCommand(process.execPath, [file, ...flags], place);
+    const options = { cwd: this.folder, env: { ...process.env, ...env } };
+    return runCommand(process.execPath, [file, ...flags], options);
   }
 
   rehearse(...flags: string[]): Promise<CommandResult> {
     return this.cli("opennebulaRehearse", flags);
   }
 
-  /** Manifests by file name. */
-  manifests(folder = join("rehearsal", "dev")): Record<string, string> {
-    const names = readdirSync(this.at(folder)).filter((name) => name.endsWith(".yaml"));
-    return Object.fromEntries(names.map((name) => [name, this.read(join(folder, name))]));
+  /** Reads the rendered manifests, keyed by file name. */
+  manifests(directory = join("rehearsal", "dev")): Record<string, string> {
+    const names = readdirSync(this.at(directory)).filter((name) => name.endsWith(".yaml"));
+    return Object.fromEntries(names.map((name) => [name, this.read(join(directory, name))]));
   }
 }
 
-/** Rehearses a program that is only needed once. */
+/** Renders the manifests of a program in a throwaway project. */
 export async function rehearseProgram(
   files: Readonly<Record<string, string>>,
   ...flags: string[]

@@ -6,7 +6,7 @@ import { readProject } from "../../cli/lib/yaml/projectFile";
 import { rehearseHere } from "./inProcess";
 import { projectFolder } from "./projectFiles";
 
-/** A Kubernetes object, as far as all of them are alike. */
+/** The fields that all Kubernetes objects share. */
 export interface Manifest {
   apiVersion: string;
   kind: string;
@@ -14,21 +14,21 @@ export interface Manifest {
   [key: string]: unknown;
 }
 
-/** A stack that can be rehearsed. */
+/** A stack that can be evaluated offline. */
 export interface RehearsedStack {
-  /** What tests call it. */
+  /** The name used in test titles. */
   title: string;
-  /** Folder of its project. */
+  /** The project directory. */
   folder: string;
   stack: string;
-  /** The program, if it isn't the one that its project names. */
+  /** Overrides the project's program. */
   program?: string;
 }
 
-/** The program that this project's own stacks run. */
+/** The program of this repository's stacks. */
 export const ownProgram = join(projectFolder, "stack", "index.ts");
 
-/** The objects that a stack's rehearsal writes, in the order in which they are applied. */
+/** Renders a stack's manifests, in the order in which they are applied. */
 export async function rehearsed(
   { folder: cwd, stack, program }: RehearsedStack,
   withSecrets = false,
@@ -37,20 +37,20 @@ export async function rehearsed(
   return files.map(({ text }) => load(text) as Manifest);
 }
 
-/** Whether an object is of a kind of Kubernetes' own: the others, and their schemas, come with who brings them. */
+/** Returns true if an object's kind is built into Kubernetes, as opposed to a custom resource. */
 export function isOfKubernetes({ apiVersion }: Manifest): boolean {
   const [group = ""] = apiVersion.split("/");
   return !group.includes(".") || /^[a-z.]+(?<!gateway\.networking)\.k8s\.io$/.test(group);
 }
 
-/** Every stack of this project and of its examples. */
+/** Lists the stacks of this repository and of its examples. */
 export function shippedStacks(): RehearsedStack[] {
   const examples = join(projectFolder, "examples");
-  const folders = readdirSync(examples)
+  const directories = readdirSync(examples)
     .map((name) => join(examples, name))
     // These need their own dependencies installed.
-    .filter((folder) => !existsSync(join(folder, "package.json")))
-    .filter((folder) => readProject(folder).language === "nodejs");
+    .filter((directory) => !existsSync(join(directory, "package.json")))
+    .filter((directory) => readProject(directory).language === "nodejs");
   return [
     ...listStackNames(readProject(projectFolder)).map((stack) => ({
       title: `stack ${stack}`,
@@ -58,6 +58,10 @@ export function shippedStacks(): RehearsedStack[] {
       stack,
       program: ownProgram,
     })),
-    ...folders.map((folder) => ({ title: `example ${basename(folder)}`, folder, stack: "dev" })),
+    ...directories.map((directory) => ({
+      title: `example ${basename(directory)}`,
+      folder: directory,
+      stack: "dev",
+    })),
   ];
 }

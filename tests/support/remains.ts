@@ -1,14 +1,14 @@
 import { OutsideHost } from "./outsideHost";
 
-/** What a suite has made, which is taken away after it, the last first; nothing of it is there where tests are skipped. */
+/** Collects cleanup actions for what a suite has created, and runs them in reverse order. */
 export class Remains {
   private readonly removals: (() => unknown)[] = [];
 
-  add(remove: () => unknown): void {
-    this.removals.push(remove);
+  add(action: () => unknown): void {
+    this.removals.push(action);
   }
 
-  /** A machine outside the cluster. */
+  /** Adds a host outside the cluster, and registers its removal. */
   async outsideHost(hasFiles = true): Promise<OutsideHost> {
     const host = await OutsideHost.add(hasFiles);
     this.add(() => host.remove());
@@ -16,6 +16,6 @@ export class Remains {
   }
 
   async remove(): Promise<void> {
-    for (const remove of this.removals.reverse()) await remove();
+    for (const action of this.removals.reverse()) await action();
   }
 }

@@ -1,14 +1,16 @@
 import { load } from "js-yaml";
 import { fixture } from "./projectFiles";
 
-/** A program of the user's own whose objects take values from Secrets and ConfigMaps that are replaced, and their namespace. */
+/** A user program whose objects depend on Secrets and ConfigMaps that get replaced. */
 export const cascadingProgram = fixture("programs/cascade.js");
 export const cascadeNamespace = "cascade-test";
 
-/** One that says when its resources are replaced. Its objects are written to files. */
+/** A user program that sets replacement options on its resources. Its provider renders the objects to files. */
 export const lifecycleProgram = fixture("programs/lifecycle.js");
 
-/** What another text does to the resources of each, and what another folder does to those of the second. */
+/**
+ * The expected steps of each program when its text input changes, and of `lifecycleProgram` when its directory changes.
+ */
 export const replacements = load(fixture("replacements.yaml")) as Readonly<
   Record<"cascading" | "lifecycle" | "moved", readonly string[]>
 >;

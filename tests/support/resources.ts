@@ -2,19 +2,19 @@ import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import type { EvaluationContext } from "../../cli/lib/evaluate/monitor/mockMonitor";
 import type { Registration, ResourceRequest } from "../../cli/lib/evaluate/resources/resource";
 
-/** A stack that is rehearsed, in the usual form but for what is named. */
-export function siteOf(more: Partial<EvaluationContext> = {}): EvaluationContext {
-  const none = { cwd: ".", config: {}, secretKeys: [], withSecrets: false };
-  return { project: { name: "p" }, stack: "s", ...none, ...more };
+/** Builds an evaluation context with defaults. */
+export function siteOf(overrides: Partial<EvaluationContext> = {}): EvaluationContext {
+  const defaults = { cwd: ".", config: {}, secretKeys: [], withSecrets: false };
+  return { project: { name: "p" }, stack: "s", ...defaults, ...overrides };
 }
 
-/** A resource on its way to the monitor, in the usual form but for what is named. */
+/** Builds a resource request to the monitor with defaults. */
 export function requestOf(
   type: string,
   name: string,
-  more: Partial<ResourceRequest> = {},
+  overrides: Partial<ResourceRequest> = {},
 ): ResourceRequest {
-  const none = {
+  const defaults = {
     parent: "",
     provider: "",
     inputs: {},
@@ -22,20 +22,20 @@ export function requestOf(
     secretOutputs: [],
     aliases: [],
   };
-  return { type, name, custom: true, ...none, ...more };
+  return { type, name, custom: true, ...defaults, ...overrides };
 }
 
-/** A resource that a program declared, in the usual form but for what is named. */
+/** Builds a resource registration with defaults. */
 export function registrationOf(
   type: string,
   name: string,
-  more: Partial<Registration> = {},
+  overrides: Partial<Registration> = {},
 ): Registration {
-  return { ...requestOf(type, name), urn: name, existing: false, state: {}, ...more };
+  return { ...requestOf(type, name), urn: name, existing: false, state: {}, ...overrides };
 }
 
-/** A rehearsal that found nothing but what is named. */
-export function rehearsalOf(more: Partial<Evaluation> = {}): Evaluation {
+/** Builds an evaluation result that is empty by default. */
+export function rehearsalOf(overrides: Partial<Evaluation> = {}): Evaluation {
   return {
     project: "cloud",
     projectFolder: "/cloud",
@@ -48,6 +48,6 @@ export function rehearsalOf(more: Partial<Evaluation> = {}): Evaluation {
     outputs: {},
     warnings: [],
     placeholders: [],
-    ...more,
+    ...overrides,
   };
 }

@@ -4,36 +4,36 @@ import type { Library } from "./library";
 import { projectFolder } from "./projectFiles";
 import { skipBecause } from "./skip";
 
-/** Ruby that loads a stand-in of OpenNebula, PlayedOned, which a program gets in the place of an Oned. */
+/** Ruby code that loads `PlayedOned`, an in-process fake that a program can use in place of `Oned`. */
 export const inPlace = `require "${join(projectFolder, "tests/fixtures/in_place")}"\n`;
 
-/** Skips a chapter aloud where Ruby lacks a gem. */
+/** Skips the suite if a Ruby gem is missing. */
 export function needGem(scripts: Library, name: string): void {
   before(async function () {
     const { code } = await scripts.script(`ruby -r ${name} -e 0`);
-    if (code !== 0) skipBecause(this, `Ruby has no ${name}`);
+    if (code !== 0) skipBecause(this, `the Ruby gem ${name} is not installed`);
   });
 }
 
-/** Skips a chapter aloud where Ruby has no nokogiri. */
+/** Skips the suite if the nokogiri gem is missing. */
 export function needNokogiri(scripts: Library): void {
   needGem(scripts, "nokogiri");
 }
 
-/** Runs Ruby after these files of docker/library, and returns what it prints. */
+/** Runs Ruby code with these files of docker/library loaded, and returns its stdout. */
 export async function rubyOutput(
   scripts: Library,
   files: readonly string[],
   code: string,
   variables: NodeJS.ProcessEnv = {},
 ): Promise<string> {
-  const folder = "/usr/local/lib/opennebula-kubernetes";
-  const options = files.map((file) => `-r ${folder}/${file}`).join(" ");
-  const given = { ...variables, CODE: code };
-  const former = scripts.forksRuby;
+  const directory = "/usr/local/lib/opennebula-kubernetes";
+  const options = files.map((file) => `-r ${directory}/${file}`).join(" ");
+  const env = { ...variables, CODE: code };
+  const previous = scripts.forksRuby;
   scripts.forksRuby = true;
-  const running = scripts.script(`ruby ${options} -e "$CODE"`, "", given);
-  scripts.forksRuby = former;
+  const running = scripts.script(`ruby ${options} -e "$CODE"`, "", env);
+  scripts.forksRuby = previous;
   const { stdout, stderr } = await running;
   expect(stderr).to.equal("");
   return stdout.trim();

@@ -5,17 +5,17 @@ import { projectFolder } from "./projectFiles";
 import { temporaryFolder } from "./scratch";
 import { executableOnPath } from "./searchPath";
 
-/** What scripts need whose Ruby programs begin in no time. */
+/** The environment that makes scripts fork Ruby programs from the fork server, which avoids the startup time. */
 export interface RubyForks {
   readonly variables: NodeJS.ProcessEnv;
-  /** Large libraries that Ruby hasn't got, by their names. */
+  /** Names of the libraries that the server failed to preload. */
   readonly missing: readonly string[];
 }
 
 const fixtures = join(projectFolder, "tests", "fixtures", "ruby");
 let started: Promise<RubyForks> | undefined;
 
-/** A process for all tests of this one, which has loaded Ruby's large libraries. Without Ruby there is none. */
+/** Starts one fork server per test process, with Ruby's large libraries preloaded. Does nothing without Ruby. */
 export function rubyForks(): Promise<RubyForks> {
   started ??= start();
   return started;
@@ -25,12 +25,12 @@ async function start(): Promise<RubyForks> {
   const ruby = executableOnPath("ruby", process.env);
   if (ruby === undefined) return { variables: {}, missing: ["ruby"] };
   const socket = join(temporaryFolder(), "forks");
-  const forks = spawn(ruby, [join(fixtures, "forks.rb"), socket], {
+  const server = spawn(ruby, [join(fixtures, "forks.rb"), socket], {
     env: { ...process.env, LANG: "C.UTF-8" },
     stdio: ["pipe", "pipe", "inherit"],
   });
-  const missing = (await text(forks.stdout)).split(" ").filter(Boolean);
-  forks.unref();
+  const missing = (await text(server.stdout)).split(" ").filter(Boolean);
+  server.unref();
   const path = [fixtures, process.env["PATH"] ?? ""].join(delimiter);
   return { variables: { PATH: path, RUBY: ruby, FORKS: socket }, missing };
 }

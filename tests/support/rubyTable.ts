@@ -1,27 +1,29 @@
 import { expect } from "chai";
 import type { Library } from "./library";
 
-/** A test, the Ruby that it runs, and what this prints. */
+/** A test title, Ruby code, and its expected output. */
 export type RubyRow = readonly [title: string, code: string, printed: string | RegExp];
 
-const folder = "/usr/local/lib/opennebula-kubernetes/raft";
+const raftDir = "/usr/local/lib/opennebula-kubernetes/raft";
 
-/** Loads Ruby files of docker/library/raft and what `setting` defines once, and runs each row in a fork of that process. */
+/**
+ * Defines a test for each case. Loads the files of docker/library/raft and `setup` once, and runs each case in a fork.
+ */
 export function testRuby(
   scripts: Library,
   files: readonly string[],
-  setting: string,
-  rows: readonly RubyRow[],
+  setup: string,
+  cases: readonly RubyRow[],
 ): void {
   let printed: readonly string[] = [];
   before(async () => {
-    const loads = files.map((file) => `-r ${folder}/${file}.rb`).join(" ");
+    const loads = files.map((file) => `-r ${raftDir}/${file}.rb`).join(" ");
     const { stdout, stderr } = await scripts.script(`
 mkdir -p /run/one/raft /var/lib/one/.opennebula-kubernetes
 HOME=/var/lib/one OPENNEBULA_POD_UID=an-identity ruby -r json -r fileutils ${loads} - <<'RUBY'
 include Raft
-${setting}
-def print_of(code)
+${setup}
+def capture_output(code)
   FileUtils.rm_f(Dir['/run/one/raft/*'])
   reader, writer = IO.pipe
   pid = fork do
@@ -32,18 +34,18 @@ def print_of(code)
   writer.close
   reader.read.tap { Process.wait(pid) }
 end
-puts JSON.generate(JSON.parse(DATA.read).map { |code| print_of(code) })
+puts JSON.generate(JSON.parse(DATA.read).map { |code| capture_output(code) })
 __END__
-${JSON.stringify(rows.map(([, code]) => code))}
+${JSON.stringify(cases.map(([, code]) => code))}
 RUBY`);
     printed = stdout === "" ? [stderr] : (JSON.parse(stdout) as string[]);
   });
 
-  for (const [place, [title, , wanted]] of rows.entries()) {
+  for (const [index, [title, , expected]] of cases.entries()) {
     it(title, () => {
-      const found = printed[place]?.trim() ?? printed[0];
-      if (typeof wanted === "string") expect(found).to.equal(wanted);
-      else expect(found).to.match(wanted);
+      const actual = printed[index]?.trim() ?? printed[0];
+      if (typeof expected === "string") expect(actual).to.equal(expected);
+      else expect(actual).to.match(expected);
     });
   }
 }

@@ -3,42 +3,42 @@ import sshpk from "sshpk";
 
 export interface Sample {
   readonly privateKey: string;
-  /** As OpenSSH writes it, without comment. */
+  /** In OpenSSH format, without a comment. */
   readonly publicKey: string;
 }
 
-/** The public part of a private key, as the provider tls would tell it. */
+/** Derives the OpenSSH public key from a private key, as the tls provider does. */
 export function publicKeyOf(pem: string): string {
   const key = sshpk.parsePrivateKey(pem, "auto").toPublic();
   key.comment = "";
   return key.toString("ssh").trim();
 }
 
-function sample(privateKey: string): Sample {
+function toKeyPair(privateKey: string): Sample {
   return { privateKey, publicKey: publicKeyOf(privateKey) };
 }
 
 const rsa = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
 const ec = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
 
-/** Another key of the kind that is made for oneadmin. */
+/** Generates an RSA key pair like oneadmin's. */
 export function anotherKey(): Sample {
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-  return sample(privateKey.export({ type: "pkcs1", format: "pem" }).toString());
+  return toKeyPair(privateKey.export({ type: "pkcs1", format: "pem" }).toString());
 }
 
-/** Another key of the kind that is made for the SSH server. */
+/** Generates an Ed25519 key pair like the SSH server's. */
 export function anotherHostKey(): Sample {
-  return sample(sshpk.generatePrivateKey("ed25519").toString("openssh"));
+  return toKeyPair(sshpk.generatePrivateKey("ed25519").toString("openssh"));
 }
 
-/** Keys made for this run: no private key, not even a worthless one, lies in the repository. */
+/** Keys generated for each run, so that the repository contains no private key. */
 export const sampleKeys = {
-  pkcs1: sample(rsa.export({ type: "pkcs1", format: "pem" }).toString()),
-  pkcs8: sample(rsa.export({ type: "pkcs8", format: "pem" }).toString()),
-  sec1: sample(ec.export({ type: "sec1", format: "pem" }).toString()),
-  openssh: sample(sshpk.generatePrivateKey("ed25519").toString("openssh")),
-  /** An encrypted one, of which nothing but the algorithm can be told. */
+  pkcs1: toKeyPair(rsa.export({ type: "pkcs1", format: "pem" }).toString()),
+  pkcs8: toKeyPair(rsa.export({ type: "pkcs8", format: "pem" }).toString()),
+  sec1: toKeyPair(ec.export({ type: "sec1", format: "pem" }).toString()),
+  openssh: toKeyPair(sshpk.generatePrivateKey("ed25519").toString("openssh")),
+  /** An encrypted private key, which reveals only its algorithm. */
   encrypted: rsa
     .export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "canary-phrase" })
     .toString(),
@@ -47,7 +47,7 @@ export const sampleKeys = {
   },
 };
 
-/** A public key of OpenSSH's form that nobody has, by a name of at most 32 letters. */
+/** Builds a well-formed OpenSSH public key from a name of at most 32 characters. It has no private key. */
 export function publicKeyNamed(name: string): string {
   const parts = [Buffer.from("ssh-ed25519"), Buffer.alloc(32, `${name} `)];
   const framed = parts.flatMap((part) => [Buffer.from([0, 0, 0, part.length]), part]);

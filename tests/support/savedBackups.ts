@@ -1,58 +1,61 @@
 import type { KeptData } from "./keptData";
 import { at, type JsonObject, textAt, textsAt } from "./wire";
 
-/** A front-end that makes backups. */
-interface Saving {
+/** The state of a front-end that its backups depend on. */
+interface BackupContext {
   readonly args: JsonObject | undefined;
   readonly namespace: string;
   readonly cloud: string;
-  /** Its SSH key. */
+  /** oneadmin's SSH key. */
   readonly key: string;
-  /** Passwords that people have given. */
-  readonly given: ReadonlySet<string>;
-  readonly declared: (kind: string, name: string) => JsonObject | undefined;
-  /** Which key or password is in a field of a Secret. */
-  readonly secret: (name: string, field: string) => string;
-  readonly identity: (text: string) => string;
+  /** Passwords that the user has supplied. */
+  readonly userPasswords: ReadonlySet<string>;
+  readonly findInputs: (kind: string, name: string) => JsonObject | undefined;
+  /** Identifies the key or password in a field of a Secret. */
+  readonly identifySecret: (name: string, field: string) => string;
+  readonly identify: (text: string) => string;
 }
 
-/** Makes all backups that are declared. */
+/** Simulates all configured backups. */
 export function saveBackups(
   data: KeptData,
   inCluster: ReadonlySet<string>,
-  frontEnd: Saving,
+  frontEnd: BackupContext,
 ): void {
-  const { args, namespace, given, cloud, key, declared, secret } = frontEnd;
-  saveMachines(data, inCluster, frontEnd);
-  if (declared("CronJob", "one-backup") === undefined) return;
+  const { args, namespace, userPasswords, cloud, key, findInputs, identifySecret } = frontEnd;
+  simulateVmBackups(data, inCluster, frontEnd);
+  if (findInputs("CronJob", "one-backup") === undefined) return;
   const volume = textAt(args, "backup.repository.volume.existingClaim") || "one-backup";
-  const place = at(args, "backup.repository.s3") ? "backups" : `${namespace}/${volume}`;
+  const location = at(args, "backup.repository.s3") ? "backups" : `${namespace}/${volume}`;
   const passwords = ["password", "former-password"]
-    .map((field) => secret("one-backup", field))
-    .filter((one) => one !== "");
-  data.save(place, passwords, [...inCluster], given, { cloud, key });
+    .map((field) => identifySecret("one-backup", field))
+    .filter((password) => password !== "");
+  data.save(location, passwords, [...inCluster], userPasswords, { cloud, key });
 }
 
-/** Makes backups of machines, whose last password OpenNebula's database has, and copies of them, whose last one it hasn't. */
-function saveMachines(
+/**
+ * Simulates VM backups and their replication. OpenNebula's database stores the last password of the primary repository,
+ * but not that of the secondary repository.
+ */
+function simulateVmBackups(
   data: KeptData,
   inCluster: ReadonlySet<string>,
-  { namespace, cloud, given, declared, identity }: Saving,
+  { namespace, cloud, userPasswords, findInputs, identify }: BackupContext,
 ): void {
   const passwords = (secret: string): string[] => {
-    const settings = at(declared("Secret", secret), "stringData.settings.json");
-    return textsAt(settings, "made").map(identity);
+    const settings = at(findInputs("Secret", secret), "stringData.settings.json");
+    return textsAt(settings, "made").map(identify);
   };
-  if (declared("CronJob", "one-vm-backup") === undefined) return;
+  if (findInputs("CronJob", "one-vm-backup") === undefined) return;
   const saved = { cloud, key: "" };
-  const first = `${namespace}/one-vm-backup`;
-  const { repository } = data.at(first);
+  const primary = `${namespace}/one-vm-backup`;
+  const { repository } = data.at(primary);
   const known = repository?.cloud === cloud ? [...repository.opens] : [];
-  data.save(first, passwords("one-vm-backup"), known, given, saved);
-  const copies = declared("CronJob", "one-vm-backup-copy");
-  if (copies === undefined) return;
+  data.save(primary, passwords("one-vm-backup"), known, userPasswords, saved);
+  const replication = findInputs("CronJob", "one-vm-backup-copy");
+  if (replication === undefined) return;
   const pod = "spec.jobTemplate.spec.template.spec.volumes.kept-passwords";
-  const kept = at(copies, pod) === undefined ? [] : [...inCluster];
-  // Only the cluster keeps their password when no machine is backed up any more.
-  data.save(`${namespace}/copies`, passwords("one-vm-backup-copy"), kept, given, saved);
+  const retained = at(replication, pod) === undefined ? [] : [...inCluster];
+  // Once VM backups are disabled, only the cluster retains the secondary repository's password.
+  data.save(`${namespace}/copies`, passwords("one-vm-backup-copy"), retained, userPasswords, saved);
 }

@@ -1,4 +1,4 @@
-/** A virtual machine with one disk and one network card, as a backup describes it. */
+/** The XML of a VM with one disk and one NIC, as stored in a backup. */
 export const description = `<VM><ID>42</ID><NAME>web</NAME><TEMPLATE><CPU>1</CPU><MEMORY>512</MEMORY>
 <DISK><DISK_ID>0</DISK_ID><IMAGE_ID>7</IMAGE_ID><TYPE>FILE</TYPE><TARGET>vda</TARGET><SIZE>100</SIZE></DISK>
 <NIC><NIC_ID>0</NIC_ID><NAME>NIC0</NAME><IP>10.0.0.5</IP><MAC>02:00:0a:00:00:05</MAC></NIC></TEMPLATE><USER_TEMPLATE/></VM>`;
@@ -11,16 +11,13 @@ const snapshots = JSON.stringify([
   },
 ]).replaceAll('"', '\\"');
 
-/** A script in the place of restic, with a repository that has these disks in each snapshot. */
-export function resticWith(
-  disks: readonly string[] = ["first disk"],
-  machine = description,
-): string {
-  const folder = "/var/lib/one/datastores/0/42/backup";
+/** Builds a script that fakes restic, with these disks in each snapshot. */
+export function resticWith(disks: readonly string[] = ["first disk"], vmXml = description): string {
+  const directory = "/var/lib/one/datastores/0/42/backup";
   const files: Record<string, string> = {
-    [`${folder}/vm.xml`]: Buffer.from(machine).toString("base64"),
+    [`${directory}/vm.xml`]: Buffer.from(vmXml).toString("base64"),
   };
-  disks.forEach((content, number) => (files[`${folder}/disk.${number}.0`] = content));
+  disks.forEach((content, index) => (files[`${directory}/disk.${index}.0`] = content));
   const nodes = Object.entries(files).map(([path, { length: size }]) =>
     JSON.stringify({ type: "file", path, size }).replaceAll('"', '\\"'),
   );

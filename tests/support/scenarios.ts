@@ -2,20 +2,20 @@ import { rootCertificates } from "node:tls";
 import type { OpenNebulaArgs } from "../../index";
 import { sampleKeys } from "./sampleKeys";
 
-/** The least that has to be said, with an image that exists. */
+/** The minimal arguments, with a prebuilt image. */
 export const minimal: OpenNebulaArgs & Required<Pick<OpenNebulaArgs, "image">> = {
   version: "7.4.0",
   image: { reference: `registry.example.net/opennebula@sha256:${"a".repeat(64)}` },
 };
 
-/** Secrets that must never be seen: a test looks for their texts. */
+/** Secret values that tests search for, because they must never leak. */
 export const canaries = {
   oneadminPassword: "canary-oneadmin-password",
   registryPassword: "canary-registry-password",
   secretSetting: "canary-secret-setting",
 };
 
-/** Deployments that differ as much as they can; the snapshots show them whole. */
+/** Deployments that cover as many different arguments as possible. The snapshots contain their complete output. */
 export const scenarios: Readonly<Record<string, OpenNebulaArgs>> = {
   minimal,
   build: {

@@ -2,26 +2,26 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-const all = realpathSync(mkdtempSync(join(tmpdir(), "opennebula-tests-")));
+const root = realpathSync(mkdtempSync(join(tmpdir(), "opennebula-tests-")));
 process.on("exit", () => {
-  rmSync(all, { recursive: true, force: true });
+  rmSync(root, { recursive: true, force: true });
 });
 
-/** A new folder, which is removed when this process ends. */
+/** Creates a temporary directory that is removed when the process exits. */
 export function temporaryFolder(): string {
-  return mkdtempSync(join(all, "test-"));
+  return mkdtempSync(join(root, "test-"));
 }
 
-/** A folder of a test's own. */
+/** A test's temporary directory. */
 export class Scratch {
   constructor(public path = "") {}
 
-  /** Path of something in it. */
+  /** Returns the path of an entry in the directory. */
   at(...names: string[]): string {
     return join(this.path, ...names);
   }
 
-  /** Writes a file, whose folders are made; answers with its path. */
+  /** Writes a file, creating its parent directories, and returns its path. */
   write(name: string, text: string | Buffer = "", mode?: number): string {
     const file = this.at(name);
     mkdirSync(dirname(file), { recursive: true });
@@ -30,16 +30,16 @@ export class Scratch {
   }
 }
 
-/** A folder for each test of the suite that asks for it, empty every time; the test may change `process.env`. */
+/** Provides an empty directory for each test of the suite, and restores `process.env` after each test. */
 export function scratchForEach(): Scratch {
-  const scratch = new Scratch();
-  const variables = { ...process.env };
+  const tempDir = new Scratch();
+  const originalEnv = { ...process.env };
   beforeEach(() => {
-    scratch.path = temporaryFolder();
+    tempDir.path = temporaryFolder();
   });
   afterEach(() => {
     for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);
-    Object.assign(process.env, variables);
+    Object.assign(process.env, originalEnv);
   });
-  return scratch;
+  return tempDir;
 }

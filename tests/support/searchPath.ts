@@ -10,21 +10,21 @@ function isExecutable(file: string): boolean {
   }
 }
 
-// npm puts the bin folders of node_modules in front of PATH: a wrapper there is not what the user installed.
-function isInstalledByUser(folder: string): boolean {
-  return folder !== "" && !folder.split(sep).includes("node_modules");
+// npm prepends node_modules/.bin to PATH. A wrapper there isn't the tool that the user installed.
+function isInstalledByUser(directory: string): boolean {
+  return directory !== "" && !directory.split(sep).includes("node_modules");
 }
 
-/** Full paths of an executable on PATH, outside of any node_modules, in the order of PATH. */
+/** Lists all executables with this name in PATH order, ignoring node_modules. */
 export function executablesOnPath(name: string, env: NodeJS.ProcessEnv): string[] {
   return (env["PATH"] ?? "")
     .split(delimiter)
     .filter(isInstalledByUser)
-    .map((folder) => join(folder, name))
+    .map((directory) => join(directory, name))
     .filter(isExecutable);
 }
 
-/** The one that runs when it is called by name. */
+/** Returns the first executable with this name on PATH, ignoring node_modules. */
 export function executableOnPath(name: string, env: NodeJS.ProcessEnv): string | undefined {
   return executablesOnPath(name, env)[0];
 }

@@ -13,38 +13,44 @@ import { saveBackups } from "./savedBackups";
 import type { Events } from "./settingsEvents";
 import { at, type Json, type JsonObject, textAt, textsAt } from "./wire";
 
-/** A key of one's own, as a Secret shows it. */
-const { privateKey: ownKey, publicKey: ownPublicKey } = sampleKeys.pkcs1;
-const ownMark = textAt(fingerprintSecret(`${ownKey.trim()}\n`, "key"), "secret-fingerprint");
+/** A user-supplied key, and its fingerprint in a Secret. */
+const { privateKey: userKey, publicKey: userPublicKey } = sampleKeys.pkcs1;
+const userKeyFingerprint = textAt(
+  fingerprintSecret(`${userKey.trim()}\n`, "key"),
+  "secret-fingerprint",
+);
 
-/** A cluster and a hypervisor that keep what each `up` of one front-end leaves, and the promises that it breaks. */
+/**
+ * A model of a cluster and a hypervisor. It tracks the effects of each `up` on one front-end, and records violated
+ * invariants.
+ */
 export class SettingsCloud {
   private readonly data = new KeptData();
   private readonly engine = new PlayedEngine({
     put: ({ declared }, isNew) => {
       this.put(declared, isNew);
     },
-    remove: (one) => {
-      this.remove(one);
+    remove: (entry) => {
+      this.remove(entry);
     },
   });
-  /** Storage classes of the claims that are there. */
+  /** The StorageClass of each existing PVC. */
   private readonly classes = new Map<string, string>();
   private readonly keptPasswords = new Set<string>();
-  /** Passwords that people have noted, as the manual asks, before they deleted the stack. */
+  /** Passwords that the user recorded before destroying the stack, as the manual instructs. */
   private readonly noted = new Set<string>();
-  /** Passwords that people have given, and so have. */
+  /** Passwords that the user has supplied, and therefore knows. */
   private readonly given = new Set<string>();
-  /** SSH keys that the hypervisor accepts; undefined before it has any. */
+  /** SSH keys that the hypervisor authorizes, or undefined before its first enrollment. */
   private accepted: ReadonlySet<string> | undefined;
   private readonly logins = new DatabaseLogins();
   private readonly found = {
-    declared: (kind: string, name: string) => this.declared(kind, name),
-    identity: (text: string) => this.identity(text),
+    findInputs: (kind: string, name: string) => this.declared(kind, name),
+    identify: (text: string) => this.identity(text),
   };
   private pod: Pod | undefined;
   private running = "";
-  /** The settings that chose the data that runs. */
+  /** The settings that selected the running data. */
   private home = "";
   private args: JsonObject | undefined;
   private outputs: JsonObject = {};
@@ -54,37 +60,50 @@ export class SettingsCloud {
     return this.data.broken;
   }
 
-  /** Changes the settings to `args`, of which the program makes `side`. Returns why that was refused or failed. */
-  up(args: JsonObject, side: StackSnapshot, { failing, isOff = false, ...events }: Events): string {
+  /**
+   * Updates to `args`, for which the program produces `snapshot`. Returns "done", or why the update was rejected or
+   * failed.
+   */
+  up(
+    args: JsonObject,
+    snapshot: StackSnapshot,
+    { failing, isOff = false, ...events }: Events,
+  ): string {
     const { isSaved, isDestroyed, isNamespaceGone } = events;
     if (isDestroyed) this.destroy();
     if (isNamespaceGone) this.loseNamespace();
     const { args: oldInputs, outputs: oldOutputs, running } = this;
     const inputs = { name: "one", oldInputs, newInputs: args, oldOutputs };
-    const [refusal] = oldInputs === undefined ? [] : listUpdateRejections(inputs);
-    if (refusal !== undefined) return `refused: ${refusal}`;
+    const [rejection] = oldInputs === undefined ? [] : listUpdateRejections(inputs);
+    if (rejection !== undefined) return `rejected: ${rejection}`;
     if (JSON.stringify(args) !== JSON.stringify(oldInputs)) this.outputs = {};
     [this.args, this.isOff] = [args, isOff];
     for (const path of ["backup.password", "keyRotation.formerBackupPassword"]) {
       this.given.add(textAt(args, path));
     }
-    const own = textAt(args, "storage.existingClaim");
-    if (own !== "") this.data.copy(this.pod?.claims[0] ?? "", `${this.namespace}/${own}`);
-    const failure = this.engine.up(side, failing);
+    const existingClaim = textAt(args, "storage.existingClaim");
+    if (existingClaim !== "") {
+      this.data.copy(this.pod?.claims[0] ?? "", `${this.namespace}/${existingClaim}`);
+    }
+    const failure = this.engine.up(snapshot, failing);
     if (failure === undefined) this.finish();
     if (running !== this.running) {
-      const home = JSON.stringify([args["namespace"], own, args["restore"]]);
-      if (this.home === home) this.data.broken.push("the front-end has begun anew");
-      this.home = home;
+      const dataSource = JSON.stringify([args["namespace"], existingClaim, args["restore"]]);
+      if (this.home === dataSource) {
+        this.data.broken.push("the front-end started with different data");
+      }
+      this.home = dataSource;
     }
     if (isSaved && this.running !== "") this.save();
-    if (this.logins.areBroken) this.data.broken.push("the database refuses the front-end");
+    if (this.logins.areBroken) {
+      this.data.broken.push("the database rejects the front-end's password");
+    }
     const known = [...this.engine.state.values()].map(({ id }) => id);
     this.data.judge([...known, ...this.given, ...this.noted], [...this.keptPasswords]);
     return failure ?? "done";
   }
 
-  /** Only here may data go. Hypervisors are prepared anew afterwards. */
+  /** Destroys the stack, the only operation that may delete data. Hypervisors are set up again afterwards. */
   private destroy(): void {
     for (const password of this.keptPasswords) this.noted.add(password);
     this.data.giveUp(() => {
@@ -93,7 +112,7 @@ export class SettingsCloud {
     [this.args, this.accepted, this.outputs, this.home] = [undefined, undefined, {}, ""];
   }
 
-  /** What is in a bucket stays, and hypervisors keep their keys. */
+  /** Deletes the namespace. Buckets and the hypervisor's authorized keys survive. */
   private loseNamespace(): void {
     const { namespace } = this;
     this.data.giveUp(() => {
@@ -102,7 +121,7 @@ export class SettingsCloud {
     this.engine.refresh(({ inputs }) =>
       [textAt(inputs, "metadata.namespace"), textAt(inputs, "metadata.name")].includes(namespace),
     );
-    for (const one of [this.classes, this.keptPasswords]) one.clear();
+    for (const collection of [this.classes, this.keptPasswords]) collection.clear();
     [this.pod, this.home] = [undefined, ""];
   }
 
@@ -118,18 +137,20 @@ export class SettingsCloud {
     const claim = textAt(this.args, "storage.existingClaim") || "data-one-0";
     if (claims[0] !== `${this.namespace}/${claim}`) this.data.broken.push(`the pod lacks ${claim}`);
     if (new Set(claims).size < claims.length) this.data.broken.push("pods share a volume");
-    // What it missed, it gets when it is back.
+    // A hypervisor that was off receives its keys when it returns.
     if (!this.isOff) this.enrol();
     if (!this.isOff && this.accepted?.has(key) !== true) {
-      this.data.broken.push("the hypervisor doesn't let the front-end in");
+      this.data.broken.push("the hypervisor rejects the front-end's SSH key");
     }
   }
 
   private put({ name, type, inputs }: SnapshotResource, isNew: boolean): void {
     const kind = getResourceKind({ type, inputs });
-    const place = ["namespace", "name"].map((key) => textAt(inputs, `metadata.${key}`)).join("/");
-    const isMade = isNew && !type.endsWith("Patch");
-    if (kind === "PersistentVolumeClaim") this.claim(place, inputs, isMade);
+    const location = ["namespace", "name"]
+      .map((key) => textAt(inputs, `metadata.${key}`))
+      .join("/");
+    const isCreated = isNew && !type.endsWith("Patch");
+    if (kind === "PersistentVolumeClaim") this.claim(location, inputs, isCreated);
     if (type.endsWith(":SecretPatch")) this.keptPasswords.add(this.keptIn(name));
     if (kind === "StatefulSet") this.logins.restart(name, this.found);
     if (kind === "StatefulSet" && name === "one") this.pod = this.podOf(inputs);
@@ -138,15 +159,15 @@ export class SettingsCloud {
     }
   }
 
-  /** No claim can be made twice, nor get another class. */
-  private claim(place: string, inputs: JsonObject, isMade: boolean): void {
+  /** Applies a PVC. Creating an existing PVC fails, and so does changing its StorageClass. */
+  private claim(location: string, inputs: JsonObject, isCreated: boolean): void {
     const storageClass = textAt(inputs, "spec.storageClassName");
-    const former = this.classes.get(place);
-    if (former !== undefined && (isMade || former !== storageClass)) {
-      throw new Error(`${place} is there, and has the class "${former}"`);
+    const previous = this.classes.get(location);
+    if (previous !== undefined && (isCreated || previous !== storageClass)) {
+      throw new Error(`${location} already exists with the StorageClass "${previous}"`);
     }
-    this.classes.set(place, storageClass);
-    this.data.at(place);
+    this.classes.set(location, storageClass);
+    this.data.at(location);
   }
 
   private remove({ declared: { name: resource, type, inputs, lifecycle } }: Kept): void {
@@ -158,11 +179,11 @@ export class SettingsCloud {
       textAt(inputs, "metadata.name"),
       textAt(inputs, "metadata.namespace"),
     ];
-    const place = kind === "Namespace" ? name : `${namespace}/${name}`;
-    for (const one of this.classes.keys()) {
-      if (one === place || one.startsWith(`${place}/`)) this.classes.delete(one);
+    const location = kind === "Namespace" ? name : `${namespace}/${name}`;
+    for (const pvc of this.classes.keys()) {
+      if (pvc === location || pvc.startsWith(`${location}/`)) this.classes.delete(pvc);
     }
-    this.data.remove(kind, place);
+    this.data.remove(kind, location);
   }
 
   private podOf(inputs: JsonObject): Pod {
@@ -189,15 +210,20 @@ export class SettingsCloud {
     };
   }
 
-  /** The Job logs in with the key in use, or with one that the state has kept beside a restored one. */
+  /**
+   * Simulates the enrollment Job, which logs in with the current key or, after a restore, the previous key in the
+   * state.
+   */
   private enrol(): void {
-    const former = this.secret("one-hypervisors-former-keys", "key-1");
+    const previous = this.secret("one-hypervisors-former-keys", "key-1");
     const { key = "" } = this.pod ?? {};
-    if (this.accepted && ![key, former].some((one) => this.accepted?.has(one))) return;
+    if (this.accepted && ![key, previous].some((candidate) => this.accepted?.has(candidate))) {
+      return;
+    }
     const plan = textAt(this.declared("ConfigMap", "one-hypervisors"), "data.hypervisors.json");
-    // Before a restore, nobody knows the backup's keys.
+    // The backup's keys are unknown until the restore has run.
     const keys = plan.startsWith("{") ? (JSON.parse(plan) as Json) : {};
-    const texts = textsAt(keys, "furtherKeys.ssh").map((one) => this.identity(one));
+    const texts = textsAt(keys, "furtherKeys.ssh").map((text) => this.identity(text));
     this.accepted = new Set([key, ...texts]);
   }
 
@@ -205,31 +231,30 @@ export class SettingsCloud {
     saveBackups(this.data, this.keptPasswords, {
       args: this.args,
       namespace: this.namespace,
-      given: this.given,
-      ...{
-        cloud: this.running,
-        key: this.pod?.key ?? "",
-      },
+      userPasswords: this.given,
+      cloud: this.running,
+      key: this.pod?.key ?? "",
       ...this.found,
-      secret: (name, field) => this.secret(name, field),
+      identifySecret: (name, field) => this.secret(name, field),
     });
   }
 
   private declared(kind: string, name: string): JsonObject | undefined {
     const all = [...this.engine.state.values()].map(({ declared }) => declared);
-    return all.find((one) => getResourceKind(one) === kind && one.name === name)?.inputs;
+    return all.find((resource) => getResourceKind(resource) === kind && resource.name === name)
+      ?.inputs;
   }
 
-  /** Which key or password is in a Secret: its identity in the state, or what people have given. */
+  /** Identifies the key or password in a Secret: its ID in the state, or the value that the user supplied. */
   private secret(name: string, field: string): string {
-    const mark = at(this.declared("Secret", name), `stringData.${field}`);
-    const [made] = textsAt(mark, "made");
-    if (made !== undefined) return this.identity(made);
-    const given = textAt(mark, "secret-fingerprint");
-    if (given === ownMark) return ownPublicKey;
-    const isIt = (one: string) =>
-      textAt(fingerprintSecret(one, "key"), "secret-fingerprint") === given;
-    return [...this.given].find(isIt) ?? given;
+    const masked = at(this.declared("Secret", name), `stringData.${field}`);
+    const [placeholder] = textsAt(masked, "made");
+    if (placeholder !== undefined) return this.identity(placeholder);
+    const fingerprint = textAt(masked, "secret-fingerprint");
+    if (fingerprint === userKeyFingerprint) return userPublicKey;
+    const matches = (value: string) =>
+      textAt(fingerprintSecret(value, "key"), "secret-fingerprint") === fingerprint;
+    return [...this.given].find(matches) ?? fingerprint;
   }
 
   private identity(text: string): string {
@@ -241,14 +266,14 @@ export class SettingsCloud {
     return name === undefined ? text : this.madeAs(name);
   }
 
-  /** The password that a patch adds to the Secret which outlives the stack. */
+  /** Identifies the password that a patch adds to the Secret that outlives the stack. */
   private keptIn(patch: string): string {
     return this.madeAs(patch.replace("passwords", "password"));
   }
 
   private madeAs(name: string): string {
-    const isIt = ({ declared }: Kept): boolean =>
+    const matches = ({ declared }: Kept): boolean =>
       declared.name === name && /(Password|PrivateKey)$/.test(declared.type);
-    return [...this.engine.state.values()].find(isIt)?.id ?? `no ${name}`;
+    return [...this.engine.state.values()].find(matches)?.id ?? `no ${name}`;
   }
 }

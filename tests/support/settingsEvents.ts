@@ -1,13 +1,13 @@
-/** What happens around an `up`. */
+/** Faults and user actions around an `up`. */
 export interface Events {
-  /** The step of the update that fails; the first one registers the arguments. */
+  /** The number of the step that fails. Step 1 registers the component's arguments. */
   readonly failing?: number;
   /** The hypervisor is off. */
   readonly isOff?: boolean;
-  /** A backup is made afterwards. */
+  /** A backup runs after the update. */
   readonly isSaved?: boolean;
-  /** Somebody has run `destroy` before. */
+  /** The user ran `destroy` before the update. */
   readonly isDestroyed?: boolean;
-  /** Somebody has deleted the namespace before. */
+  /** The namespace was deleted before the update. */
   readonly isNamespaceGone?: boolean;
 }

@@ -8,26 +8,29 @@ import { SettingsCloud } from "./settingsCloud";
 import type { Events } from "./settingsEvents";
 import type { JsonObject } from "./wire";
 
-type Choice = Readonly<Record<string, unknown>>;
+type ArgsByPath = Readonly<Record<string, unknown>>;
 
-/** An `up` after some settings have changed, by their paths. One that is undefined is left out. */
-export type Up = readonly [changes: Choice, events?: Events];
+/** An `up` with changed arguments, keyed by property path. An undefined value removes the argument. */
+export type Up = readonly [changes: ArgsByPath, events?: Events];
 
 const generations = [undefined, [1, 2], [2, 1], [2]];
 const bucket = { s3: { bucket: "backups", accessKeyId: "id", secretAccessKey: "key" } };
 const copies = { s3: { bucket: "copies", accessKeyId: "another-id", secretAccessKey: "key" } };
 const slave = { mode: "slave", master: "http://192.0.2.9:2633/RPC2" };
 const shared = { accessMode: "ReadWriteMany" };
-/** Backups that outlive the cluster, with a password that people have. */
-const own = { repository: bucket, password: "a-first-password" };
-/** As the manual says, after somebody has deleted the namespace. */
+/** Backups that outlive the cluster, with a user-supplied password. */
+const externalBackup = { repository: bucket, password: "a-first-password" };
+/** The manual's disaster recovery procedure after the namespace was deleted. */
 const recovery: Up = [
-  { backup: own, restore: { snapshot: "latest" } },
+  { backup: externalBackup, restore: { snapshot: "latest" } },
   { isNamespaceGone: true, isSaved: true },
 ];
 
-/** What people change together, and to what. Few settings change often, since faults are where changes meet. */
-const themes: readonly Readonly<Record<string, readonly unknown[]>>[] = [
+/**
+ * Groups of related arguments and their possible values. Each group is small, because bugs arise where changes
+ * interact.
+ */
+const argumentGroups: readonly Readonly<Record<string, readonly unknown[]>>[] = [
   {
     "storage.retain": [undefined, false, true],
     "storage.existingClaim": [undefined, "kept"],
@@ -60,17 +63,20 @@ const themes: readonly Readonly<Record<string, readonly unknown[]>>[] = [
     database: [undefined, { bundled: {} }],
   },
   {
-    backup: [own],
-    restore: [undefined, ...[{}, { force: true }].map((one) => ({ snapshot: "latest", ...one }))],
+    backup: [externalBackup],
+    restore: [
+      undefined,
+      ...[{}, { force: true }].map((options) => ({ snapshot: "latest", ...options })),
+    ],
     "keyRotation.sshKeyGenerations": generations,
     database: [undefined, { bundled: {} }],
   },
 ];
 
-/** The component's arguments. */
-function argumentsOf(choice: Choice): JsonObject {
+/** Builds the component's arguments from values by property path. */
+function buildArgs(values: ArgsByPath): JsonObject {
   const args: Record<string, unknown> = { ...minimal, hypervisors: [{ name: "kvm1" }] };
-  for (const [path, value] of Object.entries(choice)) {
+  for (const [path, value] of Object.entries(values)) {
     const [group = "", key] = path.split(".");
     if (value === undefined) continue;
     args[group] = key === undefined ? value : { ...Object(args[group]), [key]: value };
@@ -78,59 +84,62 @@ function argumentsOf(choice: Choice): JsonObject {
   return JSON.parse(JSON.stringify(args)) as JsonObject;
 }
 
-const sides = new Map<string, Promise<StackSnapshot | string>>();
+const snapshots = new Map<string, Promise<StackSnapshot | string>>();
 
-/** What holds data, and what opens something: the comparison of the rest would take most of the time. */
-const kinds =
+/** The resource types that hold data or credentials. Comparing the others would take most of the run time. */
+const relevantTypes =
   /:(OpenNebula|Namespace|NamespacePatch|PersistentVolumeClaim|PersistentVolumeClaimPatch|Secret|SecretPatch|StatefulSet|Job|CronJob|ConfigMap|RandomPassword|PrivateKey)$/;
 
-/** What the program declares with these arguments, or why they are refused. */
-function declaredBy(args: JsonObject): Promise<StackSnapshot | string> {
+/** Returns the program's snapshot for these arguments, or the validation error. Results are cached. */
+function evaluate(args: JsonObject): Promise<StackSnapshot | string> {
   const key = JSON.stringify(args);
   const found =
-    sides.get(key) ??
+    snapshots.get(key) ??
     sideInProcess(() => Reflect.construct(OpenNebula, ["one", args])).then(
-      (side) => ({ ...side, resources: side.resources.filter(({ type }) => kinds.test(type)) }),
-      (error: unknown) => `refused: ${String(error)}`,
+      (snapshot) => ({
+        ...snapshot,
+        resources: snapshot.resources.filter(({ type }) => relevantTypes.test(type)),
+      }),
+      (error: unknown) => `rejected: ${String(error)}`,
     );
-  sides.set(key, found);
+  snapshots.set(key, found);
   return found;
 }
 
-/** Does one `up` after the other, and returns what became of each, and the promises that the last one broke. */
-export async function play(ups: readonly Up[]): Promise<{ log: string[]; broken: string[] }> {
+/** Runs updates until one violates an invariant. Returns each update's result, and the violations. */
+export async function play(updates: readonly Up[]): Promise<{ log: string[]; broken: string[] }> {
   const cloud = new SettingsCloud();
   const log: string[] = [];
-  let choice: Choice = {};
-  for (const [changes, events = {}] of ups) {
-    const next = { ...choice, ...changes };
-    const args = argumentsOf(next);
-    const side = await declaredBy(args);
-    const result = typeof side === "string" ? side : cloud.up(args, side, events);
+  let values: ArgsByPath = {};
+  for (const [changes, events = {}] of updates) {
+    const next = { ...values, ...changes };
+    const args = buildArgs(next);
+    const snapshot = await evaluate(args);
+    const result = typeof snapshot === "string" ? snapshot : cloud.up(args, snapshot, events);
     const shown = JSON.stringify([changes, events]).replace(/-----BEGIN[^"]+/g, "a key");
     log.push(`${shown}: ${result}`);
-    // Who is refused takes the change back.
-    if (!result.startsWith("refused")) choice = next;
+    // The user reverts a rejected change.
+    if (!result.startsWith("rejected")) values = next;
     if (cloud.broken.length > 0) break;
   }
   return { log, broken: [...cloud.broken] };
 }
 
-/** The changes of this number: another number, other changes. */
+/** Generates a reproducible random sequence of updates. */
 export function historyOf(seed: number): Up[] {
-  const chance = chances(seed);
-  const theme = oneOf(themes, chance);
-  const isLikely = (share: number): boolean => chance() < share;
-  return Array.from({ length: 3 + Math.floor(chance() * 4) }, (_, index): Up => {
-    if ("restore" in theme && index === 0) return [{ backup: own }, { isSaved: true }];
-    if ("restore" in theme && isLikely(0.2)) return recovery;
-    const changed = someOf(Object.entries(theme), 1 + Math.floor(chance() * 2), chance);
+  const random = chances(seed);
+  const group = oneOf(argumentGroups, random);
+  const isLikely = (probability: number): boolean => random() < probability;
+  return Array.from({ length: 3 + Math.floor(random() * 4) }, (_, index): Up => {
+    if ("restore" in group && index === 0) return [{ backup: externalBackup }, { isSaved: true }];
+    if ("restore" in group && isLikely(0.2)) return recovery;
+    const changed = someOf(Object.entries(group), 1 + Math.floor(random() * 2), random);
     return [
       Object.fromEntries(
-        changed.map(([path, values]) => [path, values[Math.floor(chance() * values.length)]]),
+        changed.map(([path, choices]) => [path, choices[Math.floor(random() * choices.length)]]),
       ),
       {
-        ...(isLikely(0.3) && { failing: 2 + Math.floor(chance() * 30) }),
+        ...(isLikely(0.3) && { failing: 2 + Math.floor(random() * 30) }),
         ...(isLikely(0.15) && { isOff: true }),
         ...(isLikely(0.5) && { isSaved: true }),
         ...(isLikely(0.08) && { isDestroyed: true }),

@@ -1,60 +1,60 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as state from "@pulumi/pulumi/runtime/state";
 
-/** What the SDK has at run time but doesn't declare: the one place of the tests that relies on it. */
-interface Undeclared {
+/** Internals that the Pulumi SDK has at run time but omits from its type declarations. Only this file may use them. */
+interface SdkInternals {
   readonly runtime: { waitForRPCs(): Promise<void> };
   readonly unknown: unknown;
 }
 
-interface UndeclaredState {
+interface StateInternals {
   withLocalStorage<T>(work: () => T): T;
 }
 
-interface UndeclaredOutput<T> {
+interface OutputInternals<T> {
   readonly isKnown: Promise<boolean>;
   promise(): Promise<T>;
 }
 
-const sdk = pulumi as unknown as Undeclared;
+const sdk = pulumi as unknown as SdkInternals;
 
-// Each resource tells the engine which lines made it, and the SDK looks up all of them in source maps.
+// Skip the SDK's slow source map lookup of the stack trace for each resource.
 Object.assign(pulumi.Resource, { callsites: () => [] });
 
-/** A value that is only known at update. */
+/** Returns an Output that is unknown during the preview. */
 export function unknownUntilUpdate(): pulumi.Output<string> {
   return pulumi.output(sdk.unknown) as pulumi.Output<string>;
 }
 
-/** The value of an Output; an Output that isn't known yet is an error instead of a wait without end. */
+/** Resolves an Output. Throws if the Output is unknown, instead of waiting forever. */
 export async function valueOf<T>(output: pulumi.Input<T>): Promise<pulumi.Unwrap<T>> {
-  const settled = pulumi.output(output) as unknown as UndeclaredOutput<pulumi.Unwrap<T>>;
-  if (!(await settled.isKnown)) throw new Error("the value is not known yet");
-  return settled.promise();
+  const internals = pulumi.output(output) as unknown as OutputInternals<pulumi.Unwrap<T>>;
+  if (!(await internals.isKnown)) throw new Error("The Output is unknown");
+  return internals.promise();
 }
 
-/** Tells whether an Output is known. */
+/** Returns true if an Output is known. */
 export function isKnown(output: pulumi.Output<unknown>): Promise<boolean> {
-  return (output as unknown as UndeclaredOutput<unknown>).isKnown;
+  return (output as unknown as OutputInternals<unknown>).isKnown;
 }
 
-/** What a program made, and what went wrong when its values became known. */
+/** A program's return value, and the errors thrown while its Outputs resolved. */
 export interface Settled<T> {
   readonly result: T;
-  /** One message for each error; the SDK tells every resource that waits for a value. */
+  /** The distinct error messages. The SDK reports an error once for each resource that depends on the value. */
   readonly errors: readonly string[];
 }
 
-/** Gives a program settings and a root resource of its own, which leave no trace for the next. */
+/** Runs `work` with separate SDK settings and a separate root resource, so that programs don't affect each other. */
 export function withOwnState<T>(work: () => T): T {
-  return (state as unknown as UndeclaredState).withLocalStorage(work);
+  return (state as unknown as StateInternals).withLocalStorage(work);
 }
 
-/** Runs a program until every resource of it is registered. */
+/** Runs a program and waits until all its resources are registered. */
 export async function settle<T>(program: () => T): Promise<Settled<T>> {
   const errors = new Set<string>();
   const { stackTraceLimit } = Error;
-  // Each promise of the SDK keeps a trace, which takes four fifths of the time of a deployment.
+  // The SDK captures a stack trace for each promise, which takes 80% of the time of a mock deployment.
   Error.stackTraceLimit = 0;
   const listeners = process.listeners("unhandledRejection");
   process.removeAllListeners("unhandledRejection");
@@ -66,9 +66,9 @@ export async function settle<T>(program: () => T): Promise<Settled<T>> {
   });
   try {
     const result = program();
-    // A resource that is read by an id that fails is never told so by the SDK, and is waited for without end.
+    // If the ID of a resource read rejects, the SDK never completes the read, and `waitForRPCs` would hang.
     await Promise.race([sdk.runtime.waitForRPCs(), failed]);
-    await allRejectionsTold();
+    await flushRejections();
     return { result, errors: [...errors] };
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
@@ -77,7 +77,7 @@ export async function settle<T>(program: () => T): Promise<Settled<T>> {
   }
 }
 
-// Node reports a rejection when the microtasks behind it are done.
-function allRejectionsTold(): Promise<void> {
+// Node.js emits `unhandledRejection` only after the microtask queue has drained.
+function flushRejections(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

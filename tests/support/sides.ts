@@ -2,26 +2,26 @@ import type { SnapshotResource, StackSnapshot } from "../../cli/lib/plan/compare
 import type { JsonObject } from "../../cli/lib/util/json";
 import { componentType } from "../../components/util";
 
-/** A resource; its key is "type::name", with the types of its parents in front, joined by "$". */
+/** Builds a snapshot resource. `key` is "TYPE::NAME", preceded by the types of its parents, each followed by "$". */
 export function declared(
   key: string,
   inputs: JsonObject = {},
-  more: Partial<SnapshotResource> = {},
+  overrides: Partial<SnapshotResource> = {},
 ): SnapshotResource {
   const [chain = "", name = ""] = key.split("::");
   const type = chain.slice(chain.lastIndexOf("$") + 1);
-  return { key, type, name, inputs, aliases: [], ...more };
+  return { key, type, name, inputs, aliases: [], ...overrides };
 }
 
 /** A front-end without arguments. */
 export const frontEnd = declared(`${componentType}::one`, {}, { frontEnd: "one" });
 
-/** One side of a comparison. */
+/** Builds a stack snapshot with these resources. */
 export function sideOf(...resources: SnapshotResource[]): StackSnapshot {
   return { project: "cloud", stack: "dev", resources, encrypted: {} };
 }
 
-/** A Kubernetes object of the front-end. */
+/** Builds a snapshot resource for one of the front-end's Kubernetes objects. */
 export function objectIn(kind: string, inputs: JsonObject = {}, name = "one"): SnapshotResource {
   const key = `${componentType}$kubernetes:core/v1:${kind}::${name}`;
   return declared(key, { kind, ...inputs }, { frontEnd: "one" });

@@ -1,14 +1,14 @@
 import type { PlainPod } from "./podParts";
 import type { Manifest } from "./rehearsed";
 
-/** Has a front-end's pods simulate hypervisors and storage, as those of `demo` do. */
+/** Patches a front-end's StatefulSet to simulate hypervisors and storage, as `demo` does. */
 export function simulated(manifest: Manifest): Manifest {
   if (manifest.kind !== "StatefulSet") return manifest;
   const copy = structuredClone(manifest);
   const { template } = copy["spec"] as { template: { spec: PlainPod } };
   const prepare = template.spec.initContainers?.find(({ name }) => name === "prepare");
   prepare?.env?.push({ name: "OPENNEBULA_SIMULATION", value: "yes" });
-  // Simulated hypervisors have their ports in the pod, from 1 on.
+  // Simulated hypervisors listen in the pod on ports from 1 upward.
   const sysctls = [{ name: "net.ipv4.ip_unprivileged_port_start", value: "1" }];
   template.spec.securityContext = { ...template.spec.securityContext, sysctls };
   return copy;

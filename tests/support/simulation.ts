@@ -4,9 +4,9 @@ import type { Readable } from "node:stream";
 import type { Place } from "./kubectl";
 import type { OutsideHost } from "./outsideHost";
 
-/** What a pod's monitor daemon says of messages whose host it doesn't know, from now on. */
+/** Follows a pod's log for the monitor daemon's reports of messages from unknown hosts. */
 export class MonitorLog {
-  /** Numbers of the messages that arrived; each stands where a host's number would. */
+  /** Sequence numbers of the received messages. The simulation sends them in place of the host ID. */
   readonly numbers = new Set<number>();
   private readonly child: ChildProcessByStdio<null, Readable, null>;
 
@@ -24,12 +24,12 @@ export class MonitorLog {
   }
 }
 
-/** One message that a simulated hypervisor sent. */
+/** A message that a simulated hypervisor sent. */
 export interface Sent {
   readonly number: number;
   readonly host: number;
   readonly type: string;
-  /** When, in milliseconds of the clock. */
+  /** The send time in epoch milliseconds. */
   readonly time: number;
 }
 
@@ -38,36 +38,38 @@ export interface SimulationSettings {
   readonly port?: number;
   readonly hosts: number;
   readonly seconds: number;
-  /** How many times as often as OpenNebula's default. Default: 1. */
+  /** The message rate as a multiple of OpenNebula's default. Default: 1. */
   readonly factor?: number;
-  /** Numbers of messages begin here; simulations that run at once need ranges that don't meet. */
+  /** The first sequence number. Concurrent simulations need disjoint ranges. */
   readonly firstNumber?: number;
-  /** They are OpenNebula's hosts from 0 on, so that it keeps what they report. Otherwise it knows none of them. */
+  /**
+   * If true, messages carry host IDs from 0 upward, so OpenNebula stores them. Otherwise all hosts are unknown to it.
+   */
   readonly areHosts?: boolean;
 }
 
-/** Beyond the numbers that hosts have, and within those that OpenNebula reads. */
+/** The default first sequence number: above any real host ID, but within the range that OpenNebula parses. */
 export const firstSimulated = 1_000_000_000;
 
-/** Hypervisors that report from a machine outside the cluster. */
+/** Simulated hypervisors that send monitoring messages from a host outside the cluster. */
 export class Simulation {
   readonly sent: Sent[] = [];
-  /** Numbers of messages whose TCP connection failed. */
+  /** Sequence numbers of the messages whose TCP connection failed. */
   readonly refused = new Set<number>();
-  /** Settles when all of it has been sent. */
+  /** Settles when all messages have been sent. */
   readonly ended: Promise<void>;
 
   constructor(host: OutsideHost, settings: SimulationSettings) {
-    const usual = { port: 4124, factor: 1, firstNumber: firstSimulated, areHosts: false };
-    const wanted: Required<SimulationSettings> = { ...usual, ...settings };
-    this.ended = host.program("simulate", [JSON.stringify(wanted)], (line) => {
+    const defaults = { port: 4124, factor: 1, firstNumber: firstSimulated, areHosts: false };
+    const resolved: Required<SimulationSettings> = { ...defaults, ...settings };
+    this.ended = host.program("simulate", [JSON.stringify(resolved)], (line) => {
       this.take(line);
     });
   }
 
-  /** How many datagrams were sent, and how many of them none of the logs tells of. */
+  /** Counts the sent datagrams, and those that appear in none of the logs. */
   datagrams(logs: readonly MonitorLog[]): { readonly sent: number; readonly lost: number } {
-    // The state of virtual machines goes by TCP.
+    // VM state messages use TCP.
     const sent = this.sent.filter(({ type }) => type !== "STATE_VM");
     const lost = sent.filter(({ number }) => !logs.some(({ numbers }) => numbers.has(number)));
     return { sent: sent.length, lost: lost.length };

@@ -7,22 +7,22 @@ import { readComponentConfig as readArguments } from "../../stack/config";
 import { projectFolder } from "./projectFiles";
 import { type Scratch, scratchForEach } from "./scratch";
 
-/** A text that somebody writes into the file of a stack of this repository. Settings may stand there without their prefix. */
+/** Wraps YAML in a `config:` key, unless it is already a complete stack configuration file. */
 export function stackFile(text: string): string {
-  const isWhole = /^\W*config|^---/im.test(text);
-  return isWhole ? text : `config:\n${text.replace(/^(?=.)/gm, "  ")}\n`;
+  const isComplete = /^\W*config|^---/im.test(text);
+  return isComplete ? text : `config:\n${text.replace(/^(?=.)/gm, "  ")}\n`;
 }
 
-/** What the program of the repository's stacks answers to a file; "" if it takes it. */
-export async function answerToFile(folder: Scratch, text: string): Promise<string> {
+/** Validates a stack configuration file as this repository's program does. Returns the error message, or "". */
+export async function answerToFile(directory: Scratch, text: string): Promise<string> {
   await pulumi.runtime.setMocks(
     { newResource: ({ inputs }) => ({ id: "", state: inputs as object }), call: () => ({}) },
     "opennebula-kubernetes",
     "dev",
   );
-  folder.write("Pulumi.dev.yaml", stackFile(text));
+  directory.write("Pulumi.dev.yaml", stackFile(text));
   try {
-    const project = { ...readProject(projectFolder), stackConfigDir: folder.path };
+    const project = { ...readProject(projectFolder), stackConfigDir: directory.path };
     const { values, secretKeys } = readStackConfig(project, "dev");
     pulumi.runtime.setAllConfig(values, [...secretKeys]);
     const { name, args } = readArguments();
@@ -35,29 +35,29 @@ export async function answerToFile(folder: Scratch, text: string): Promise<strin
   }
 }
 
-/** What somebody writes, the words that the answer must have, and what it becomes when these are followed. */
-export type Mistake = readonly [written: string, advice: string, corrected: string];
+/** An invalid configuration, the hint that its error must contain, and the configuration after following the hint. */
+export type Mistake = readonly [invalid: string, hint: string, corrected: string];
 
-/** Tests that each mistake is refused, and that the advice works when somebody types it. */
+/** Defines a suite that checks that each mistake is rejected with a hint, and that following the hint fixes it. */
 export function itLeads(subject: string, mistakes: readonly Mistake[]): void {
   describe(subject, () => {
-    const folder = scratchForEach();
-    for (const [written, advice, corrected] of mistakes) {
-      it(`leads from ${written.replace(/\s+/g, " ").slice(0, 60)} to: ${advice}`, async () => {
-        const answer = await answerToFile(folder, written);
-        expect(answer)
-          .to.contain(advice)
+    const directory = scratchForEach();
+    for (const [invalid, hint, corrected] of mistakes) {
+      it(`rejects ${invalid.replace(/\s+/g, " ").slice(0, 60)} with the hint: ${hint}`, async () => {
+        const message = await answerToFile(directory, invalid);
+        expect(message)
+          .to.contain(hint)
           .and.not.to.match(/canary/i);
-        expect(await answerToFile(folder, corrected), corrected).to.equal("");
-        for (const [, line = ""] of advice.matchAll(/`([^`]+)`/g)) {
-          expect(plain(corrected)).to.contain(plain(line));
+        expect(await answerToFile(directory, corrected), corrected).to.equal("");
+        for (const [, line = ""] of hint.matchAll(/`([^`]+)`/g)) {
+          expect(normalize(corrected)).to.contain(normalize(line));
         }
       });
     }
   });
 }
 
-/** A text without what may differ between a line and the file in which it stands. */
-function plain(text: string): string {
+/** Strips whitespace, quotes and outer braces, which may differ between a hint and the file. */
+function normalize(text: string): string {
   return text.replace(/[\s"']+/g, "").replace(/^\{|\}$/g, "");
 }

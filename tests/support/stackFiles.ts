@@ -4,29 +4,29 @@ import { readStackConfig } from "../../cli/lib/evaluate/config/stackConfig";
 import { readProject } from "../../cli/lib/yaml/projectFile";
 import { projectFolder } from "./projectFiles";
 
-/** What a stack's file says, by key; null where it is refused. */
+/** The values of a stack configuration file by key, or null if the file is rejected. */
 export type FileReading = Readonly<Record<string, unknown>> | null;
 
-/** Holds what Pulumi's engine reads in each file of writtenFiles.ts. */
+/** The fixture that records how the Pulumi engine parses each file in configSamples.ts. */
 export const recordFile = join(projectFolder, "tests", "fixtures", "stack-files.json");
 
 export function recordedReadings(): Readonly<Record<string, FileReading>> {
   return JSON.parse(readFileSync(recordFile, "utf8")) as Record<string, FileReading>;
 }
 
-/** A file's values; the members of a map may be in any order. */
+/** Parses JSON values, so that comparisons ignore the order of object keys. */
 export function readingOf(values: Iterable<readonly [string, string]>): FileReading {
-  return Object.fromEntries([...values].map(([key, value]) => [key, plain(value)]));
+  return Object.fromEntries([...values].map(([key, value]) => [key, parseValue(value)]));
 }
 
-function plain(value: string): unknown {
+function parseValue(value: string): unknown {
   return /^[[{]/.test(value) ? (JSON.parse(value) as unknown) : value;
 }
 
-/** The file of the stack dev in a folder, as our commands read it. */
-export function ownReading(folder: string): FileReading {
+/** Parses the configuration file of the stack "dev" as the CLI does. */
+export function ownReading(directory: string): FileReading {
   try {
-    return readingOf(Object.entries(readStackConfig(readProject(folder), "dev").values));
+    return readingOf(Object.entries(readStackConfig(readProject(directory), "dev").values));
   } catch {
     return null;
   }

@@ -9,77 +9,78 @@ import { temporaryFolder } from "./scratch";
 
 /** The front-end's image. */
 export interface TestImage {
-  /** By digest where there is a registry, so that a cluster finds it. */
+  /** A digest reference if a registry is configured, so that a cluster can pull the image. */
   reference: string;
   version: string;
-  /** Whether it holds stand-ins instead of OpenNebula's packages. */
+  /** True if the image contains stub packages instead of OpenNebula's. */
   standin: boolean;
 }
 
-/** Where processes that begin later find what was built. */
+/** The environment variable that passes the built image to child processes. */
 const sharedVariable = "OPENNEBULA_TEST_BUILT_IMAGE";
 
-let made: Promise<TestImage> | undefined;
+let cachedImage: Promise<TestImage> | undefined;
 
-/** The image that all levels look at, built and pushed once in a run. */
+/** Returns the image that all test levels share. It is built and pushed once per run. */
 export function testImage(): Promise<TestImage> {
   const shared = process.env[sharedVariable];
-  made ??= shared === undefined ? makeImage() : Promise.resolve(JSON.parse(shared) as TestImage);
-  return made;
+  cachedImage ??=
+    shared === undefined ? buildTestImage() : Promise.resolve(JSON.parse(shared) as TestImage);
+  return cachedImage;
 }
 
-/** Builds the image for every process that begins from now on, and serves the packages that it was made of. */
+/** Builds the image for future child processes, and serves the packages that it was built from. */
 export async function shareImage(): Promise<Repository> {
   const repository = await shareRepository();
-  // Whatever keeps it from being built, the tests that need it will say.
+  // The tests that need the image report the build error themselves.
   const image = await testImage().catch(() => undefined);
   if (image !== undefined) process.env[sharedVariable] = JSON.stringify(image);
   return repository;
 }
 
-/** The image with another version from the repository that the environment names. */
+/** Returns the reference of an image with this OpenNebula version, built from the configured repository. */
 export async function imageWith(version: string): Promise<string> {
-  const usual = await testImage();
-  if (usual.version === version) return usual.reference;
+  const defaultImage = await testImage();
+  if (defaultImage.version === version) return defaultImage.reference;
   const repository = await startRepository();
-  return (await makeImage({ ...repository, version })).reference;
+  return (await buildTestImage({ ...repository, version })).reference;
 }
 
-async function makeImage(given?: Repository): Promise<TestImage> {
-  const repository = given ?? (await startRepository());
+async function buildTestImage(source?: Repository): Promise<TestImage> {
+  const repository = source ?? (await startRepository());
   const { version, standin } = repository;
   const registry = testRegistry();
   const base = process.env["OPENNEBULA_TEST_BASE_IMAGE"];
   const kind = [version, standin ? "standin" : "packages", ...(base?.match(/\w+/g) ?? [])];
-  const place = registry === undefined ? "" : `${registry}/`;
-  const tag = `${place}opennebula-test:${kind.join("-")}`;
+  const prefix = registry === undefined ? "" : `${registry}/`;
+  const tag = `${prefix}opennebula-test:${kind.join("-")}`;
   const args = {
     ...(base === undefined ? {} : { BASE_IMAGE: base }),
     ...packageArguments(repository),
     OPENNEBULA_ROLES: "oneform oneks",
   };
   try {
-    await buildImage({ context: await clonedContext(), tag, args });
+    await buildImage({ context: await copyBuildContext(), tag, args });
   } finally {
     await repository.stop();
   }
   return { reference: registry === undefined ? tag : await pushed(tag), version, standin };
 }
 
-/** The build's folder as clones have it on many machines: the group may write its files. */
-async function clonedContext(): Promise<string> {
-  const folder = temporaryFolder();
-  cpSync(join(projectFolder, "docker"), folder, { recursive: true });
-  await outputOf("chmod", ["-R", "g+w", folder]);
-  // The image keeps nothing of this folder. As the component gives it to Docker, packages are installed once for both.
-  await outputOf("chmod", ["-R", "g-w", join(folder, "build")]);
-  return folder;
+/** Copies the build context with group-writable files, as a Git clone has them under umask 002. */
+async function copyBuildContext(): Promise<string> {
+  const directory = temporaryFolder();
+  cpSync(join(projectFolder, "docker"), directory, { recursive: true });
+  await outputOf("chmod", ["-R", "g+w", directory]);
+  // build/ isn't part of the image. Giving it the component's file modes lets both builds share the package layers.
+  await outputOf("chmod", ["-R", "g-w", join(directory, "build")]);
+  return directory;
 }
 
-/** Pushes an image to its registry, and returns what it is by digest. */
+/** Pushes an image and returns its digest reference. */
 export async function pushed(tag: string): Promise<string> {
   const push = (): Promise<string> => docker(["push", "--quiet", tag]);
-  // A registry may look for a blob that it is still writing, and fail.
+  // Retry once, because a registry can fail when it looks up a blob that it is still writing.
   await push().catch(push);
   const name = tag.slice(0, tag.lastIndexOf(":"));
   const text = await docker(["image", "inspect", "--format", "{{json .RepoDigests}}", tag]);

@@ -5,12 +5,12 @@ import { resolveKubeContext } from "../../components/kubeClient/kubeconfig";
 import type { FrontEnd } from "./frontEnd";
 import { find, runJob } from "./kubectl";
 
-/** What a twin of a front-end is made with; makes a backup for it. */
+/** Backs up a front-end, and returns what is needed to clone it. */
 export async function twinParts(frontEnd: FrontEnd, running: ImageRelease, args: object) {
   const { name, namespace, image } = frontEnd;
   await runJob(namespace, "one-backup");
   const verification = await find<JsonObject>(["cronjob", "-n", namespace, "one-backup-verify"]);
-  if (verification === undefined) throw new Error("there is no CronJob");
+  if (verification === undefined) throw new Error("CronJob one-backup-verify not found");
   const declared = { version: image.version, image: image.reference };
   const subject: UpgradeTarget = {
     name,

@@ -1,4 +1,4 @@
-/** The status of a container, as the Kubernetes API has it. */
+/** A container status in the Kubernetes API. */
 export interface Container {
   readonly name: string;
   readonly ready: boolean;
@@ -8,15 +8,15 @@ export interface Container {
 }
 
 const running = { running: {} };
-/** A container that works. */
+/** A healthy container. */
 export const hem: Container = { name: "hem", ready: true, state: running };
 
-/** A container that has ended, and runs again unless `more` says otherwise. */
+/** Builds the status of a container that has exited and, unless overridden, is running again. */
 export const ended = (
   name: string,
   exitCode: number,
   message: string,
-  more: object = {},
+  overrides: object = {},
   finishedAt = "2026-01-01T00:04:00Z",
 ): Container => ({
   name,
@@ -24,87 +24,93 @@ export const ended = (
   restartCount: 1,
   state: running,
   lastState: { terminated: { exitCode, message, finishedAt } },
-  ...more,
+  ...overrides,
 });
 
-const held = (name: string, reason: string, message?: string): Container => ({
+const buildWaitingContainer = (name: string, reason: string, message?: string): Container => ({
   name,
   ready: false,
   state: { waiting: { reason, message } },
 });
 
-/** A container that Kubernetes starts again and again. */
+/** The status fields of a container in a crash loop. */
 export const again = { restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
 
-/** A pod that isn't ready, and why. */
+/** An unready pod and its expected diagnosis. */
 export interface UnreadyPod {
   readonly what: string;
   readonly state: "failed" | "stuck" | "unplaced" | "starting";
-  /** Part of the reason that people read. */
+  /** A substring of the expected message. */
   readonly text: string;
   readonly containers: readonly Container[];
   readonly first?: readonly Container[];
   readonly conditions?: readonly object[];
 }
 
-const unprepared = {
+const failedInitContainer = {
   name: "prepare",
   ready: false,
   state: { terminated: { exitCode: 1, message: "no" } },
 };
-const killed = { terminated: { exitCode: 137, reason: "OOMKilled" } };
-const newer = ended("oned", 1, "waiting\ndatabase: it is of a newer OpenNebula\n");
-const full = { type: "PodScheduled", status: "False", message: "0/1 nodes: no cpu" };
+const oomKilled = { terminated: { exitCode: 137, reason: "OOMKilled" } };
+const newerSchema = ended("oned", 1, "waiting\ndatabase: the schema is from a newer OpenNebula\n");
+const unschedulable = { type: "PodScheduled", status: "False", message: "0/1 nodes: no cpu" };
 
-/** Cases of the one rule that docker/library/start/pod.rb and cli/lib/kubernetes/podStatus.ts follow. */
+/**
+ * Cases for the diagnosis rules that docker/library/start/pod.rb and cli/lib/kubernetes/podStatus.ts both implement.
+ */
 export const unreadyPods: readonly UnreadyPod[] = [
   {
-    what: "a pod that starts",
+    what: "a starting pod",
     state: "starting",
     text: "oned",
     containers: [{ name: "oned", ready: false, state: running }, hem],
   },
   {
-    what: "what a retry can't fix",
+    what: "a permanent error",
     state: "failed",
-    text: "database: it is of a newer OpenNebula",
-    containers: [hem, newer],
+    text: "database: the schema is from a newer OpenNebula",
+    containers: [hem, newerSchema],
   },
   {
-    what: "the same before the others start",
+    what: "a permanent error in an init container",
     state: "failed",
     text: "no",
     containers: [hem],
-    first: [unprepared],
+    first: [failedInitContainer],
   },
   {
-    what: "what may heal",
+    what: "a temporary error",
     state: "starting",
-    text: "database: it is away",
-    containers: [ended("oned", 75, "database: it is away", again)],
+    text: "database: connection refused",
+    containers: [ended("oned", 75, "database: connection refused", again)],
   },
   {
-    what: "a role that failed once",
+    what: "a container that failed once",
     state: "starting",
     text: "no",
     containers: [ended("fireedge", 1, "no")],
   },
   {
-    what: "a program that failed with a trace",
+    what: "a program that failed with a stack trace",
     state: "starting",
-    text: "it refuses",
+    text: "access denied",
     containers: [
-      ended("oneflow", 1, "a.rb:7:in `a': it refuses (RuntimeError)\n\tfrom b.rb:8:in `<main>'\n"),
+      ended(
+        "oneflow",
+        1,
+        "a.rb:7:in `a': access denied (RuntimeError)\n\tfrom b.rb:8:in `<main>'\n",
+      ),
     ],
   },
   {
-    what: "a role that fails again",
+    what: "a container in a crash loop",
     state: "failed",
     text: "no",
     containers: [ended("fireedge", 1, "no", again)],
   },
   {
-    what: "a role that failed and works now",
+    what: "a container that has recovered",
     state: "starting",
     text: "oned",
     containers: [
@@ -113,29 +119,29 @@ export const unreadyPods: readonly UnreadyPod[] = [
     ],
   },
   {
-    what: "a lack of memory",
+    what: "an out-of-memory kill",
     state: "failed",
-    text: "killed for lack of memory",
-    containers: [{ ...ended("oned", 137, "", again), lastState: killed }],
+    text: "ran out of memory",
+    containers: [{ ...ended("oned", 137, "", again), lastState: oomKilled }],
   },
   {
-    what: "an image that isn't there",
+    what: "a missing image",
     state: "stuck",
     text: "ErrImagePull: not found",
     containers: [hem],
-    first: [held("prepare", "ErrImagePull", "not found")],
+    first: [buildWaitingContainer("prepare", "ErrImagePull", "not found")],
   },
   {
-    what: "a Secret that isn't there",
+    what: "a missing Secret",
     state: "stuck",
-    text: "CreateContainerConfigError: the node says no more",
-    containers: [held("oned", "CreateContainerConfigError")],
+    text: "CreateContainerConfigError: the node reports no details",
+    containers: [buildWaitingContainer("oned", "CreateContainerConfigError")],
   },
   {
-    what: "a pod without a node",
+    what: "an unschedulable pod",
     state: "unplaced",
     text: "0/1 nodes: no cpu",
     containers: [],
-    conditions: [full],
+    conditions: [unschedulable],
   },
 ];

@@ -7,7 +7,7 @@ const volume = { password: "a-password-of-12", keepLast: 7, machines: "all", ser
 const keys = { accessKeyId: "id", secretAccessKey: "key" };
 export const s3 = { ...volume, s3: { endpoint: "https://s3.example.net", bucket: "vms", ...keys } };
 
-/** What docker/caretaker/check/probe.rb says on a host without machines. */
+/** The output of docker/caretaker/check/probe.rb on a host without VMs. */
 export const emptyHost = {
   version: 1,
   domains: [],
@@ -17,10 +17,10 @@ export const emptyHost = {
   files: [],
 };
 
-/** The role vm-backup with the stand-in of OpenNebula; each test begins with an empty cloud. */
+/** Runs the `vm-backup` entrypoint command against a fake cloud, which is reset before each test. */
 export class VmBackupRole {
   cloud = new PlayedCloud();
-  /** What hosts say of their machines and disks. */
+  /** The VMs and disks that each host reports. */
   host: object = emptyHost;
   private readonly scripts = new PlayedScripts();
 
@@ -31,47 +31,47 @@ export class VmBackupRole {
     });
   }
 
-  /** Runs what the role does, with these scripts in the place of commands. By default, there is a repository with one disk. */
+  /** Runs a `back-up` task, with `commands` as stub scripts. The default restic stub has a repository with one disk. */
   async task(
-    words: string,
+    args: string,
     settings: object = s3,
     commands: Record<string, string> = {},
-    given: Parameters<PlayedScripts["run"]>[2] = {},
+    options: Parameters<PlayedScripts["run"]>[2] = {},
   ) {
     const { ssh = "", ...others } = commands;
     const hosts = `if [[ $* == *" ruby "* ]]; then\ncat <<END\n${JSON.stringify(this.host)}\nEND\nelse\n:\n${ssh}\nfi`;
-    const written = Object.entries({ restic: resticWith(), ...others, ssh: hosts }).map(
+    const stubs = Object.entries({ restic: resticWith(), ...others, ssh: hosts }).map(
       ([name, text]) => `printf '#!/bin/bash\\n%s\\n' '${text}' >/tmp/bin/${name}`,
     );
     return this.script(
       `mkdir -p /tmp/bin
       echo serveradmin:${serveradmin} >~/.one/sunstone_auth
-      ${written.join("\n")}
+      ${stubs.join("\n")}
       chmod +x /tmp/bin/* && export PATH=/tmp/bin:$PATH
-      played ${library}/caretaker.rb back-up ${words}`,
-      { ...given, input: JSON.stringify(settings) },
+      played ${library}/caretaker.rb back-up ${args}`,
+      { ...options, input: JSON.stringify(settings) },
     );
   }
 
-  /** Runs a script as oneadmin, without what the role does. */
-  async script(text: string, given: Parameters<PlayedScripts["run"]>[2] = {}) {
-    const done = await this.scripts.run(text, this.cloud, given);
+  /** Runs a script as oneadmin against the fake cloud. */
+  async script(text: string, options: Parameters<PlayedScripts["run"]>[2] = {}) {
+    const result = await this.scripts.run(text, this.cloud, options);
     this.cloud.read(this.scripts.left());
-    return done;
+    return result;
   }
 
-  /** The calls that changed something. */
+  /** Lists the API calls that changed something. */
   calls(): readonly Call[] {
     return this.cloud.calls;
   }
 
-  /** Numbers of the machines that haven't ended: OpenNebula keeps the others as well. */
+  /** Lists the IDs of the VMs that aren't DONE. OpenNebula keeps terminated VMs in its pool. */
   living(): string[] {
     const { machines } = this.cloud;
     return [...machines.keys()].filter((id) => machines.get(id)?.fields["STATE"] !== "6");
   }
 
-  /** Their names. */
+  /** Lists the method names of the API calls that changed something. */
   changes(): string[] {
     return this.calls().map(([method]) => method);
   }

@@ -10,51 +10,51 @@ import {
 
 export { isObject, type Json, type JsonObject };
 
-/** Says where a value isn't known yet. */
-function withUnknown(value: Json): JsonObject {
+/** Replaces each unknown value with `[unknown]`. */
+function markUnknowns(value: Json): JsonObject {
   return asObject(replaceDeep(value, (part) => (part === unknownValue ? "[unknown]" : undefined)));
 }
 
-/** The value with `[secret]` in the place of each secret. */
+/** Replaces each secret with `[secret]`. */
 export function covered(value: JsonObject): JsonObject {
-  return withUnknown(secrets.maskSecrets(value, "[secret]"));
+  return markUnknowns(secrets.maskSecrets(value, "[secret]"));
 }
 
-/** The value with each secret in the clear. */
+/** Replaces each secret with its plain value. */
 export function opened(value: JsonObject): JsonObject {
-  return withUnknown(secrets.revealSecrets(value));
+  return markUnknowns(secrets.revealSecrets(value));
 }
 
 /**
- * The member at a path such as "spec.template.spec"; undefined where there is none. An item of a list has its number or
- * its `name`, and the last key may have dots.
+ * Returns the value at a path such as "spec.template.spec", or undefined. A list item is selected by index or by
+ * `name`. The last key may contain dots.
  */
 export function at(value: Json | undefined, path: string): Json | undefined {
   if (isObject(value) && path in value) return value[path];
   const [key = "", ...rest] = path.split(".");
-  const member = memberOf(value, key);
+  const member = getMember(value, key);
   return rest.length === 0 || member === undefined ? member : at(member, rest.join("."));
 }
 
-function memberOf(value: Json | undefined, key: string): Json | undefined {
+function getMember(value: Json | undefined, key: string): Json | undefined {
   if (!Array.isArray(value)) return isObject(value) ? value[key] : undefined;
   return value[Number(key)] ?? value.find((item) => isObject(item) && item["name"] === key);
 }
 
-/** The list of objects at a path; empty where there is none. */
+/** Returns the list of objects at a path, or an empty list. */
 export function listAt(value: Json | undefined, path: string): JsonObject[] {
   const list = at(value, path);
   return Array.isArray(list) ? list.filter(isObject) : [];
 }
 
-/** The text at a path; empty where there is none. */
+/** Returns the string at a path, or "". */
 export function textAt(value: Json | undefined, path: string): string {
   const text = at(value, path);
   return typeof text === "string" ? text : "";
 }
 
-/** The texts in a list there. */
+/** Returns the list of strings at a path, or an empty list. */
 export function textsAt(value: Json | undefined, path: string): string[] {
   const found = at(value, path);
-  return Array.isArray(found) ? found.filter((one) => typeof one === "string") : [];
+  return Array.isArray(found) ? found.filter((item) => typeof item === "string") : [];
 }

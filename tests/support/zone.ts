@@ -4,36 +4,36 @@ import { apply, kubectl, losePod, outputIn, type Place, runIn } from "./kubectl"
 import { leaderOf } from "./members";
 import type { Writers } from "./writers";
 
-/** A way to lose the pod that leads. */
+/** A fault that takes down the leader pod. */
 export interface Loss {
   readonly name: string;
-  /** Loses it, and returns what brings it back if nothing does by itself. */
+  /** Injects the fault. Returns a function that repairs it, unless the pod recovers on its own. */
   readonly happen: (pod: Place) => Promise<(() => Promise<void>) | undefined>;
 }
 
-/** All of them, apart from what this machine has no part in. */
+/** Lists the available faults. The kubelet fault requires a kubelet on this machine. */
 export async function losses(): Promise<readonly Loss[]> {
   const { stdout } = await runCommand("pgrep", ["-x", "kubelet"]);
   const kubelet = stdout.trim();
-  return kubelet === "" ? everywhere : [...everywhere, withKubelet(kubelet)];
+  return kubelet === "" ? portableFaults : [...portableFaults, buildFrozenKubeletFault(kubelet)];
 }
 
 export const deletionByForce: Loss = {
-  name: "its pod is deleted by force",
+  name: "the leader pod is force-deleted",
   happen: (pod) => losePod(pod).then(() => undefined),
 };
 
-const everywhere: readonly Loss[] = [
+const portableFaults: readonly Loss[] = [
   deletionByForce,
   {
-    name: "its oned is killed",
+    name: "the leader's oned is killed",
     happen: async (pod) => {
       await outputIn(pod, "pkill -KILL -x oned");
       return undefined;
     },
   },
   {
-    name: "its oned stands still",
+    name: "the leader's oned is frozen",
     happen: async (pod) => {
       await outputIn(pod, "pkill -STOP -x oned");
       return async () => {
@@ -41,11 +41,11 @@ const everywhere: readonly Loss[] = [
       };
     },
   },
-  { name: "it is cut off", happen: cutOff },
+  { name: "the leader is partitioned", happen: isolatePod },
 ];
 
-/** By a policy that lets nothing in or out. */
-async function cutOff({ namespace, pod }: Place): Promise<() => Promise<void>> {
+/** Isolates a pod with a NetworkPolicy that denies all traffic. */
+async function isolatePod({ namespace, pod }: Place): Promise<() => Promise<void>> {
   const policy = {
     apiVersion: "networking.k8s.io/v1",
     kind: "NetworkPolicy",
@@ -61,48 +61,48 @@ async function cutOff({ namespace, pod }: Place): Promise<() => Promise<void>> {
   };
 }
 
-/** The node doesn't hear that it is to end the pod. */
-function withKubelet(kubelet: string): Loss {
+/** Deletes the pod while the kubelet is frozen, so its containers keep running. */
+function buildFrozenKubeletFault(kubelet: string): Loss {
   return {
-    name: "its pod is deleted while the kubelet stands still",
+    name: "the leader pod is deleted while the kubelet is frozen",
     happen: async (pod) => {
-      const goOn = async (): Promise<void> => {
+      const resume = async (): Promise<void> => {
         await runCommand("kill", ["-CONT", kubelet]);
       };
       await runCommand("kill", ["-STOP", kubelet]);
       await losePod(pod).catch(async (error: unknown) => {
-        await goOn();
+        await resume();
         throw error;
       });
-      return goOn;
+      return resume;
     },
   };
 }
 
-/** What the loss of a leader came to, in seconds since it happened. */
+/** The durations of a failover, in seconds since the fault. */
 export interface Recovery {
-  /** Until another pod is the one to which the Service leads. */
+  /** Until the Service routes to another pod. */
   readonly leader: number;
-  /** Longest time in which no write was acknowledged. */
+  /** The longest interval without an acknowledged write. */
   readonly writes: number;
-  /** Until the lost pod follows again; where it had to be brought back, since then. */
+  /** Until the old leader is a follower. If the fault needs a repair, this is measured from the repair. */
   readonly follower: number;
-  /** The same until it has caught up, and counts as ready. */
+  /** Until the old leader has caught up and is ready, measured like `follower`. */
   readonly ready: number;
 }
 
-/** Ends when oned hears a leader. It asks in the pod: a kubectl each time would take processors from what is timed. */
-const follows = `
+/** Exits when oned is a follower. It polls inside the pod, because repeated kubectl calls would skew the timing. */
+const waitUntilFollower = `
   export HOME=/var/lib/one LIBRARY=/usr/local/lib/opennebula-kubernetes
   . $LIBRARY/load raft/status
   until read -r state _ < <(raft_status 127.0.0.1:2633) && ((state == FOLLOWER)); do sleep 0.2; done`;
 
-/** Ends when the pod has caught up with the leader. */
-const catchesUp = "until healthy member; do sleep 0.5; done";
+/** Exits when the pod has caught up with the leader. */
+const waitUntilCaughtUp = "until healthy member; do sleep 0.5; done";
 
 const secondsSince = (time: number): number => (Date.now() - time) / 1000;
 
-/** The pods of a front-end with several replicas. */
+/** The Raft cluster of a front-end with several replicas. */
 export class Zone {
   constructor(private readonly frontEnd: { readonly namespace: string; readonly name: string }) {}
 
@@ -110,53 +110,54 @@ export class Zone {
     return { namespace: this.frontEnd.namespace, pod, container: "oned" };
   }
 
-  /** The pod that leads. Each look takes processors from those that choose one. */
-  private leader(lost?: string): Promise<string> {
-    return leaderOf(this.frontEnd, lost, 250);
+  /** Waits for a leader. Polls slowly, because each poll takes CPU time from the election. */
+  private leader(oldLeader?: string): Promise<string> {
+    return leaderOf(this.frontEnd, oldLeader, 250);
   }
 
-  /** Waits for the end of a script in a pod, which may not be there yet, or not for long. */
-  private ended(question: string, pod: string, script: string): Promise<void> {
-    const ends = async (): Promise<boolean> => (await runIn(this.place(pod), script)).code === 0;
-    return eventually(question, ends, 180, 300);
+  /** Retries a script in a pod until it succeeds. The pod may not exist yet, or may be replaced meanwhile. */
+  private ended(description: string, pod: string, script: string): Promise<void> {
+    const succeeds = async (): Promise<boolean> =>
+      (await runIn(this.place(pod), script)).code === 0;
+    return eventually(description, succeeds, 180, 300);
   }
 
-  /** Loses the leader, and waits until another one takes writes and the lost one is back. */
+  /** Injects a fault into the leader, and waits until a new leader accepts writes and the old one has rejoined. */
   async lose({ happen }: Loss, writers: Writers): Promise<Recovery> {
-    const lost = await this.leader();
-    const asked = Date.now();
-    const repair = await happen(this.place(lost));
-    // Also where nobody else leads: what stands still would hold up whatever comes next.
-    let back = asked;
-    const succession = await this.succession(lost, writers, asked).finally(async () => {
-      if (repair !== undefined) back = Date.now();
+    const oldLeader = await this.leader();
+    const faultTime = Date.now();
+    const repair = await happen(this.place(oldLeader));
+    // Repair the fault even if no leader is elected, because a frozen process would block the following tests.
+    let repairTime = faultTime;
+    const failover = await this.succession(oldLeader, writers, faultTime).finally(async () => {
+      if (repair !== undefined) repairTime = Date.now();
       await repair?.();
     });
-    await this.ended(`${lost} follows`, lost, follows);
-    const follower = secondsSince(back);
-    await this.ended(`${lost} has caught up`, lost, catchesUp);
-    return { ...succession, follower, ready: secondsSince(back) };
+    await this.ended(`${oldLeader} follows`, oldLeader, waitUntilFollower);
+    const follower = secondsSince(repairTime);
+    await this.ended(`${oldLeader} has caught up`, oldLeader, waitUntilCaughtUp);
+    return { ...failover, follower, ready: secondsSince(repairTime) };
   }
 
   private async succession(
-    lost: string,
+    oldLeader: string,
     writers: Writers,
-    asked: number,
+    faultTime: number,
   ): Promise<Pick<Recovery, "leader" | "writes">> {
-    await this.leader(lost);
-    const leader = secondsSince(asked);
+    await this.leader(oldLeader);
+    const leader = secondsSince(faultTime);
     await writers.advance(1);
-    return { leader, writes: Math.max(0, ...writers.listPausesSince(asked)) };
+    return { leader, writes: Math.max(0, ...writers.listPausesSince(faultTime)) };
   }
 
-  /** What the databases of so many pods hold of users, as a checksum each. */
+  /** Returns a checksum of the user table of each replica. */
   async users(replicas: number): Promise<string[]> {
     const pods = Array.from(
       { length: replicas },
       (_, ordinal) => `${this.frontEnd.name}-${ordinal}`,
     );
-    const question = "SELECT oid, name, body FROM user_pool ORDER BY oid";
-    const script = `sqlite3 /var/lib/one/one.db "${question}" | sha256sum`;
+    const query = "SELECT oid, name, body FROM user_pool ORDER BY oid";
+    const script = `sqlite3 /var/lib/one/one.db "${query}" | sha256sum`;
     return Promise.all(pods.map((pod) => outputIn(this.place(pod), script)));
   }
 }
