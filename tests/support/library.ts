@@ -44,8 +44,6 @@ function readImageFiles(): readonly ImageFile[] {
 /** Runs the image's scripts locally. Absolute paths such as "/run/one" are relocated to a temporary directory. */
 export class Library {
   private root = "";
-  /** Whether Ruby programs are forked from a server process that has preloaded the large libraries. */
-  forksRuby = true;
 
   private copy(): void {
     this.root = temporaryFolder();
@@ -75,7 +73,7 @@ export class Library {
     variables: NodeJS.ProcessEnv = {},
     seconds?: number,
   ): Promise<CommandResult> {
-    const ruby = this.forksRuby ? (await rubyForks()).variables : {};
+    const ruby = (await rubyForks()).variables;
     for (const directory of writableDirs) {
       rmSync(join(this.root, directory), { recursive: true, force: true });
       mkdirSync(join(this.root, directory), { recursive: true });

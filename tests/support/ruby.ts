@@ -30,11 +30,7 @@ export async function rubyOutput(
   const directory = "/usr/local/lib/opennebula-kubernetes";
   const options = files.map((file) => `-r ${directory}/${file}`).join(" ");
   const env = { ...variables, CODE: code };
-  const previous = scripts.forksRuby;
-  scripts.forksRuby = true;
-  const running = scripts.script(`ruby ${options} -e "$CODE"`, "", env);
-  scripts.forksRuby = previous;
-  const { stdout, stderr } = await running;
+  const { stdout, stderr } = await scripts.script(`ruby ${options} -e "$CODE"`, "", env);
   expect(stderr).to.equal("");
   return stdout.trim();
 }
