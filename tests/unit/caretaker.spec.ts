@@ -7,29 +7,32 @@ import { rubyForks } from "../support/rubyForks";
 import { Scratch, temporaryFolder } from "../support/scratch";
 import { skipBecause, skipWithout } from "../support/skip";
 
-/** What became of a test in Ruby, as tests/caretaker/support.rb writes it. */
+/** The result of a Ruby test, as tests/caretaker/support.rb writes it. */
 interface Outcome {
   skipped: boolean;
   text: string | null;
 }
 
-const folder = join(projectFolder, "tests", "caretaker");
+const testDirectory = join(projectFolder, "tests", "caretaker");
 const image = temporaryFolder();
-const files = readdirSync(folder).filter((name) => name.endsWith("_test.rb"));
+const files = readdirSync(testDirectory).filter((name) => name.endsWith("_test.rb"));
 
-/** Runs a file in Ruby; each of its tests has an outcome, unless Ruby ended before. */
-async function outcomesOf(file: string): Promise<Readonly<Record<string, Outcome>>> {
+/** Runs a Ruby test file and returns the results by test name. Results are missing if Ruby exits early. */
+async function runTestFile(file: string): Promise<Readonly<Record<string, Outcome>>> {
   const scratch = new Scratch(temporaryFolder());
-  const written = scratch.write("outcomes.json", "{}");
+  const outcomesFile = scratch.write("outcomes.json", "{}");
   const { variables } = await rubyForks();
-  const env = { ...process.env, ...variables, OUTCOMES: written, IMAGE_ROOT: image };
-  const { stdout, stderr } = await runCommand("ruby", [join(folder, file)], { env, seconds: 600 });
-  const outcomes = JSON.parse(readFileSync(written, "utf8")) as Record<string, Outcome>;
+  const env = { ...process.env, ...variables, OUTCOMES: outcomesFile, IMAGE_ROOT: image };
+  const { stdout, stderr } = await runCommand("ruby", [join(testDirectory, file)], {
+    env,
+    seconds: 600,
+  });
+  const outcomes = JSON.parse(readFileSync(outcomesFile, "utf8")) as Record<string, Outcome>;
   expect(outcomes, `${stdout}\n${stderr}`).not.to.deep.equal({});
   return outcomes;
 }
 
-describe("The caretaker", function () {
+describe("The maintenance agent's Minitest suite", function () {
   this.timeout(600_000);
   skipWithout("ruby");
   before(async function () {
@@ -41,10 +44,10 @@ describe("The caretaker", function () {
     describe(file, () => {
       let outcomes: Readonly<Record<string, Outcome>> = {};
       before(async () => {
-        outcomes = await outcomesOf(file);
+        outcomes = await runTestFile(file);
       });
 
-      for (const [, name = ""] of readFileSync(join(folder, file), "utf8").matchAll(
+      for (const [, name = ""] of readFileSync(join(testDirectory, file), "utf8").matchAll(
         /^ *def (test_\w+)/gm,
       )) {
         it(name.slice("test_".length).replaceAll("_", " "), function () {

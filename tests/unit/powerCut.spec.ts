@@ -4,25 +4,25 @@ import { commandsOf } from "../support/manual";
 import { scratchForEach } from "../support/scratch";
 import { skipWithout } from "../support/skip";
 
-/** A machine as OpenNebula 7.4.0 lists it, with who ended it last, and how many seconds ago; nobody is -1. */
-function machine(id: number, state: number, by: number, ago: number): object {
-  const ended = String(Math.floor(Date.now() / 1000) - ago);
-  const last = { SEQ: "0", UID: String(by), RETIME: ended };
+/** Returns a VM as OpenNebula 7.4.0 lists it. `userId` is the user who last stopped the VM, or -1 if no user did. */
+function buildVm(id: number, state: number, userId: number, secondsAgo: number): object {
+  const ended = String(Math.floor(Date.now() / 1000) - secondsAgo);
+  const last = { SEQ: "0", UID: String(userId), RETIME: ended };
   return { ID: String(id), STATE: String(state), HISTORY_RECORDS: { HISTORY: last } };
 }
 
 const [off, active] = [8, 3];
-const [nobody, oneadmin] = [-1, 0];
+const [noUser, oneadmin] = [-1, 0];
 
-describe("The manual's command for the time after a power cut", () => {
-  const folder = scratchForEach();
+describe("The manual's command for recovering from a power outage", () => {
+  const scratch = scratchForEach();
   skipWithout("bash", "jq");
 
-  async function started(machines: object | readonly object[]): Promise<string> {
-    folder.write("pool.json", JSON.stringify({ VM_POOL: { VM: machines } }));
+  async function runCommandFromManual(vms: object | readonly object[]): Promise<string> {
+    scratch.write("pool.json", JSON.stringify({ VM_POOL: { VM: vms } }));
     const command = commandsOf("backup/disaster-recovery.md", "Recover from a power outage");
-    // A function stands for OpenNebula's command.
-    const onevm = `onevm() { if [[ $1 == list ]]; then cat ${folder.at("pool.json")}; else echo "$*"; fi; }`;
+    // A shell function stubs `onevm`.
+    const onevm = `onevm() { if [[ $1 == list ]]; then cat ${scratch.at("pool.json")}; else echo "$*"; fi; }`;
     const script = command.replace("npx opennebula-kubernetes one bash", "bash");
     const { stdout, stderr } = await runCommand("bash", [
       "--norc",
@@ -32,16 +32,16 @@ describe("The manual's command for the time after a power cut", () => {
     return stdout + stderr;
   }
 
-  it("starts the machines that ended by themselves, and no others", async () => {
+  it("resumes only the VMs that stopped recently without a user action", async () => {
     const pool = [
-      machine(7, off, nobody, 60),
-      machine(5, off, oneadmin, 60),
-      machine(4, active, nobody, 0),
-      machine(3, off, nobody, 7200),
-      machine(2, off, nobody, 600),
+      buildVm(7, off, noUser, 60),
+      buildVm(5, off, oneadmin, 60),
+      buildVm(4, active, noUser, 0),
+      buildVm(3, off, noUser, 7200),
+      buildVm(2, off, noUser, 600),
     ];
-    expect(await started(pool)).to.equal("resume 7,2\n");
-    // A single one isn't in a list.
-    expect(await started(machine(7, off, nobody, 60))).to.equal("resume 7\n");
+    expect(await runCommandFromManual(pool)).to.equal("resume 7,2\n");
+    // OpenNebula doesn't wrap a single VM in an array.
+    expect(await runCommandFromManual(buildVm(7, off, noUser, 60))).to.equal("resume 7\n");
   });
 });

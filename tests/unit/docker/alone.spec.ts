@@ -1,8 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** Three pods, each with a folder as its home. The volumes of the last two belong to zone 12ab, as the ConfigMap still does. */
-const setting = `
+/**
+ * Three pods, each with its own home directory. The ConfigMap and the volumes of the last two pods are in epoch 12ab.
+ */
+const prelude = `
   export OPENNEBULA_POD=one-1 OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless
   for each in 0 1 2; do mkdir -p /tmp/pod$each/.opennebula-kubernetes; done
   export HOME=/tmp/pod1
@@ -17,41 +19,41 @@ const setting = `
   asks() { asked_for=; if is_behind 12ab; then echo stands by; else echo goes on; fi; }
 `;
 
-describe("Where the first pod was alone for a while, another one", () => {
+describe("A replica after the first pod has run standalone", () => {
   const scripts = Library.forChapter();
 
-  for (const [title, script, said] of [
-    ["stands by as long as the first has a database and no marker", "asks", "stands by"],
-    ["does so while the first makes a new zone", "first 'seed 34cd'; asks", "stands by"],
-    ["and while the first restarts", "asks; silent=yes; asks", "stands by\nstands by"],
+  for (const [title, script, expected] of [
+    ["stands by while the first pod has a database but no marker file", "asks", "stands by"],
+    ["stands by while the first pod creates a new zone", "first 'seed 34cd'; asks", "stands by"],
+    ["stands by while the first pod restarts", "asks; silent=yes; asks", "stands by\nstands by"],
     [
-      "and if the first has never answered, but was allowed to be alone",
+      "stands by if the first pod never responded but was allowed to run standalone",
       "silent=yes; echo 12ab >$MAY_BE_BEHIND; asks",
       "stands by",
     ],
-    ["goes on if the first is in the same zone", "first 'joined 12ab'; asks", "goes on"],
-    ["goes on if the first is lost", "silent=yes; asks", "goes on"],
-    ["goes on if the first has a new volume", "rm /tmp/pod0/one.db; asks", "goes on"],
+    ["starts if the first pod is in the same zone", "first 'joined 12ab'; asks", "goes on"],
+    ["starts if the first pod is unreachable", "silent=yes; asks", "goes on"],
+    ["starts if the first pod has a new volume", "rm /tmp/pod0/one.db; asks", "goes on"],
     [
-      "stands by if the first has lost its volume since it was alone",
+      "stands by if the first pod has lost its volume since running standalone",
       "echo 12ab >$MARKER-handed; rm /tmp/pod0/one.db; asks",
       "stands by",
     ],
-    ["goes on if there is a leader", "leads=yes; asks", "goes on"],
+    ["starts if there is a leader", "leads=yes; asks", "goes on"],
     [
-      "forgets it when the first is back in the zone",
+      "stops standing by when the first pod has rejoined the zone",
       "asks; first 'joined 12ab'; asks; silent=yes; asks",
       "stands by\ngoes on\ngoes on",
     ],
   ] as const) {
     it(title, async () => {
-      const { stdout, stderr } = await scripts.script(`${setting}${script}`);
-      expect(stdout.trim(), stderr).to.equal(said);
+      const { stdout, stderr } = await scripts.script(`${prelude}${script}`);
+      expect(stdout.trim(), stderr).to.equal(expected);
     });
   }
 
-  it("can't start with its old database once the first makes a zone", async () => {
-    const { stdout, stderr } = await scripts.script(`${setting}
+  it("must be marked as outdated before the first pod creates a zone", async () => {
+    const { stdout, stderr } = await scripts.script(`${prelude}
       waits() { if others_are_behind 12ab; then echo makes a zone; else echo waits; fi; }
       OPENNEBULA_POD=one-0
       waits
@@ -61,10 +63,10 @@ describe("Where the first pod was alone for a while, another one", () => {
   });
 });
 
-describe("A first pod that makes the next zone", () => {
+describe("The first pod creating the next zone", () => {
   const scripts = Library.forChapter();
 
-  it("goes on with it after it was lost before the ConfigMap named the zone", async () => {
+  it("resumes after a crash that happened before the ConfigMap recorded the zone", async () => {
     const { stdout, stderr } = await scripts.script(`
       export OPENNEBULA_POD=one-0 OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless HOME=/tmp/pod0
       for each in 0 1 2; do mkdir -p /tmp/pod$each/.opennebula-kubernetes; done
@@ -83,11 +85,11 @@ describe("A first pod that makes the next zone", () => {
   });
 });
 
-describe("A first pod whose volume comes from a snapshot", () => {
+describe("The first pod with a volume restored from a snapshot", () => {
   const scripts = Library.forChapter("sqlite3");
 
-  /** Two pods have gone on since there were several, to the virtual machine 40. */
-  async function said(script: string): Promise<string> {
+  /** Runs the script in a deployment where the other two pods have seen VM IDs up to 40. */
+  async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(`
       export OPENNEBULA_POD=one-0 OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless HOME=/tmp/pod0
       for each in 0 1 2; do
@@ -102,35 +104,38 @@ describe("A first pod whose volume comes from a snapshot", () => {
     return `${stdout}${stderr}`.trim();
   }
 
-  it("doesn't have the others copy its older database", async () => {
-    expect(await said("")).to.match(/^\S+ one-1 has a later database than this pod, whose volume/);
+  it("doesn't make the other replicas copy its older database", async () => {
+    expect(await run("")).to.match(/^\S+ one-1 has a later database than this pod, whose volume/);
   });
 
   for (const [title, script] of [
     [
-      "does so once its own is later",
+      "creates the zone once its database has caught up",
       `sqlite3 $HOME/one.db "UPDATE pool_control SET last_oid = 40"`,
     ],
-    ["does so where theirs are another cloud's", "echo other >$HOME/.one/one_key"],
+    [
+      "creates the zone if the other databases belong to another cloud",
+      "echo other >$HOME/.one/one_key",
+    ],
   ] as const) {
     it(title, async () => {
-      expect(await said(script)).to.equal("makes a zone");
+      expect(await run(script)).to.equal("makes a zone");
     });
   }
 });
 
-describe("A first pod whose volume is lost", () => {
+describe("The first pod with a lost volume", () => {
   const scripts = Library.forChapter();
 
-  for (const [title, script, said] of [
-    ["goes on with the database of the others", "", "goes on with 12ab"],
+  for (const [title, script, expected] of [
+    ["continues with the database of the other replicas", "", "goes on with 12ab"],
     [
-      "doesn't do so where theirs are from before it was the only one",
+      "rejects databases that predate the scale-down to one replica",
       "echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed",
       "has no database, and those of the other pods are from before `replicas` became 1: restore a backup",
     ],
     [
-      "may restore a backup then",
+      "may restore a backup over databases that predate the scale-down",
       "echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed; wants_restore() { true; }",
       "goes on with 12ab",
     ],
@@ -145,15 +150,15 @@ describe("A first pod whose volume is lost", () => {
         record_epoch() { echo "goes on with $1"; }
         ${script}
         (begin) || true`);
-      expect(stdout + stderr).to.contain(said);
+      expect(stdout + stderr).to.contain(expected);
     });
   }
 });
 
-describe("A pod that was one of several", () => {
+describe("A pod that was one of several replicas", () => {
   const scripts = Library.forChapter("sqlite3");
 
-  it("goes on alone only by a note of the same zone, and of this day", async () => {
+  it("runs standalone only with a marker file of the same zone that is less than a day old", async () => {
     const { stdout } = await scripts.script(`
       kept=$HOME/.opennebula-kubernetes note=$kept/raft-complete
       mkdir $kept
@@ -170,7 +175,7 @@ describe("A pod that was one of several", () => {
     expect(stdout).to.equal("refused\nrefused\nrefused\nalone\nrefused\n");
   });
 
-  it("loses that note when it joins the others again", async () => {
+  it("removes the marker file when it rejoins the other replicas", async () => {
     const { stdout } = await scripts.script(`
       export OPENNEBULA_POD=one-0 OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless
       note=$HOME/.opennebula-kubernetes/raft-complete

@@ -2,13 +2,13 @@ import { expect } from "chai";
 import { BackupScripts, succeeded } from "../../support/backupScripts";
 import { commandsOf } from "../../support/manual";
 
-describe("The scripts of backups", function () {
+describe("The front-end backup", function () {
   this.timeout(100_000);
   const scripts = new BackupScripts();
 
-  it("make the repository once, say what was put into it, and keep what is to be kept", async () => {
+  it("initializes the repository once, reports the snapshot, and applies the retention policy", async () => {
     const { stdout, stderr } = await scripts.role("backup", { TZ: "Asia/Tokyo" });
-    expect(stderr).to.contain("making the repository");
+    expect(stderr).to.contain("initializing repository");
     const [, json = "{}"] = /^result: (.*)$/m.exec(stdout) ?? [];
     const result = JSON.parse(json) as Record<string, unknown>;
     expect(result).to.include({ version: "7.4.0" });
@@ -17,17 +17,17 @@ describe("The scripts of backups", function () {
     expect(result["size"]).to.be.greaterThan(100);
     const again = await scripts.role("backup");
     succeeded(again);
-    expect(again.stderr).not.to.contain("making the repository");
-    const kept = JSON.parse(await scripts.restic("snapshots --json")) as {
+    expect(again.stderr).not.to.contain("initializing repository");
+    const snapshots = JSON.parse(await scripts.restic("snapshots --json")) as {
       tags: string[];
       time: string;
     }[];
-    expect(kept[0]?.time).to.match(/Z$/);
+    expect(snapshots[0]?.time).to.match(/Z$/);
     const tags = ["front-end", "cloud-a", "version-7.4.0", "schema-7.4.0"];
-    expect(kept.map((snapshot) => snapshot.tags)).to.deep.equal([tags]);
+    expect(snapshots.map((snapshot) => snapshot.tags)).to.deep.equal([tags]);
   });
 
-  it("make one repository when several front-ends begin at the same time", async () => {
+  it("initializes a single repository when several front-ends start concurrently", async () => {
     const all = `
       cat >>"$LIBRARY/runtime/front-end.sh" <<'END'
       front_end() { if [[ $1 == flock* ]]; then echo yours && cat >/dev/null; else tar -C /tmp/given -cf - .; fi; }
@@ -38,77 +38,77 @@ END
         backups+=($!)
       done
       wait "\${backups[0]}" && wait "\${backups[1]}"`;
-    const place = {
+    const env = {
       OPENNEBULA_BACKUP_REPOSITORY: `${scripts.repository}-of-others`,
       OPENNEBULA_LOCK_SECONDS: "60",
       OPENNEBULA_SETTLE_SECONDS: "2",
       RUBYOPT: "",
       RESTIC_RACE: "yes",
     };
-    succeeded(await scripts.run(all, place, 90));
-    const read = async (what: string) =>
+    succeeded(await scripts.run(all, env, 90));
+    const read = async (command: string) =>
       JSON.parse(
-        await scripts.restic(`${what} --json`, undefined, place.OPENNEBULA_BACKUP_REPOSITORY),
+        await scripts.restic(`${command} --json`, undefined, env.OPENNEBULA_BACKUP_REPOSITORY),
       ) as unknown;
     expect(await read("snapshots")).to.have.length(2);
     expect(await read("key list")).to.have.length(1);
   });
 
-  for (const [what, change, told] of [
+  for (const [condition, change, message] of [
     [
       "another front-end has the same name",
       { SET_CLOUD: "b" },
       /of another front-end under the name/,
     ],
     [
-      "the repository can't be made",
+      "the repository can't be initialized",
       { OPENNEBULA_BACKUP_REPOSITORY: "/proc/nowhere" },
-      /the repository \/proc\/nowhere can't be made: .*mkdir \/proc\/nowhere/,
+      /failed to initialize repository \/proc\/nowhere: .*mkdir \/proc\/nowhere/,
     ],
   ] as const) {
-    it(`fail with the reason when ${what}`, async () => {
+    it(`fails with the cause when ${condition}`, async () => {
       const { code, stdout, stderr } = await scripts.role("backup", change);
       expect(code).to.equal(1);
-      expect(stderr.trim().split("\n").at(-1)).to.match(told);
+      expect(stderr.trim().split("\n").at(-1)).to.match(message);
       const [, json = "{}"] = /^result: (.*)$/m.exec(stdout) ?? [];
-      expect((JSON.parse(json) as { error: string }).error).to.match(told);
+      expect((JSON.parse(json) as { error: string }).error).to.match(message);
     });
   }
 
-  for (const [what, variables, told] of [
+  for (const [condition, variables, message] of [
     [
-      "there is no such snapshot",
+      "the snapshot doesn't exist",
       { OPENNEBULA_RESTORE_SNAPSHOT: "0a1b2c3d" },
-      /has no snapshot '0a1b2c3d' of clouds\/one, but these of any front-end: [0-9a-f]{8} of cl/,
+      /has no snapshot '0a1b2c3d' of clouds\/one\. Available snapshots of all front-ends: [0-9a-f]{8} of cl/,
     ],
     [
-      "there was none at that time",
+      "there is no snapshot before the requested time",
       { OPENNEBULA_RESTORE_SNAPSHOT: "2020-01-01T00:00:00Z" },
       /has no snapshot '2020-01-01T00:00:00Z'/,
     ],
     [
-      "there is none of that front-end",
+      "there is no snapshot of the front-end",
       { OPENNEBULA_BACKUP_HOST: "clouds/two" },
-      /has no snapshot 'latest' of clouds\/two, but these of any front-end: /,
+      /has no snapshot 'latest' of clouds\/two\. Available snapshots of all front-ends: /,
     ],
     [
-      "there is no repository",
+      "the repository doesn't exist",
       { OPENNEBULA_BACKUP_REPOSITORY: "/etc/nowhere" },
-      /there is no repository \/etc\/nowhere: .*no such file/,
+      /the repository \/etc\/nowhere doesn't exist: .*no such file/,
     ],
   ] as const) {
-    it(`restore nothing when ${what}`, async () => {
+    it(`restores nothing when ${condition}`, async () => {
       const { code, stderr } = await scripts.restore(variables);
       expect(code).to.equal(1);
-      expect(stderr).to.match(told);
+      expect(stderr).to.match(message);
     });
   }
 
-  it("restore nothing of a newer OpenNebula, nor what isn't as it was made", async () => {
+  it("rejects a snapshot from a newer OpenNebula version, and a modified snapshot", async () => {
     const host = { OPENNEBULA_BACKUP_HOST: "clouds/newer" };
     succeeded(await scripts.role("backup", { ...host, SET_VERSION: "99.0.0" }));
     expect((await scripts.restore(host)).stderr).to.contain(
-      "the backup is of OpenNebula 99.0.0, which is newer than this image's 7.4.0: set version to",
+      "the backup is from OpenNebula 99.0.0, which is newer than this image (7.4.0). Set version to",
     );
     const change = `echo more >>/tmp/given/home/.one/one_auth
       export RESTIC_PASSWORD=a-password-of-the-repository RESTIC_CACHE_DIR=/tmp/cache
@@ -119,12 +119,12 @@ END
     expect(changed.stderr).to.contain("./home/.one/one_auth: FAILED");
   });
 
-  it("take what docs/getting-started/migrate.md writes on the machine of another front-end", async () => {
-    const place = {
+  it("restores the backup that docs/getting-started/migrate.md creates on another front-end", async () => {
+    const env = {
       OPENNEBULA_BACKUP_REPOSITORY: `${scripts.repository}-moved`,
       OPENNEBULA_BACKUP_HOST: "moved",
     };
-    const machine = `
+    const hostSetup = `
       sqlite3() { :; } && chown() { :; }
       export RESTIC_PASSWORD=a-password-of-the-repository RESTIC_CACHE_DIR=/tmp/cache
       mkdir -p /var/lib/one/{.one,.ssh,vms,datastores/1,remotes}
@@ -134,34 +134,36 @@ END
     const script = commandsOf("getting-started/migrate.md", "3. Write the backup")
       .replaceAll("/etc/ssh/", "/tmp/")
       .replace("$home/backups/move", "$OPENNEBULA_BACKUP_REPOSITORY");
-    succeeded(await scripts.run(`${machine}\n${script}`, place));
-    expect((await scripts.restore(place)).stdout).to.equal("oneadmin:moved\n");
+    succeeded(await scripts.run(`${hostSetup}\n${script}`, env));
+    expect((await scripts.restore(env)).stdout).to.equal("oneadmin:moved\n");
   });
 
-  it("can be read by what docs/getting-started/migrate.md runs on a machine with packages", async () => {
+  it("can be restored to a package-based front-end as docs/getting-started/migrate.md describes", async () => {
     succeeded(await scripts.role("backup"));
-    const machine = `
+    const hostSetup = `
       chown() { :; } && mysql() { tail -n 1; }
       export RESTIC_PASSWORD=a-password-of-the-repository RESTIC_CACHE_DIR=/tmp/cache
       export RESTIC_REPOSITORY=$OPENNEBULA_BACKUP_REPOSITORY
       mkdir -p /var/lib/one/datastores`;
-    // The set has a dump, for which the page names another line.
+    // This backup contains a SQL dump, for which the page gives an alternative command.
     const script = commandsOf("getting-started/migrate.md", "Migrate back to packages, 2")
       .replace(/^cp .*one\.db"$/m, "")
       .replace("# mysql", "mysql")
       .replaceAll("/etc/ssh/", "/tmp/")
       .replaceAll("--host one/one", '--host "$OPENNEBULA_BACKUP_HOST"');
-    const read = await scripts.run(`${machine}\n${script}\ncat /var/lib/one/.one/one_auth`);
+    const read = await scripts.run(`${hostSetup}\n${script}\ncat /var/lib/one/.one/one_auth`);
     expect(succeeded(read)).to.match(/-- Dump completed\noneadmin:secret\n$/);
   });
 
-  it("say that the password is another one", async () => {
+  it("reports a wrong repository password", async () => {
     scripts.write("password", "quite-another-one");
     const both = [await scripts.role("backup"), await scripts.restore()];
     scripts.write("password", "a-password-of-the-repository");
     for (const { code, stderr } of both) {
       expect(code).to.equal(1);
-      expect(stderr).to.contain("has another password: declare the password that it was made with");
+      expect(stderr).to.contain(
+        "has a different password: configure the password that it was created with",
+      );
     }
   });
 });

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { BackupScripts } from "../../support/backupScripts";
 
-describe("The scripts of backups while another front-end locks the repository", function () {
+describe("A backup while another front-end locks the repository", function () {
   this.timeout(100_000);
   const scripts = new BackupScripts();
 
@@ -10,8 +10,11 @@ describe("The scripts of backups while another front-end locks the repository", 
     expect(code, stderr).to.equal(0);
   });
 
-  /** Runs a script while $pid, a process of restic, has the repository for itself: it waits for a file of the index until 9 is closed. */
-  const beside = (text: string, variables?: Readonly<Record<string, string>>) =>
+  /**
+   * Runs a script while the restic process $pid holds an exclusive lock. The process blocks on an index file until
+   * descriptor 9 is closed.
+   */
+  const runWhileLocked = (text: string, variables?: Readonly<Record<string, string>>) =>
     scripts.run(
       `await() { # CONDITION PROCESS LOG
         until eval "$1"; do
@@ -24,7 +27,7 @@ describe("The scripts of backups while another front-end locks the repository", 
       export RESTIC_PASSWORD=a-password-of-the-repository
       RESTIC_CACHE_DIR=/tmp/other restic -q -r "$OPENNEBULA_BACKUP_REPOSITORY" check 9<&- &>/tmp/checked &
       pid=$!
-      # Before restic begins, its process is a copy of this shell, and has the file open too.
+      # Until restic starts, its process is a fork of this shell and also has the file open.
       await 'compgen -G "$OPENNEBULA_BACKUP_REPOSITORY/locks/*" && readlink /proc/$pid/fd/* | grep -xF "$index"' $pid /tmp/checked >/dev/null
       mv -f /tmp/index "$index"
       code=0
@@ -37,29 +40,29 @@ describe("The scripts of backups while another front-end locks the repository", 
       90,
     );
 
-  it("say who does, restore all the same, and don't take the backup for a broken one", async () => {
-    const { code, stdout, stderr } = await beside(`
+  it("reports the lock holder, still restores, and doesn't report the backup as corrupt", async () => {
+    const { code, stdout, stderr } = await runWhileLocked(`
       ! ROLE=backup bash "$LIBRARY/roles/backup" || exit 9
       (. "$LIBRARY/load" backup/restoring; fetch_set /tmp/restored)
       ROLE=backup-verify bash "$LIBRARY/roles/backup-verify"`);
     expect(code, stderr).to.equal(75);
     expect(stderr).to.match(
-      /^backup: .*: it is locked by PID \d+ on .+ by .+ since 20.+; if that process was killed, its lock ends/m,
+      /^backup: .*: it is locked by PID \d+ on .+ by .+ since 20.+; if that process was killed, the lock expires/m,
     );
-    expect(stderr).to.contain("can't be read now: it is locked by PID");
+    expect(stderr).to.contain("is temporarily unreadable: it is locked by PID");
     expect(stdout).not.to.contain("verifyError");
   });
 
-  for (const [what, end] of [
-    ["wait for its end", "exec 9<&-"],
-    ["remove its lock if it was killed", "kill -KILL $pid"],
+  for (const [title, release] of [
+    ["waits until the lock is released", "exec 9<&-"],
+    ["removes the lock of a killed process", "kill -KILL $pid"],
   ] as const) {
-    it(what, async () => {
-      const { code, stderr } = await beside(
+    it(title, async () => {
+      const { code, stderr } = await runWhileLocked(
         `mkdir /tmp/job
         TMPDIR=/tmp/job ROLE=backup bash "$LIBRARY/roles/backup" 9<&- 2>/tmp/said &
         await 'grep -q waiting /tmp/said' $! /tmp/said
-        ${end}
+        ${release}
         wait $! || code=$?
         cat /tmp/said >&2
         (exit $code)`,

@@ -2,17 +2,17 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { logColumns, storedSql } from "../../support/raftLog";
 
-const none = "18446744073709551615";
+const noFederationIndex = "18446744073709551615";
 
-/** Index, term, whether it was applied, and the user that it creates. */
+/** A Raft log record, and the user that the record creates. */
 type Row = readonly [index: number, term: number, applied: 0 | 1, user: string];
 
-/** Makes a database with these records, and the users of those that were applied. */
-function database(home: string, rows: readonly Row[]): string {
+/** Returns a script that creates a database with these log records and the users of the applied records. */
+function createDatabase(home: string, rows: readonly Row[]): string {
   const statements = [[7, 3, 1, "seventh"] as const, ...rows].flatMap(
     ([index, term, applied, user]) => {
       const insert = `INSERT INTO users VALUES ('${user}');`;
-      const record = `INSERT INTO logdb VALUES (${index}, ${term}, '${storedSql(insert)}', ${applied}, ${none}, '${applied}');`;
+      const record = `INSERT INTO logdb VALUES (${index}, ${term}, '${storedSql(insert)}', ${applied}, ${noFederationIndex}, '${applied}');`;
       return applied === 1 ? [record, insert] : [record];
     },
   );
@@ -20,8 +20,8 @@ function database(home: string, rows: readonly Row[]): string {
   return `mkdir -p ${home} && sqlite3 ${home}/one.db "${tables}${statements.join("")}"\n`;
 }
 
-/** The leader is another folder, and its oned answers nothing. */
-const setting = `
+/** Simulates the leader with a second directory, and records the calls to its oned. */
+const prelude = `
   . $LIBRARY/load runtime/waiting database/live raft/log raft/catch-up
   run_in() { echo part >>/tmp/calls && shift && HOME=/tmp/leader "$@"; }
   raft_address() { echo "address-$1"; }
@@ -29,54 +29,54 @@ const setting = `
   call_oned() { shift && echo $* >>/tmp/calls; }
 `;
 
-/** What the leader is asked last. */
-const last = ["address-0 one.zone.resetserver 0 2", "address-0 one.cluster.update 0 1"];
+/** The calls to the leader that end a catch-up. */
+const finalCalls = ["address-0 one.zone.resetserver 0 2", "address-0 one.cluster.update 0 1"];
 
-describe("Log records that a pod lacks when it comes back", () => {
+describe("Raft log catch-up of a restarted replica", () => {
   const scripts = Library.forChapter("ruby", "sqlite3");
 
-  async function outcome(
-    own: readonly Row[],
-    leaders: readonly Row[],
+  async function runCatchUp(
+    localRows: readonly Row[],
+    leaderRows: readonly Row[],
     script: string,
   ): Promise<{ log: string; users: string; calls: string[] }> {
     const { stdout, stderr } = await scripts.script(
-      `${database("/var/lib/one", own)}${database("/tmp/leader", leaders)}${setting}${script}
+      `${createDatabase("/var/lib/one", localRows)}${createDatabase("/tmp/leader", leaderRows)}${prelude}${script}
       sqlite3 ~/one.db "SELECT group_concat(log_index || '/' || term || '/' || applied || '/' || (timestamp > 0)
-        || '/' || (fed_index = ${none}), ' ') FROM logdb; SELECT group_concat(name, ' ') FROM users"
+        || '/' || (fed_index = ${noFederationIndex}), ' ') FROM logdb; SELECT group_concat(name, ' ') FROM users"
       cat /tmp/calls`,
     );
     const [log = stderr, users = "", ...calls] = stdout.trim().split("\n");
     return { log, users, calls };
   }
 
-  it("are written at once, and applied up to the last committed one", async () => {
-    const leaders: readonly Row[] = [
+  it("writes all missing records and applies them up to the commit index", async () => {
+    const leaderRows: readonly Row[] = [
       [8, 3, 1, "eighth"],
       [9, 4, 1, "it''s"],
       [10, 4, 0, "tenth"],
     ];
-    const { log, users, calls } = await outcome(
+    const { log, users, calls } = await runCatchUp(
       [[8, 3, 0, "eighth"]],
-      leaders,
+      leaderRows,
       "fetch_records 0 7 && catch_up 0 9",
     );
     expect(log).to.equal("7/3/1/1/1 8/3/1/1/1 9/4/1/1/1 10/4/0/0/1");
     expect(users).to.equal("seventh eighth it's");
-    expect(calls).to.deep.equal(["part", ...last]);
+    expect(calls).to.deep.equal(["part", ...finalCalls]);
   });
 
-  it("come in parts if they are many", async () => {
-    const leaders = [8, 9, 10, 11, 12].map((index): Row => [index, 4, 1, `user-${index}`]);
-    const { users, calls } = await outcome(
+  it("fetches many records in batches", async () => {
+    const leaderRows = [8, 9, 10, 11, 12].map((index): Row => [index, 4, 1, `user-${index}`]);
+    const { users, calls } = await runCatchUp(
       [],
-      leaders,
+      leaderRows,
       `eval "$(declare -f fetch_records catch_up | sed 's/\\$PART/2/; s/== PART/== 2/')"
       fetch_records 0 7 && catch_up 0 12`,
     );
     expect(users).to.equal("seventh user-8 user-9 user-10 user-11 user-12");
-    // Each part begins with the last record of the one before it.
-    expect(calls).to.deep.equal([...Array<string>(6).fill("part"), ...last]);
+    // Each batch starts with the last record of the previous batch.
+    expect(calls).to.deep.equal([...Array<string>(6).fill("part"), ...finalCalls]);
   });
 
   describe("without a leader", () => {
@@ -91,31 +91,31 @@ describe("Log records that a pod lacks when it comes back", () => {
       [9, 4, 0, "ninth"],
     ];
 
-    it("are copied from the replica with the longest log", async () => {
-      const { log, users } = await outcome([], others, join);
+    it("copies the records from the replica with the longest log", async () => {
+      const { log, users } = await runCatchUp([], others, join);
       expect(log).to.equal("7/3/1/1/1 8/4/1/1/1 9/4/0/0/1");
       expect(users).to.equal("seventh eighth");
     });
 
-    it("never replace a record of this pod, which may be committed", async () => {
-      const { log, users } = await outcome([[8, 3, 0, "own"]], others, join);
+    it("never replaces a local record, which may be committed", async () => {
+      const { log, users } = await runCatchUp([[8, 3, 0, "own"]], others, join);
       expect(log).to.equal("7/3/1/1/1 8/3/0/0/1");
       expect(users).to.equal("seventh");
     });
   });
 
-  it("are left to oned if the database refuses one of them", async () => {
-    const leaders: readonly Row[] = [
+  it("leaves the records to oned if the database rejects one of them", async () => {
+    const leaderRows: readonly Row[] = [
       [8, 4, 1, "eighth"],
       [9, 4, 1, "ninth"],
     ];
-    const { log, calls } = await outcome(
+    const { log, calls } = await runCatchUp(
       [],
-      leaders,
+      leaderRows,
       `sqlite3 ~/one.db "INSERT INTO users VALUES ('ninth')"
       fetch_records 0 7 && catch_up 0 9`,
     );
     expect(log).to.equal("7/3/1/1/1");
-    expect(calls).to.deep.equal(["part", ...last]);
+    expect(calls).to.deep.equal(["part", ...finalCalls]);
   });
 });

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The certificate of the front-end", () => {
+describe("TLS certificate reload", () => {
   const scripts = Library.forChapter("openssl");
 
-  it("is followed after one of its files was missing for a while", async () => {
+  it("picks up a new certificate after the key file was temporarily missing", async () => {
     const { stdout } = await scripts.script(
       `export OPENNEBULA_CERTIFICATE_SECONDS=0.05
       . "$LIBRARY/load" edge/certificate
@@ -24,13 +24,13 @@ describe("The certificate of the front-end", () => {
       follow_certificate "$checksum" &>/tmp/said &
       follower=$!
       rm tls.key
-      until_said "can't be read"
+      until_said "isn't readable"
       mv next.key tls.key && mv next.crt tls.crt
-      until_said "is replaced"
+      until_said "reloaded the certificate"
       kill "$follower" || true
       cat /tmp/said`,
     );
-    expect(stdout).to.match(/tls\.key can't be read: mount the Secret/);
-    expect(stdout).to.match(/the certificate is replaced: serial=/);
+    expect(stdout).to.match(/tls\.key isn't readable\. Mount the Secret/);
+    expect(stdout).to.match(/reloaded the certificate: serial=/);
   });
 });

@@ -4,12 +4,12 @@ import { fixture } from "../../support/projectFiles";
 
 const scripts = new BackupScripts();
 
-// tests/long/component/copies.spec.ts has real buckets.
-describe("Copies of backups", function () {
+// tests/long/component/copies.spec.ts tests against real buckets.
+describe("Backup replication", function () {
   this.timeout(100_000);
 
-  it("go to a place without Object Lock if that is declared", async () => {
-    const folder = `${scripts.repository}-copied`;
+  it("copies to a repository without Object Lock if locking is disabled", async () => {
+    const directory = `${scripts.repository}-copied`;
     const settings = {
       password: "a-password-of-the-repository",
       host: "clouds/one",
@@ -17,7 +17,7 @@ describe("Copies of backups", function () {
       locked: false,
       ...{
         first: { folder: scripts.repository },
-        copy: { folder },
+        copy: { folder: directory },
       },
     };
     const copied = await scripts.run(
@@ -32,7 +32,7 @@ describe("Copies of backups", function () {
     );
   });
 
-  it("stay locked for the promised days, however often the store is away, and end some day", async () => {
+  it("keeps copies locked for the configured days despite object store outages, and eventually prunes them", async () => {
     const seed = String(Math.floor(Math.random() * 1_000_000));
     const variables = { TEXT: fixture("locked-bucket.rb"), SEED: seed, DAYS: "80" };
     const { stdout, stderr } = await scripts.run(`ruby -e "$TEXT"`, variables);

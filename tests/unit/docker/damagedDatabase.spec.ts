@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("A damaged database", () => {
+describe("A corrupt SQLite database", () => {
   const scripts = Library.forChapter("sqlite3");
 
-  it("is named when oned starts again, and not looked for at a pod's first start", async () => {
+  it("is reported when oned restarts, but isn't checked at a pod's first start", async () => {
     const { stdout, stderr } = await scripts.script(`
       . $LIBRARY/load database/file
       start() { (refuse_damaged) && echo started || echo $?; }
@@ -14,10 +14,10 @@ describe("A damaged database", () => {
       dd if=/dev/urandom of=$HOME/one.db bs=4096 seek=9 count=1 conv=notrunc 2>/dev/null
       start; rm /run/one/database-used; start`);
     expect(stdout.trim().split("\n")).to.deep.equal(["started", "started", "1", "started"]);
-    expect(stderr).to.match(/^oned: the database is damaged: .+ Restore a backup with .*\n$/);
+    expect(stderr).to.match(/^oned: the database is corrupt: .+ Restore a backup with .*\n$/);
   });
 
-  it("doesn't count as empty when it is to move to a server", async () => {
+  it("isn't treated as empty by the migration to a database server", async () => {
     const { stdout } = await scripts.script(`
       export OPENNEBULA_DB_BACKEND=mysql OPENNEBULA_DB_HOST=db
       . $LIBRARY/load database/move

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { BackupScripts, succeeded } from "../../support/backupScripts";
 import { Library } from "../../support/library";
 
-describe("a pod with an empty database", () => {
+describe("A pod with an empty database", () => {
   const library = Library.forChapter();
   const started = { OPENNEBULA_STARTED_MARKER: "one-started" };
   const start = (variables: NodeJS.ProcessEnv, setup = "") =>
@@ -12,20 +12,20 @@ describe("a pod with an empty database", () => {
       variables,
     );
 
-  it("refuses to start on a new volume if the front-end has run before", async () => {
+  it("fails to start on a new volume if the front-end has run before", async () => {
     const { code, stderr } = await start(started);
     expect(code).to.equal(1);
     expect(stderr).to.contain("kubectl delete configmap one-started");
   });
 
-  it("starts the first time, on its own volume, and as one of several replicas", async () => {
+  it("starts on the first deployment, on its original volume, and as one of several replicas", async () => {
     succeeded(await start({}));
     succeeded(await start(started, "mkdir ~/.one; echo key >~/.one/one_key"));
     succeeded(await start({ ...started, OPENNEBULA_REPLICAS: "3" }));
   });
 });
 
-describe("the backup passwords on the data volume", function () {
+describe("The backup passwords on the data volume", function () {
   this.timeout(60_000);
   const scripts = new BackupScripts();
 
@@ -41,6 +41,6 @@ describe("the backup passwords on the data volume", function () {
       stat -c %a /var/lib/one/.backup-passwords
       cat /var/lib/one/.backup-passwords`);
     expect(succeeded(output)).to.equal("600\nfirst\nsecond\n");
-    expect(output.stderr).to.contain("the repository's password is new");
+    expect(output.stderr).to.contain("adding the new password to the repository");
   });
 });

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { fixture } from "../../support/projectFiles";
 
-/** A server that knows only some collations. */
-const setting = `
+/** Stubs a database server that supports only the collations in `$known`. */
+const prelude = `
   export OPENNEBULA_DB_BACKEND=mysql OPENNEBULA_DB_HOST=db
   cat >/tmp/dump
   . $LIBRARY/load database/dump
@@ -18,7 +18,7 @@ const setting = `
   }
 `;
 
-const ofMariaDb = `/*M!999999\\- enable the sandbox mode */
+const mariaDbDump = `/*M!999999\\- enable the sandbox mode */
 CREATE TABLE \`logdb\` (
   \`log_index\` int(11) NOT NULL,
   \`name\` varchar(128) CHARACTER SET utf8mb3 COLLATE utf8mb3_uca1400_ai_ci DEFAULT NULL
@@ -26,18 +26,18 @@ CREATE TABLE \`logdb\` (
 INSERT INTO \`logdb\` VALUES (1,'a COLLATE utf8mb4_uca1400_ai_ci');
 `;
 
-describe("A dump of the database", () => {
+describe("Database dump conversion", () => {
   const scripts = Library.forChapter();
 
-  async function fitted(dump: string, known: string): Promise<string> {
-    const script = `${setting}known="${known}"; fitted_dump /tmp/dump`;
+  async function convertDump(dump: string, known: string): Promise<string> {
+    const script = `${prelude}known="${known}"; fitted_dump /tmp/dump`;
     const { code, stdout, stderr } = await scripts.script(script, dump);
     expect(code, stderr).to.equal(0);
     return stdout;
   }
 
-  it("of MySQL fits MariaDB, and users' texts stay as they are", async () => {
-    const sql = await fitted(fixture("mysql-dump.sql"), "utf8mb4_general_ci utf8mb4_bin");
+  it("adapts a MySQL dump to MariaDB without changing user data", async () => {
+    const sql = await convertDump(fixture("mysql-dump.sql"), "utf8mb4_general_ci utf8mb4_bin");
     expect(sql).to.contain("`name` varchar(128) COLLATE utf8mb4_bin DEFAULT");
     expect(sql).to.contain("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci,");
     expect(sql).to.contain("DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci;");
@@ -45,20 +45,20 @@ describe("A dump of the database", () => {
     expect(sql).to.contain(
       "\n(1,'Oneadmin','SET @@SESSION.SQL_LOG_BIN\\n) COLLATE utf8mb4_0900_ai_ci;');",
     );
-    // Only an administrator of the server may run these.
+    // These statements require administrator privileges.
     expect(sql).not.to.match(/^SET @@(SESSION|GLOBAL)|3e11fa47|4e11fa47/m);
     expect(sql).to.contain("DROP TABLE IF EXISTS `user_pool`;");
   });
 
-  it("of MariaDB fits MySQL", async () => {
-    const sql = await fitted(ofMariaDb, "utf8mb4_0900_ai_ci");
+  it("adapts a MariaDB dump to MySQL", async () => {
+    const sql = await convertDump(mariaDbDump, "utf8mb4_0900_ai_ci");
     expect(sql).to.contain("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci DEFAULT");
     expect(sql).to.contain("COLLATE=utf8mb4_general_ci;");
     expect(sql).to.contain("'a COLLATE utf8mb4_uca1400_ai_ci'");
   });
 
-  it("isn't changed for a server that knows its collations", async () => {
-    const sql = await fitted(ofMariaDb, "utf8mb4_uca1400_ai_ci utf8mb3_uca1400_ai_ci");
-    expect(sql).to.equal(ofMariaDb);
+  it("leaves the dump unchanged if the server supports its collations", async () => {
+    const sql = await convertDump(mariaDbDump, "utf8mb4_uca1400_ai_ci utf8mb3_uca1400_ai_ci");
+    expect(sql).to.equal(mariaDbDump);
   });
 });

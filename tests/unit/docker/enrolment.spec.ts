@@ -1,20 +1,20 @@
 import { expect } from "chai";
 import { library, PlayedScripts } from "../../support/playedScripts";
 
-/** A host of tests/fixtures/enrolled.rb. */
+/** A host as tests/fixtures/enrolled.rb simulates it. */
 interface TestHost {
   readonly id?: number;
   readonly state?: number;
   readonly version?: string;
-  /** What SSH says to oneadmin; nothing lets it in. */
+  /** SSH error for oneadmin. The login succeeds if this is unset. */
   readonly ssh?: string;
-  /** The same for root. */
+  /** SSH error for root. */
   readonly root?: string;
-  /** Why its preparation fails. */
+  /** Error with which host preparation fails. */
   readonly breaks?: string;
-  /** Why OpenNebula doesn't create it. */
+  /** Error with which OpenNebula rejects the host's creation. */
   readonly refused?: string;
-  /** It was made by a user. */
+  /** Whether a user created the host manually. */
   readonly byHand?: boolean;
 }
 
@@ -22,13 +22,13 @@ const refused = "oneadmin@kvm: Permission denied (publickey).";
 const down = "ssh: connect to host kvm port 22: No route to host";
 const login = { user: "root", script: "prepare", updatesAtOnce: 1, version: "7.4.1" };
 
-describe("An enrolment", () => {
+describe("Host enrollment", () => {
   const scripts = new PlayedScripts("jq");
 
   async function enrol(hosts: Readonly<Record<string, TestHost>>, plan: object = {}) {
     const names = Object.keys(hosts).filter((name) => hosts[name]?.byHand !== true);
     const drivers = { imDriver: "kvm", vmDriver: "kvm", cluster: "default" };
-    const whole = {
+    const fullPlan = {
       manage: true,
       hosts: names.map((name) => ({ name, ...drivers })),
       timeoutSeconds: 60,
@@ -48,29 +48,31 @@ describe("An enrolment", () => {
       played ${library}/caretaker.rb enrol || code=$?
       cat ~/.opennebula-kubernetes/missed 2>/dev/null || true
       exit "\${code:-0}"`;
-    const given = { input: JSON.stringify(whole), play: "enrolled.rb" };
-    const done = await scripts.run(script, hosts, given);
+    const options = { input: JSON.stringify(fullPlan), play: "enrolled.rb" };
+    const result = await scripts.run(script, hosts, options);
     const { notes } = JSON.parse(scripts.left()) as { notes: string[] };
-    const result = /^RESULT (.*)$/m.exec(done.stdout)?.[1] ?? "[]";
-    const lines = done.stdout.split("\n").filter((line) => !/^(EVENT|RESULT) |^$|^\{/.test(line));
+    const resultJson = /^RESULT (.*)$/m.exec(result.stdout)?.[1] ?? "[]";
+    const lines = result.stdout.split("\n").filter((line) => !/^(EVENT|RESULT) |^$|^\{/.test(line));
     return {
-      code: done.code,
+      code: result.code,
       lines,
-      text: done.stdout + done.stderr,
-      states: JSON.parse(result) as Record<string, unknown>[],
+      text: result.stdout + result.stderr,
+      states: JSON.parse(resultJson) as Record<string, unknown>[],
       calls: notes,
     };
   }
 
-  it("leaves new hosts waiting that don't let oneadmin in, and says what to do", async () => {
+  it("leaves a new host pending if oneadmin can't log in, and prints the remedy", async () => {
     const { code, lines, text, states } = await enrol({ new: { ssh: refused }, old: { id: 0 } });
     expect(code, text).to.equal(0);
-    expect(lines.at(-1)).to.match(/^waiting: new: doesn't let oneadmin in yet; run the output/);
+    expect(lines.at(-1)).to.match(
+      /^waiting: new: doesn't let oneadmin log in yet; run the prepareCommand output/,
+    );
     expect(states[0]).to.include({ name: "new", waiting: true, missed: false });
     expect(states[1]).to.include({ name: "old", waiting: false, missed: false, state: "on" });
   });
 
-  it("creates many hosts at a time, and ends with the reason if OpenNebula refuses one", async () => {
+  it("creates many hosts concurrently, and fails with the cause if OpenNebula rejects a host", async () => {
     const names = Array.from({ length: 25 }, (_, index) => `kvm${index}`);
     const hosts = Object.fromEntries(names.map((name) => [name, {}]));
     const { code, text, states, calls } = await enrol(hosts);
@@ -82,52 +84,55 @@ describe("An enrolment", () => {
     const second = await enrol({ ...hosts, kvm1: { refused } });
     expect(second.code).to.equal(1);
     expect(second.lines.at(-1)).to.contain(refused);
-    // Those that were begun are finished, with the mark that lets an enrolment remove them.
-    const count = (verb: string): number =>
-      second.calls.filter((call) => call.startsWith(`host.${verb} `)).length;
+    // Hosts that were already created still get the attribute that lets a later enrollment remove them.
+    const count = (method: string): number =>
+      second.calls.filter((call) => call.startsWith(`host.${method} `)).length;
     expect(count("update")).to.equal(count("allocate") - 1);
   });
 
-  it("fails with a new host that can't be reached", async () => {
+  it("fails if a new host is unreachable", async () => {
     const { code, lines } = await enrol({ new: { ssh: down, state: 3 } });
     expect(code).to.equal(1);
     expect(lines.at(-1)).to.match(/^failed: new: err after 60 s: .*No route to host/);
   });
 
-  const shut = "doesn't let oneadmin in any more; run the output prepareCommand there, as root";
-  for (const [why, ssh, said] of [
-    ["down", down, "can't be reached"],
-    ["refused, since it missed another key", refused, shut],
+  const loginRejected =
+    "no longer lets oneadmin log in; run the prepareCommand output on the host as root";
+  for (const [condition, ssh, message] of [
+    ["is down", down, "can't be reached"],
+    ["rejects the login after missing a key rotation", refused, loginRejected],
   ] as const) {
-    it(`isn't held up by a host that has worked and is ${why}, unless that is to fail`, async () => {
+    it(`only warns about a previously working host that ${condition}, unless onFailure is 'fail'`, async () => {
       const hosts = { kvm1: { id: 0, ssh }, kvm2: { id: 1 } };
-      const usual = await enrol(hosts);
-      expect(usual.code, usual.text).to.equal(0);
-      expect(usual.lines.at(-1)).to.equal(`warning: kvm1: ${said}: ${ssh}`);
-      expect(usual.states[0]).to.include({ missed: true, waiting: false });
-      expect(usual.calls).to.include("onehost sync --force 1");
-      // For the role catch-up.
-      expect(usual.text).to.match(/^\{"hosts":\["kvm1"\],"plan":\{.*"login":null/m);
+      const lenient = await enrol(hosts);
+      expect(lenient.code, lenient.text).to.equal(0);
+      expect(lenient.lines.at(-1)).to.equal(`warning: kvm1: ${message}: ${ssh}`);
+      expect(lenient.states[0]).to.include({ missed: true, waiting: false });
+      expect(lenient.calls).to.include("onehost sync --force 1");
+      // The `catch-up` command reads this line.
+      expect(lenient.text).to.match(/^\{"hosts":\["kvm1"\],"plan":\{.*"login":null/m);
       const strict = await enrol(hosts, { onFailure: "fail" });
       expect(strict.code).to.equal(1);
-      expect(strict.lines.at(-1)).to.equal(`failed: kvm1: ${said}: ${ssh}`);
+      expect(strict.lines.at(-1)).to.equal(`failed: kvm1: ${message}: ${ssh}`);
       expect((await enrol(hosts, { onFailure: "warn" })).code).to.equal(0);
     });
   }
 
-  it("leaves out what a host missed if a newer plan has come since", async () => {
+  it("skips a host's catch-up if a newer plan has been applied since", async () => {
     const { code, calls } = await enrol({ kvm1: { id: 0 } }, { login: null });
     expect([code, calls]).to.deep.equal([0, []]);
   });
 
-  it("isn't held up by one that was never listed", async () => {
+  it("only warns about an unreachable host that was never listed", async () => {
     const { code, lines, states } = await enrol({ hand: { id: 0, ssh: down, byHand: true } });
     expect(code).to.equal(0);
-    expect(lines.at(-1)).to.match(/^warning: hand: can't be reached, and lacks the latest changes/);
+    expect(lines.at(-1)).to.match(
+      /^warning: hand: is unreachable and doesn't have the latest changes/,
+    );
     expect(states).to.deep.equal([]);
   });
 
-  it("tells later what a host missed where nobody lists any", async () => {
+  it("records missed changes for later if hosts aren't managed", async () => {
     const plan = { manage: false, hosts: [] };
     const { code, states } = await enrol({ hand: { id: 0, ssh: down, byHand: true } }, plan);
     expect(code).to.equal(0);
@@ -137,75 +142,85 @@ describe("An enrolment", () => {
     ).to.equal(1);
   });
 
-  describe("with a login for root", () => {
-    it("prepares hosts for a lease that have the newest version already", async () => {
+  describe("with a root login", () => {
+    it("prepares an up-to-date host again if it needs a sanlock lease", async () => {
       const hosts = { old: { id: 0, version: "7.4.1-1" } };
-      const logins = async (more: object): Promise<number> => {
-        const { code, text, calls } = await enrol(hosts, { login: { ...login, ...more }, ...more });
+      const countLogins = async (overrides: object): Promise<number> => {
+        const { code, text, calls } = await enrol(hosts, {
+          login: { ...login, ...overrides },
+          ...overrides,
+        });
         expect(code, text).to.equal(0);
         return calls.filter((call) => call.includes("-l root old")).length;
       };
-      expect([await logins({}), await logins({ lease: true })]).to.deep.equal([0, 1]);
+      expect([await countLogins({}), await countLogins({ lease: true })]).to.deep.equal([0, 1]);
     });
 
-    it("makes KVM hosts of new machines, and lets oneadmin in again where it was shut out", async () => {
+    it("installs KVM on new hosts, and restores oneadmin's access to existing hosts", async () => {
       const hosts = { new: { ssh: refused }, old: { id: 0, ssh: refused, version: "7.4.1-1" } };
       const { code, lines, text, states } = await enrol(hosts, { login });
       expect(code, text).to.equal(0);
-      expect(lines).to.include("new: prepared, with OpenNebula 7.4.1");
+      expect(lines).to.include("new: prepared with OpenNebula 7.4.1");
       expect(states[0]).to.include({ name: "new", state: "on", version: "7.4.1", waiting: false });
       expect(states[1]).to.include({ name: "old", version: "7.4.1", missed: false });
     });
 
-    it("says why a machine can't be prepared, and waits where root can't log in", async () => {
+    it("reports why host preparation fails, and leaves the host pending if root can't log in", async () => {
       const breaks = "Unable to locate package";
       const failed = await enrol({ new: { ssh: refused, breaks } }, { login });
       expect(failed.code).to.equal(1);
       expect(failed.lines.at(-1)).to.contain(`failed: new: can't be prepared: E: ${breaks}`);
-      const shut = await enrol({ new: { ssh: refused, root: refused } }, { login });
-      expect(shut.code).to.equal(0);
-      expect(shut.lines.at(-1)).to.match(/^waiting: new: root can't log in with the key of enrol/);
+      const lockedOut = await enrol({ new: { ssh: refused, root: refused } }, { login });
+      expect(lockedOut.code).to.equal(0);
+      expect(lockedOut.lines.at(-1)).to.match(
+        /^waiting: new: root can't log in with the key of enrol/,
+      );
     });
 
-    const three = (second: TestHost = {}) => ({
+    const createThreeHosts = (second: TestHost = {}) => ({
       kvm1: { id: 0, version: "7.4.0-1" },
       kvm2: { id: 1, version: "7.4.0-1", ...second },
       kvm3: { id: 2, version: "7.4.0-1" },
     });
-    const updated = (calls: readonly string[]): string[] =>
+    const listUpdatedHosts = (calls: readonly string[]): string[] =>
       calls.flatMap((call) => / -l root (\S+) sh -s$/.exec(call)?.[1] ?? []);
 
-    it("brings hosts the front-end's version, one after the other", async () => {
-      const { code, lines, text, states, calls } = await enrol(three(), { login });
+    it("upgrades hosts to the front-end's version one at a time", async () => {
+      const { code, lines, text, states, calls } = await enrol(createThreeHosts(), { login });
       expect(code, text).to.equal(0);
       expect(states.map(({ version }) => version)).to.deep.equal(["7.4.1", "7.4.1", "7.4.1"]);
-      expect(updated(calls)).to.deep.equal(["kvm1", "kvm2", "kvm3"]);
+      expect(listUpdatedHosts(calls)).to.deep.equal(["kvm1", "kvm2", "kvm3"]);
       expect(lines.filter((line) => line.startsWith("installing OpenNebula"))).to.have.length(3);
       const restarts = calls.filter((call) => call.startsWith("host.status"));
-      const each = ["0", "1", "2"].flatMap((id) => [`host.status ${id} 2`, `host.status ${id} 0`]);
-      expect(restarts.slice(-6)).to.deep.equal(each);
+      const expectedRestarts = ["0", "1", "2"].flatMap((id) => [
+        `host.status ${id} 2`,
+        `host.status ${id} 0`,
+      ]);
+      expect(restarts.slice(-6)).to.deep.equal(expectedRestarts);
     });
 
-    it("doesn't touch the third when the second fails", async () => {
-      const { code, lines, states, calls } = await enrol(three({ breaks: "no space" }), { login });
+    it("doesn't upgrade the third host if the second fails", async () => {
+      const { code, lines, states, calls } = await enrol(createThreeHosts({ breaks: "no space" }), {
+        login,
+      });
       expect(code).to.equal(1);
-      expect(updated(calls)).to.deep.equal(["kvm1", "kvm2"]);
+      expect(listUpdatedHosts(calls)).to.deep.equal(["kvm1", "kvm2"]);
       expect(states.map(({ version }) => version)).to.deep.equal(["7.4.1", "7.4.0", "7.4.0"]);
       expect(states[2]).to.include({ missed: true });
       expect(lines).to.include("warning: kvm3: keeps OpenNebula 7.4.0, since kvm2 failed");
       expect(lines).to.include("failed: kvm2: OpenNebula 7.4.1 can't be installed: E: no space");
     });
 
-    it("goes past a host that is down, and updates several at once where that is allowed", async () => {
+    it("skips a host that is down, and upgrades several hosts concurrently if allowed", async () => {
       const plan = { login: { ...login, updatesAtOnce: 2 } };
-      const { code, lines, calls } = await enrol(three({ ssh: down }), plan);
+      const { code, lines, calls } = await enrol(createThreeHosts({ ssh: down }), plan);
       expect(code).to.equal(0);
-      expect(updated(calls).sort()).to.deep.equal(["kvm1", "kvm3"]);
+      expect(listUpdatedHosts(calls).sort()).to.deep.equal(["kvm1", "kvm3"]);
       expect(lines).to.include("installing OpenNebula 7.4.1 on kvm1, kvm3");
     });
   });
 
-  it("updates no packages without a login for root", async () => {
+  it("upgrades no packages without a root login", async () => {
     const { code, states } = await enrol({ kvm1: { id: 0, version: "7.4.0-1" } });
     expect(code).to.equal(0);
     expect(states[0]).to.include({ version: "7.4.0", missed: false });

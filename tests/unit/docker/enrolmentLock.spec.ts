@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The enrolment of a new `up`", () => {
+describe("Lock.take_over", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("ends the one of an interrupted `up`, with its commands, instead of waiting for it", async () => {
+  it("terminates the enrollment of an interrupted `up` and its child processes instead of waiting", async () => {
     const { stdout } = await scripts.script(
       `run() {
         ruby -r $LIBRARY/runtime/lock.rb -e '

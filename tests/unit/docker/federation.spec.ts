@@ -5,13 +5,13 @@ import { Library } from "../../support/library";
 import { OnedStub } from "../../support/oned";
 import { temporaryFolder } from "../../support/scratch";
 
-const shared = ["user", "group", "zone", "vdc", "marketplace", "marketplaceapp"];
-const own = ["vm", "image", "network", "template", "document"];
+const sharedPools = ["user", "group", "zone", "vdc", "marketplace", "marketplaceapp"];
+const localPools = ["vm", "image", "network", "template", "document"];
 
-/** What the shell makes a database with, as oned would, with these users. */
-const tables = (...users: string[]): string => `
-  PRAGMA synchronous = OFF; BEGIN; ${shared.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, name VARCHAR(128), body MEDIUMTEXT);`).join("\n")}
-  ${own.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, uid INTEGER, gid INTEGER, state INTEGER);`).join("\n")}
+/** Returns SQL that creates the tables as oned would, with these users. */
+const buildSchemaSql = (...users: string[]): string => `
+  PRAGMA synchronous = OFF; BEGIN; ${sharedPools.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, name VARCHAR(128), body MEDIUMTEXT);`).join("\n")}
+  ${localPools.map((name) => `CREATE TABLE ${name}_pool (oid INTEGER PRIMARY KEY, uid INTEGER, gid INTEGER, state INTEGER);`).join("\n")}
   CREATE TABLE acl (oid INT PRIMARY KEY, userset BIGINT);
   CREATE TABLE pool_control (tablename VARCHAR(32) PRIMARY KEY, last_oid BIGINT UNSIGNED);
   CREATE TABLE user_quotas (user_oid INTEGER PRIMARY KEY); CREATE TABLE group_quotas (group_oid INTEGER PRIMARY KEY);
@@ -22,8 +22,8 @@ const tables = (...users: string[]): string => `
   INSERT INTO zone_pool VALUES (0, 'OpenNebula', '<ZONE><TEMPLATE><ENDPOINT>http://localhost:2633/RPC2</ENDPOINT></TEMPLATE></ZONE>');
   ${users.map((name, oid) => `INSERT INTO user_pool VALUES (${oid}, '${name}', '<USER>${name} &lt;ü&gt;</USER>');`).join("\n")} COMMIT;`;
 
-/** A row as oned writes it: what begins like XML is encoded. */
-function rowOf(row: Readonly<Record<string, unknown>>): string {
+/** Formats a row as oned returns it: values that look like XML are Base64-encoded. */
+function formatRow(row: Readonly<Record<string, unknown>>): string {
   const fields = Object.entries(row).map(([name, value]) => {
     const text = String(value);
     const [tag, content] = text.startsWith("<")
@@ -36,45 +36,45 @@ function rowOf(row: Readonly<Record<string, unknown>>): string {
 
 type Methods = Readonly<Record<string, (...values: string[]) => string>>;
 
-function rowsOf(database: string, sql: string): readonly Record<string, unknown>[] {
+function queryRows(database: string, sql: string): readonly Record<string, unknown>[] {
   const text = execFileSync("sqlite3", ["-json", database, sql], { encoding: "utf8" });
   return text === "" ? [] : (JSON.parse(text) as Record<string, unknown>[]);
 }
 
-/** What a zone calls of a master with this SQLite database. */
-function methodsOf(database: () => string, kind: () => string): Methods {
-  const query = (sql: string) => rowsOf(database(), sql);
-  const logged = (sql: string): void => {
+/** Returns the API methods that a zone calls on a master with this SQLite database. */
+function createMasterMethods(database: () => string, getBackend: () => string): Methods {
+  const query = (sql: string) => queryRows(database(), sql);
+  const runLogged = (sql: string): void => {
     query(`${sql}; INSERT INTO logdb SELECT MAX(log_index) + 1, 0, hex(randomblob(9)), 1, MAX(log_index) + 1, '1'
       FROM logdb`);
   };
   return {
     "system.config": () =>
-      `<OPENNEBULA_CONFIGURATION><DB><BACKEND><![CDATA[${kind()}]]></BACKEND></DB></OPENNEBULA_CONFIGURATION>`,
+      `<OPENNEBULA_CONFIGURATION><DB><BACKEND><![CDATA[${getBackend()}]]></BACKEND></DB></OPENNEBULA_CONFIGURATION>`,
     "system.sqlquery": (sql = "") =>
-      `<SQL_COMMAND><RESULT>${query(sql).map(rowOf).join("")}</RESULT></SQL_COMMAND>`,
+      `<SQL_COMMAND><RESULT>${query(sql).map(formatRow).join("")}</RESULT></SQL_COMMAND>`,
     "zone.allocate": (template = "") => {
       const [, name = "", endpoint = ""] = /NAME="(.*)"\nENDPOINT="(.*)"/.exec(template) ?? [];
       const body = `<ZONE><ID>100</ID><NAME>${name}</NAME><TEMPLATE><ENDPOINT>${endpoint}</ENDPOINT></TEMPLATE><SERVER_POOL/></ZONE>`;
-      logged(`INSERT INTO zone_pool VALUES (100, '${name}', '${body}')`);
+      runLogged(`INSERT INTO zone_pool VALUES (100, '${name}', '${body}')`);
       return "100";
     },
     "zone.info": (id = "") =>
       String(query(`SELECT body FROM zone_pool WHERE oid = ${id}`)[0]?.["body"]),
     "zone.update": (id = "", template = "") => {
       const attributes = template.replace(/^(\w+)="(.*)"$/gm, "<$1>$2</$1>").replaceAll("\n", "");
-      logged(
+      runLogged(
         `UPDATE zone_pool SET body = '<ZONE><TEMPLATE>${attributes}</TEMPLATE></ZONE>' WHERE oid = ${id}`,
       );
       return id;
     },
     "zone.updatedb": (id = "", xml = "") => {
-      logged(`UPDATE zone_pool SET body = '${xml}' WHERE oid = ${id}`);
+      runLogged(`UPDATE zone_pool SET body = '${xml}' WHERE oid = ${id}`);
       return id;
     },
     "user.allocate": (name = "", password = "") => {
       const body = `<USER><NAME>${name}</NAME><PASSWORD>${password}</PASSWORD></USER>`;
-      logged(`INSERT INTO user_pool SELECT MAX(oid) + 1, '${name}', '${body}' FROM user_pool`);
+      runLogged(`INSERT INTO user_pool SELECT MAX(oid) + 1, '${name}', '${body}' FROM user_pool`);
       return String(query("SELECT MAX(oid) AS oid FROM user_pool")[0]?.["oid"]);
     },
     "user.passwd": (id = "") => id,
@@ -86,24 +86,26 @@ describe("A zone that joins a federation", () => {
   const scripts = Library.forChapter("ruby", "sqlite3");
   const auth = "oneadmin:a&b<c>";
   let database = "";
-  let kinds = ["sqlite"];
-  const methods = methodsOf(
+  let backends = ["sqlite"];
+  const methods = createMasterMethods(
     () => database,
-    () => (kinds.length > 1 ? kinds.shift() : kinds[0]) ?? "",
+    () => (backends.length > 1 ? backends.shift() : backends[0]) ?? "",
   );
   const master = OnedStub.forChapter(({ login, method, values }) => {
-    const answer = login === auth ? methods[method]?.(...values) : undefined;
-    if (answer === undefined) throw new Error("not authenticated");
-    return answer;
+    const response = login === auth ? methods[method]?.(...values) : undefined;
+    if (response === undefined) throw new Error("not authenticated");
+    return response;
   });
 
   beforeEach(() => {
-    kinds = ["sqlite"];
+    backends = ["sqlite"];
     database = join(temporaryFolder(), "one.db");
-    execFileSync("sqlite3", [database], { input: tables("oneadmin", "serveradmin", "ana") });
+    execFileSync("sqlite3", [database], {
+      input: buildSchemaSql("oneadmin", "serveradmin", "ana"),
+    });
   });
 
-  /** Has a front-end with these tables follow the master, by `steps`. */
+  /** Runs the script `steps` in a zone whose database has these users. */
   async function follow(steps: string, users: string[], variables: NodeJS.ProcessEnv = {}) {
     return scripts.script(
       `mkdir -p ~/.one ~/.opennebula-kubernetes
@@ -114,7 +116,7 @@ describe("A zone that joins a federation", () => {
       is_member() { false; }
       query() { sqlite3 ~/one.db "$1"; }
       ${steps}`,
-      tables(...users),
+      buildSchemaSql(...users),
       {
         OPENNEBULA_FEDERATION: "slave",
         OPENNEBULA_MASTER_ONED: `http://127.0.0.1:${master.port}/RPC2`,
@@ -125,26 +127,26 @@ describe("A zone that joins a federation", () => {
     );
   }
 
-  const users = "query 'SELECT group_concat(name) FROM user_pool WHERE oid < 4'";
-  const alone = ["oneadmin", "serveradmin"];
+  const printUsers = "query 'SELECT group_concat(name) FROM user_pool WHERE oid < 4'";
+  const builtInUsers = ["oneadmin", "serveradmin"];
 
-  it("gets the master's users, an ID, and an account for its services", async () => {
+  it("gets the master's users, a zone ID, and a serveradmin user for its services", async () => {
     const { stdout, stderr } = await follow(
-      `follow_master; ${users}
+      `follow_master; ${printUsers}
       query "SELECT body FROM user_pool WHERE oid = 2; SELECT body FROM zone_pool WHERE oid = 100"
       cat ~/.one/sunstone_auth ~/.opennebula-kubernetes/zone
       ls ~/.opennebula-kubernetes ~/backups`,
-      alone,
+      builtInUsers,
     );
     expect(stdout, stderr).to.match(
       /^oneadmin,serveradmin,ana,serveradmin-paris\n<USER>ana &lt;ü&gt;<\/USER>\n<ZONE>.*192\.0\.2\.7.*\nserveradmin-paris:secret\n100 7.4.0\n.*\nzone\n.*\nbefore-federation-/s,
     );
   });
 
-  it("tells the master where other zones open consoles, if that takes TLS", async () => {
+  it("registers its console endpoint with the master if it uses TLS", async () => {
     const { stderr } = await follow(
       "follow_master; OPENNEBULA_ZONE_ENDPOINT=https://b.example.net:2633/RPC2 follow_master",
-      alone,
+      builtInUsers,
       { OPENNEBULA_ZONE_ENDPOINT: "https://a.example.net:2633/RPC2" },
     );
     const zone = "SELECT body FROM zone_pool WHERE oid = 100";
@@ -155,11 +157,14 @@ describe("A zone that joins a federation", () => {
     ]);
   });
 
-  it("has the key of consoles that all zones with this password have", async () => {
+  it("derives the same console key as all zones with the same password", async () => {
     const key = (password: string): string =>
       `OPENNEBULA_FEDERATION=master; declared_password() { printf %s '${password}'; }
       share_console_key ~; cat ~/.one/fireedge_key; echo`;
-    const { stdout, stderr } = await follow(`${key("a&b")}; ${key("a&b")}; ${key("c")}`, alone);
+    const { stdout, stderr } = await follow(
+      `${key("a&b")}; ${key("a&b")}; ${key("c")}`,
+      builtInUsers,
+    );
     const keys = stdout.trim().split("\n");
     expect(keys, stderr).to.have.length(3);
     expect(new Set(keys).size).to.equal(2);
@@ -168,82 +173,94 @@ describe("A zone that joins a federation", () => {
       .and.to.equal(keys[1]);
   });
 
-  it("goes on without its master, copies its tables after a restore, and can leave with them", async () => {
+  it("tolerates an unreachable master, copies the tables again after a restore, and can leave the federation", async () => {
     const { stdout, stderr } = await follow(
       `follow_master
       OPENNEBULA_MASTER_ONED=http://127.0.0.1:1/RPC2 follow_master
       follow_master; query "UPDATE user_pool SET name = 'old' WHERE oid = 2; UPDATE logdb SET sqlcmd = 'lost'"
-      follow_master; ${users}
+      follow_master; ${printUsers}
       lead; lead; cat ~/.opennebula-kubernetes/zone
       query "SELECT log_index = fed_index FROM logdb WHERE fed_index < 1e19"
       query "SELECT oid FROM zone_pool WHERE body LIKE '%localhost:1/left%'"`,
-      alone,
+      builtInUsers,
     );
     expect(stdout).to.equal(
       "oneadmin,serveradmin,ana,serveradmin-paris\n100 7.4.0 master\n1\n1\n0\n",
     );
-    expect(stderr.match(/goes on with the users|copied anew|has left its master/g)).to.deep.equal([
-      "goes on with the users",
-      "copied anew",
+    expect(
+      stderr.match(
+        /continues with its current users|copied the users from the master again|has left its master/g,
+      ),
+    ).to.deep.equal([
+      "continues with its current users",
+      "copied the users from the master again",
       "has left its master",
     ]);
   });
 
-  it("keeps the users that a restored master lacks", async () => {
+  it("saves the users that are missing on a restored master", async () => {
     const { stdout, stderr } = await follow(
       `follow_master
       query "INSERT INTO user_pool VALUES (4, 'later', ''); UPDATE logdb SET sqlcmd = 'lost'"
       follow_master
       sqlite3 "$(ls -t ~/backups/before-federation-* | head -n 1)" "SELECT name FROM user_pool WHERE oid = 4"`,
-      alone,
+      builtInUsers,
     );
     expect(stdout, stderr).to.equal("later\n");
-    expect(stderr).to.contain("the master lacks users that this zone had: later. Make them");
+    expect(stderr).to.contain(
+      "the master is missing users that this zone had: later. Recreate them",
+    );
   });
 
-  it("keeps its users while the master has none", async () => {
+  it("keeps its users while the master reports none", async () => {
     const { stdout, stderr } = await follow(
       `follow_master; query "UPDATE logdb SET sqlcmd = 'lost'"; sqlite3 "$MASTER" 'DELETE FROM user_pool'
-      (follow_master) || ${users}`,
-      alone,
+      (follow_master) || ${printUsers}`,
+      builtInUsers,
       { MASTER: database },
     );
     expect(stdout, stderr).to.equal("oneadmin,serveradmin,ana,serveradmin-paris\n");
   });
 
-  it("gets what its master has changed while that was without `federation`", async () => {
+  it("is forced to resync after its master has run without `federation`", async () => {
     const { stdout, stderr } = await follow(
       `query "INSERT INTO zone_pool VALUES (100, 'paris', ''); UPDATE logdb SET fed_index = log_index"
       lead; go_alone; go_alone; cat ~/.opennebula-kubernetes/zone; own_zone
       lead; lead; cat ~/.opennebula-kubernetes/zone
       query "SELECT COUNT(*), MIN(fed_index) FROM logdb WHERE fed_index < 1e19; SELECT body FROM zone_pool"`,
-      alone,
+      builtInUsers,
     );
     expect(stdout, stderr).to.match(
       /^0 7\.4\.0 alone\n0\n0 7\.4\.0 master\n2\|1\n.*http:\/\/localhost:2633/,
     );
-    expect(stderr.match(/restart the pods of other zones/g)).to.have.length(1);
+    expect(stderr.match(/Restart the pods of the other zones/g)).to.have.length(1);
   });
 
-  it("is refused where the master has another kind of database, and only warned after it has joined", async () => {
-    kinds = ["mysql"];
-    const refused = await follow("follow_master", alone);
-    expect(refused.code).to.equal(1);
-    expect(refused.stderr).to.contain("its database is MariaDB or MySQL, and this one SQLite: an");
-    kinds = ["sqlite", "mysql"];
-    const joined = await follow("follow_master; echo joined >&2; follow_master", alone);
+  it("is rejected if the master uses another database backend, but only warned if it has already joined", async () => {
+    backends = ["mysql"];
+    const rejected = await follow("follow_master", builtInUsers);
+    expect(rejected.code).to.equal(1);
+    expect(rejected.stderr).to.contain(
+      "the master uses MariaDB or MySQL, but this zone uses SQLite",
+    );
+    backends = ["sqlite", "mysql"];
+    const joined = await follow("follow_master; echo joined >&2; follow_master", builtInUsers);
     expect(joined.code).to.equal(0);
     expect(joined.stderr).to.match(
-      /^joined\nmaster: its database is MariaDB or MySQL, and this one/m,
+      /^joined\nmaster: the master uses MariaDB or MySQL, but this zone/m,
     );
   });
 
-  for (const [what, steps, reason] of [
-    ["users", ":", "has users (1) of its own, which the master's replace"],
-    ["images", "query 'INSERT INTO image_pool VALUES (1, 2, 1, 1)'", "own images (1), and the ma"],
+  for (const [objects, steps, reason] of [
+    ["users", ":", "has local users (1), which those of the master would replace"],
+    [
+      "images",
+      "query 'INSERT INTO image_pool VALUES (1, 2, 1, 1)'",
+      "own images (1), which would pass to the master's users",
+    ],
   ] as const) {
-    it(`is refused where it has ${what} that would be lost`, async () => {
-      const { stderr } = await follow(`${steps}; follow_master`, [...alone, "bob"]);
+    it(`is rejected if it has ${objects} that would be lost`, async () => {
+      const { stderr } = await follow(`${steps}; follow_master`, [...builtInUsers, "bob"]);
       expect(stderr).to.contain(reason).and.not.to.contain("joining");
     });
   }

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("a Job that logs in to the front-end", () => {
+describe("A Job's SSH login to the front-end", () => {
   const scripts = Library.forChapter();
 
-  it("does so too while only the front-end has the next keys", async () => {
+  it("succeeds during key rotation while only the front-end has the next keys", async () => {
     const { stdout, stderr, code } = await scripts.script(
       `
       mkdir -p ~/bin /etc/opennebula/{credentials,hostkey}

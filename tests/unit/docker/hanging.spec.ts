@@ -1,23 +1,24 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("An oned that doesn't take calls yet", () => {
+describe("An oned that doesn't accept calls yet", () => {
   const scripts = Library.forChapter();
 
-  const same = "7 ".repeat(20);
-  // Every seven seconds: the newest driver, or "no" if that of hooks doesn't run; then the port is open.
-  for (const [what, states, killed] of [
-    ["is killed if its drivers have ended and it hasn't", "1 2 no no no no no", true],
-    ["is killed if it has stopped to start drivers", same, true],
+  const stuckDriver = "7 ".repeat(20);
+  // One state per 7 seconds: the newest driver, or "no" if the hook driver isn't running. The port opens after the last
+  // state.
+  for (const [title, states, killed] of [
+    ["is killed if its drivers have exited but oned hasn't", "1 2 no no no no no", true],
+    ["is killed if it stops starting drivers", stuckDriver, true],
     [
-      "lives while it starts one driver after the other",
+      "keeps running while it starts its drivers one by one",
       "1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20",
       false,
     ],
-    ["lives while it reads a large database", "no no no no no no no", false],
-    ["lives if a driver starts again", "1 no no 2 no no", false],
+    ["keeps running while it reads a large database", "no no no no no no no", false],
+    ["keeps running if a driver restarts", "1 no no 2 no no", false],
   ] as const) {
-    it(what, async () => {
+    it(title, async () => {
       const { stdout, stderr } = await scripts.script(`
         . $LIBRARY/load runtime/hanging
         states=(${states})

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("Addresses of hypervisors for consoles", () => {
+describe("Host name resolution for VM consoles", () => {
   const scripts = Library.forChapter();
 
-  it("are asked for together, since each start of a pod waits for them", async () => {
-    // This DNS answers once all three are asked for.
+  it("resolves all names in parallel, because pod startup waits for the result", async () => {
+    // The stub resolver responds only once all three queries are in flight.
     const { stdout, stderr } = await scripts.script(
       `. "$LIBRARY/load" configuration/hosts
       getent() {
@@ -24,6 +24,6 @@ describe("Addresses of hypervisors for consoles", () => {
       resolved /tmp/none`,
     );
     expect(stdout).to.equal("192.0.2.1 kvm1\n192.0.2.3 kvm3\n");
-    expect(stderr).to.match(/lost\.example\.net can't be resolved: .* on kvm2 won't open/);
+    expect(stderr).to.match(/failed to resolve lost\.example\.net\. .* on kvm2 won't open/);
   });
 });

@@ -4,11 +4,11 @@ import { Library } from "../../support/library";
 
 const seed = Number(process.env["OPENNEBULA_TEST_SEED"] ?? Date.now() % 1_000_000);
 const rounds = Number(process.env["OPENNEBULA_TEST_ROUNDS"] ?? 3);
-/** About so many commands does a restore have. */
-const commands = 300;
+/** Approximate number of shell commands in a restore. */
+const commandCount = 300;
 
-/** A front-end that is to get the backup of another one, and what runs before its oned. */
-const setting = `
+/** Script that kills a forced restore at each point in PLACES, then either resumes the restore or rolls it back. */
+const prelude = `
   export OPENNEBULA_POD=one-0 OPENNEBULA_RESTORE_FORCE=yes OPENNEBULA_RESTORE_SNAPSHOT=latest
   mkdir -p /usr/share/opennebula-kubernetes/remotes /tmp/given
   echo 7.4.0 >/usr/share/opennebula-kubernetes/remotes/VERSION
@@ -29,12 +29,12 @@ END
   (cd /tmp/given; find . -type f -exec sha256sum {} + | jq -Rn '{version: "7.4.0", cloud: "a", time: "2026-01-31T12:00:00Z",
     checksums: ([inputs | capture("^(?<value>[0-9a-f]+)  ./(?<key>.*)$")] | from_entries)}' >/tmp/manifest; mv /tmp/manifest manifest.json)
   home /tmp/former live; tables /tmp/former/one.db live; echo first >/tmp/former/.opennebula-kubernetes/restored
-  # Runs the role for a request. With a number, it is killed before this command, with all that it has started.
+  # Runs the restore for a request. With a number, kills the restore and its children before that command.
   restore() {
     (export OPENNEBULA_RESTORE_REQUEST=$1 TMPDIR=/tmp/role ROLE=restore; mkdir -p $TMPDIR
       setsid -w bash -c 'set -T; count=0; trap "((++count != $1)) || kill -KILL 0" DEBUG; . $LIBRARY/roles/restore' - "\${2:-0}") >/tmp/log 2>&1
   }
-  # What the front-end has then, in one word if all belongs together.
+  # Prints the origin of the front-end's data, which is a single word if the data is consistent.
   found() {
     (cd /tmp/data/home; { cat .one/one_key .ssh/known_hosts; sqlite3 one.db "SELECT name FROM user_pool"; ls .opennebula-kubernetes | grep restoring || true; } | sort -u | paste -sd ' ')
   }
@@ -45,16 +45,19 @@ END
     echo "$place: $again, $former"
   done`;
 
-describe("A restore that is killed anywhere", function () {
+describe("A restore that is killed at a random point", function () {
   this.timeout(600_000);
   const scripts = Library.forChapter("jq", "sqlite3", "rsync", "setsid");
 
-  it(`goes on with the next start, or is taken back as a whole, from number ${String(seed)} on`, async () => {
-    const chance = chances(seed);
-    const places = Array.from({ length: rounds }, () => 1 + Math.floor(chance() * commands));
-    const script = setting.replace("PLACES", places.join(" "));
+  it(`resumes at the next start or is rolled back completely (seed ${String(seed)})`, async () => {
+    const random = chances(seed);
+    const killPoints = Array.from(
+      { length: rounds },
+      () => 1 + Math.floor(random() * commandCount),
+    );
+    const script = prelude.replace("PLACES", killPoints.join(" "));
     const { stdout, stderr } = await scripts.script(script, "", {}, 590);
-    const right = places.map((place) => `${String(place)}: backup, live`);
-    expect(stdout.trim().split("\n"), stderr).to.deep.equal(right);
+    const expected = killPoints.map((killPoint) => `${String(killPoint)}: backup, live`);
+    expect(stdout.trim().split("\n"), stderr).to.deep.equal(expected);
   });
 });

@@ -1,8 +1,11 @@
 import { Library } from "../../support/library";
 import { testRuby } from "../../support/rubyTable";
 
-/** What one-1 writes to the cluster, for each look at its own oned; the others' states are in STATES. */
-const setting = `
+/**
+ * Prints the label changes that one-1 makes for each status of its oned. STATES holds the statuses of the other
+ * replicas.
+ */
+const prelude = `
   class Cluster
     class Refused < StandardError; end
     LABELS = { 'one-0' => true }
@@ -33,41 +36,49 @@ const setting = `
     at(0.4, 3, 5, 9, 9)
   end`;
 
-const taken = "one-1 does not\none-1 leads\none-0 does not";
+const labelMoved = "one-1 does not\none-1 leads\none-0 does not";
 
-describe("The leader's label", () => {
-  testRuby(Library.forChapter("ruby"), ["status", "leader_label"], setting, [
-    ["goes to the elected pod, and off a lost one, before any other is asked", "elected", taken],
+describe("The leader label", () => {
+  testRuby(Library.forChapter("ruby"), ["status", "leader_label"], prelude, [
     [
-      "stays while a majority answers",
+      "moves from a lost pod to the elected pod before any other replica is queried",
+      "elected",
+      labelMoved,
+    ],
+    [
+      "stays while a quorum responds",
       "elected; at(1.5, 3, 5, 9, 9); at(4, 3, 5, 9, 9)",
-      `${taken}\nasks\nasks`,
+      `${labelMoved}\nasks\nasks`,
     ],
     [
-      "goes when none has answered for three seconds",
+      "is removed when no replica has responded for 3 seconds",
       "elected; STATES[2] = nil; at(1.5, 3, 5, 9, 9); at(3.5, 3, 5, 9, 9)",
-      `${taken}\nasks\nasks\none-1 does not`,
+      `${labelMoved}\nasks\nasks\none-1 does not`,
     ],
     [
-      "stays while writes are committed, even if the others answer too slowly",
+      "stays while writes are committed, even if the other replicas respond too slowly",
       "elected; STATES[2] = nil; at(1.5, 3, 5, 10, 10); at(3.5, 3, 5, 11, 11)",
-      `${taken}\nasks\nasks`,
+      `${labelMoved}\nasks\nasks`,
     ],
     [
-      "goes when another one leads in a later term",
+      "is removed when another replica leads in a later term",
       "elected; STATES[2] = Status.new(3, 6, 9, 9); at(1.5, 3, 5, 9, 9)",
-      `${taken}\nasks\none-1 does not`,
+      `${labelMoved}\nasks\none-1 does not`,
     ],
     [
-      "waits until a database that is older than the cloud is corrected",
+      "isn't set until an outdated database has been corrected",
       "FileUtils.touch(LeaderLabel::OLDER); elected; FileUtils.rm(LeaderLabel::OLDER); at(1, 3, 5, 9, 9)",
       "one-1 does not\nasks\none-1 leads",
     ],
-    ["goes when its own oned follows", "elected; at(0.8, 2, 6, 9, 9)", `${taken}\none-1 does not`],
     [
-      "goes when its own oned doesn't answer for more than a second",
+      "is removed when the local oned becomes a follower",
+      "elected; at(0.8, 2, 6, 9, 9)",
+      `${labelMoved}\none-1 does not`,
+    ],
+    [
+      "is removed when the local oned doesn't respond for more than a second",
       "elected; at(0.8); at(1.5)",
-      `${taken}\none-1 does not`,
+      `${labelMoved}\none-1 does not`,
     ],
   ]);
 });

@@ -7,8 +7,8 @@ import { rubyOutput } from "../../support/ruby";
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixture = join(projectFolder, "tests/fixtures/leased-hosts.rb");
 
-/** What sanlock 3.8.5 shows of a host that holds lease 1, and knows lease 2. */
-const shown = `daemon kvm1
+/** Output of sanlock 3.8.5 on a host that holds lease 1 and sees lease 2. */
+const sanlockStatus = `daemon kvm1
     use_watchdog=1
     monotime=11850
 p -1 status
@@ -29,18 +29,22 @@ s opennebula:1:/var/lib/one/datastores/101/hypervisor-leases:0
     owner_generation=5
     timestamp=700
 `;
-const stored = "read_leader done 0\nowner_id 2\nowner_generation 5\ntimestamp 700\nio_timeout 10\n";
+const storedLease =
+  "read_leader done 0\nowner_id 2\nowner_generation 5\ntimestamp 700\nio_timeout 10\n";
 
-/** A look at hosts. The answers are output and exit code, by the host's name; the records are OpenNebula's, by its number. */
-interface Look {
+/**
+ * One poll of the hosts. `answers` has output and exit code by host name; `records` has OpenNebula's lease records by
+ * host ID.
+ */
+interface Poll {
   readonly answers: Readonly<Record<string, readonly [string, number]>>;
   readonly records?: readonly string[];
-  /** Of the datastore 101, which is shared. */
+  /** Transfer driver of the shared datastore 101. */
   readonly driver?: string;
 }
 
-/** Prints, for each look in LOOKS, what it has hosts do and what it writes down. */
-const looks = `
+/** Prints, for each poll in LOOKS, the commands that are sent to hosts and the records that are stored. */
+const pollScript = `
   Answer = Struct.new(:out, :code) do
     def success? = code.zero?
     def absent? = code == 255
@@ -74,43 +78,57 @@ const free = "daemon kvm\n    use_watchdog=1\n    monotime=90\n";
 const missing = `file is missing\n${free}`;
 const witness = `${free}1 timestamp 80\n    last_live=80\n    owner_generation=3\n`;
 
-const table: readonly (readonly [string, Look, readonly string[]])[] = [
+const cases: readonly (readonly [string, Poll, readonly string[]])[] = [
   [
-    "begin with a file that one host makes",
+    "use a lease file that exactly one host creates",
     { answers: { kvm1: [missing, 0], kvm2: [missing, 0] } },
     [`kvm1: make ${file}`, `kvm1: hold ${file} 1`],
   ],
-  ["are taken where the file is", { answers: { kvm1: [free, 0] } }, [`kvm1: hold ${file} 1`]],
   [
-    "aren't taken where the datastore isn't mounted",
-    { answers: { kvm1: [missing, 0], kvm2: [shown.replace(":1:", ":2:"), 0] }, records: ["", "x"] },
+    "are acquired if the lease file exists",
+    { answers: { kvm1: [free, 0] } },
+    [`kvm1: hold ${file} 1`],
+  ],
+  [
+    "aren't acquired on a host that hasn't mounted the datastore",
+    {
+      answers: { kvm1: [missing, 0], kvm2: [sanlockStatus.replace(":1:", ":2:"), 0] },
+      records: ["", "x"],
+    },
     [
-      `host 0: ${file} isn't there, but on kvm2; mount the datastore on both`,
-      `kvm1: holds no lease: ${file} isn't there, but on kvm2; mount the datastore on both`,
-      "host 1: no other host sees it yet",
-      "kvm2: holds no lease: no other host sees it yet",
+      `host 0: ${file} is missing on this host but exists on kvm2; mount the datastore on both`,
+      `kvm1: holds no sanlock lease: ${file} is missing on this host but exists on kvm2; mount the datastore on both`,
+      "host 1: no other host can see it yet",
+      "kvm2: holds no sanlock lease: no other host can see it yet",
     ],
   ],
   [
-    "are written down when another host sees them",
-    { answers: { kvm1: [shown, 0], kvm2: ["", 255] }, records: ["", ""] },
-    ["host 0: no other host sees it yet", "kvm1: holds no lease: no other host sees it yet"],
+    "aren't recorded until another host sees them",
+    { answers: { kvm1: [sanlockStatus, 0], kvm2: ["", 255] }, records: ["", ""] },
+    [
+      "host 0: no other host can see it yet",
+      "kvm1: holds no sanlock lease: no other host can see it yet",
+    ],
   ],
   [
-    "are written down once",
-    { answers: { kvm1: [shown, 0], kvm2: [witness, 0] }, records: ["3 BOOTED 145"] },
+    "are recorded only once",
+    { answers: { kvm1: [sanlockStatus, 0], kvm2: [witness, 0] }, records: ["3 BOOTED 145"] },
     [`kvm2: hold ${file} 2`],
   ],
-  ...["space_dead=1", "file", "number"].map((what): readonly [string, Look, readonly string[]] => {
+  ...["space_dead=1", "file", "number"].map((cause): readonly [string, Poll, readonly string[]] => {
     const lost = {
-      "space_dead=1": shown.replace("space_dead=0", what),
-      file: `file is missing\n${shown}`,
-      number: shown.replace("opennebula:1:", "opennebula:7:"),
-    }[what];
+      "space_dead=1": sanlockStatus.replace("space_dead=0", cause),
+      file: `file is missing\n${sanlockStatus}`,
+      number: sanlockStatus.replace("opennebula:1:", "opennebula:7:"),
+    }[cause];
     return [
-      `lose their record before they are taken anew (${what})`,
+      `lose their record before they are reacquired (${cause})`,
       { answers: { kvm1: [lost ?? "", 0] }, records: ["3 9 145"] },
-      ["host 0: it is taken anew", "kvm1: holds no lease: it is taken anew", "kvm1: free"],
+      [
+        "host 0: it is being reacquired",
+        "kvm1: holds no sanlock lease: it is being reacquired",
+        "kvm1: free",
+      ],
     ];
   }),
   [
@@ -120,17 +138,26 @@ const table: readonly (readonly [string, Look, readonly string[]])[] = [
   ],
 ];
 
-/** Reasons why a host holds none. */
-const refused: readonly (readonly [Look, RegExp])[] = [
-  // Its watchdog had its time.
-  [{ answers: { kvm1: ["", 1] }, records: ["3 9 0"] }, /^host 0: sanlock doesn't run there; run/],
-  [{ answers: { kvm1: ["", 127] } }, /^host 0: sanlock isn't installed there; run the output/],
-  [{ answers: { kvm1: [free.replace("dog=1", "dog=0"), 0] } }, /sanlock uses no watchdog there/],
+/** Polls in which a host holds no sanlock lease, with the reported reason. */
+const rejections: readonly (readonly [Poll, RegExp])[] = [
+  // The watchdog timeout has already passed.
+  [
+    { answers: { kvm1: ["", 1] }, records: ["3 9 0"] },
+    /^host 0: sanlock isn't running on the host; run/,
+  ],
+  [
+    { answers: { kvm1: ["", 127] } },
+    /^host 0: sanlock isn't installed on the host; run the `prepareCommand`/,
+  ],
+  [
+    { answers: { kvm1: [free.replace("dog=1", "dog=0"), 0] } },
+    /sanlock uses no watchdog on the host/,
+  ],
   [{ answers: { kvm1: ["obstacle it has no watchdog\n", 1] } }, /^host 0: it has no watchdog$/],
-  [{ answers: { kvm1: [shown, 0] }, driver: "ceph" }, /no system datastore with files/],
+  [{ answers: { kvm1: [sanlockStatus, 0] }, driver: "ceph" }, /no file-based system datastore/],
 ];
 
-describe("Leases of hypervisors", () => {
+describe("Host sanlock leases", () => {
   const scripts = Library.forChapter("ruby");
 
   const ruby = async (file: string, code: string, variables = {}): Promise<string[]> =>
@@ -138,12 +165,12 @@ describe("Leases of hypervisors", () => {
 
   let printed: readonly (readonly string[])[] = [];
   before(async () => {
-    const all = [...table.map(([, look]) => look), ...refused.map(([look]) => look)];
-    const lines = await ruby("leases", looks, { LOOKS: JSON.stringify(all) });
+    const all = [...cases.map(([, poll]) => poll), ...rejections.map(([poll]) => poll)];
+    const lines = await ruby("leases", pollScript, { LOOKS: JSON.stringify(all) });
     printed = JSON.parse(lines.join("\n")) as string[][];
   });
 
-  it("let no machine run twice, whatever is reset, frozen or cut off, and prove a death in three minutes", async function () {
+  it("prevent split-brain under resets, freezes and partitions, and confirm fencing within 3 minutes", async function () {
     this.timeout(120_000);
     const script = `LIBRARY=${library} ruby "$FIXTURE" 1 3`;
     const { stdout, stderr } = await scripts.script(script, "", { FIXTURE: fixture }, 110);
@@ -156,7 +183,7 @@ describe("Leases of hypervisors", () => {
     expect(found["slowest"]).to.be.lessThan(180);
   });
 
-  it("are read as sanlock shows them", async () => {
+  it("are parsed from sanlock's output", async () => {
     const code = `
       view = ->(text) { Recovery::Sanlock.new(text) }
       shown, stored = ENV.values_at("SHOWN", "STORED")
@@ -168,7 +195,9 @@ describe("Leases of hypervisors", () => {
       p view.(shown.sub("space_dead=0", "space_dead=1")).lost?
       p view.(shown + stored).age(2), view.(shown + stored.sub("700", "720")).age(2), view.(shown + stored.sub("5", "6")).age(2)
       p view.(shown).age(2), view.(shown + stored).age(3), view.("").held?`;
-    expect(await ruby("sanlock", code, { SHOWN: shown, STORED: stored })).to.deep.equal([
+    expect(
+      await ruby("sanlock", code, { SHOWN: sanlockStatus, STORED: storedLease }),
+    ).to.deep.equal([
       '[1, "/var/lib/one/datastores/101/hypervisor-leases", true, true, false, false]',
       ...["[3, 3]", "[145, 205]", "true"],
       "false",
@@ -178,57 +207,60 @@ describe("Leases of hypervisors", () => {
     ]);
   });
 
-  it("count where power control is away, and the first proof counts where it isn't", async () => {
+  it("confirm fencing if the fencing device is unavailable, and otherwise the first confirmation wins", async () => {
     const code = `
       host = Struct.new(:name, :uuid, :fault, :tried).new("kvm1")
       def does(name, &work) = Object.new.tap { |one| one.define_singleton_method(name) { |*| work.call } }
-      works, broken = does(:switch_off) { nil }, does(:switch_off) { raise Problem, "its power control is away" }
+      works, broken = does(:switch_off) { nil }, does(:switch_off) { raise Problem, "its fencing device is unavailable" }
       over, waits = does(:check) { nil }, does(:check) { raise Recovery::Later.new("its lease runs", 7) }
       [[works, waits], [broken, over], [nil, over], [broken, waits], [broken, nil], [nil, nil]].each do |power, expiry|
         puts Recovery::Proofs.new({ "kvm1" => power }.compact, expiry).find(host, [])
       rescue Problem => e
         puts [e.message, *(e.seconds if e.is_a?(Recovery::Later))].join(": ")
       end`;
-    const over = "its lease has run out, so its watchdog has reset it";
+    const expired = "its sanlock lease has expired, so its watchdog has reset it";
     expect(await ruby("expiry", code)).to.deep.equal([
-      ...["its power control says that it is off", over, over],
-      ...["its power control is away, and its lease runs: 7", "its power control is away"],
-      "it has neither `powerControl` nor a lease",
+      ...["its fencing device reports that it is powered off", expired, expired],
+      ...[
+        "its fencing device is unavailable, and its lease runs: 7",
+        "its fencing device is unavailable",
+      ],
+      "it has neither `powerControl` nor a sanlock lease",
     ]);
   });
 
-  it("have a person wait who says that a host is dead which renews its lease", async () => {
+  it("block a manual failover of a host that is still renewing its lease", async () => {
     const code = `
       oned = Object.new
       oned.define_singleton_method(:call) { |*| "<HOST><ID>1</ID><STATE>2</STATE><TEMPLATE><RECOVERY_LEASE>#{ENV["RECORD"]}</RECOVERY_LEASE></TEMPLATE></HOST>" }
       Recovery::Leases.define_singleton_method(:ask) { |*| Struct.new(:out).new($answer) }
       host = Struct.new(:id, :name, :lease_number).new(1, "kvm2", 2)
       shown, stored = ENV.values_at("SHOWN", "STORED")
-      # Unchanged for 150 seconds, renewed just now, and not to be read.
+      # Unchanged for 150 seconds, just renewed, and unreadable.
       [shown + stored, shown + stored.sub("700", "720"), shown].each do |answer|
         $answer = answer
         p Recovery::Expiry.new(oned).refuse_renewed(host, [host])
       rescue Problem => e
         puts e.message
       end`;
-    const given = { SHOWN: shown, STORED: stored };
-    expect(await ruby("expiry", code, { ...given, RECORD: "5 9 145" })).to.deep.equal([
+    const env = { SHOWN: sanlockStatus, STORED: storedLease };
+    expect(await ruby("expiry", code, { ...env, RECORD: "5 9 145" })).to.deep.equal([
       "nil",
-      "kvm2 was still renewing its lease 0 s ago, so it may run. If it is off, try again in a minute",
+      "kvm2 was still renewing its sanlock lease 0 s ago, so it may be running. If it is powered off, try again in a minute",
       "nil",
     ]);
-    expect(await ruby("expiry", code, given)).to.deep.equal(["nil", "nil", "nil"]);
+    expect(await ruby("expiry", code, env)).to.deep.equal(["nil", "nil", "nil"]);
   });
 
-  for (const [place, [title, , expected]] of table.entries()) {
+  for (const [index, [title, , expected]] of cases.entries()) {
     it(title, () => {
-      expect(printed[place]).to.deep.equal(expected);
+      expect(printed[index]).to.deep.equal(expected);
     });
   }
 
-  it("are refused with the reason", () => {
-    for (const [place, [, reason]] of refused.entries()) {
-      expect(printed[table.length + place]?.[0]).to.match(reason);
+  it("are reported as unavailable with the reason", () => {
+    for (const [index, [, reason]] of rejections.entries()) {
+      expect(printed[cases.length + index]?.[0]).to.match(reason);
     }
   });
 });

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("What runs before oned", () => {
+describe("The leave-zone script", () => {
   const scripts = Library.forChapter();
 
-  it("leaves the folder in which OpenNebula's drivers make temporary files, and empties it", async () => {
+  it("empties but keeps the temporary directory, which OpenNebula's drivers need", async () => {
     const { stdout, stderr } = await scripts.script(`
       export TMPDIR=/tmp/oned
       mkdir $TMPDIR && touch $TMPDIR/onedb.log

@@ -2,34 +2,39 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { rubyOutput } from "../../support/ruby";
 
-describe("The answer of a command", () => {
+describe("Command.run", () => {
   const scripts = Library.forChapter("ruby");
 
-  for (const [title, words, options, reason] of [
-    ["has no end", ["cat", "/dev/zero"], "silence: 60", "its answer is longer than 16 MB"],
-    ["has lines without end", ["yes"], "silence: 60", "its answer is longer than 16 MB"],
-    ["is our own and has no end", ["cat", "/dev/zero"], "", "its answer is longer than 64 MB"],
+  for (const [title, argv, options, reason] of [
+    ["is endless", ["cat", "/dev/zero"], "silence: 60", "the output exceeds 16 MB"],
+    ["has endless lines", ["yes"], "silence: 60", "the output exceeds 16 MB"],
     [
-      "comes now and then for ever",
+      "is endless and comes from a local command",
+      ["cat", "/dev/zero"],
+      "",
+      "the output exceeds 64 MB",
+    ],
+    [
+      "trickles in forever",
       ["sh", "-c", "while sleep 0.05; do echo; done"],
       "silence: 0.5",
-      "its answer goes on for more than 5.0 s",
+      "the command is still producing output after 5.0 s",
     ],
     [
-      "doesn't come",
+      "stalls",
       ["sh", "-c", "echo '* busy'; sleep 60"],
       "silence: 1",
-      'no answer for 1 s after "busy"',
+      'no response for 1 s after "busy"',
     ],
   ] as const) {
-    it(`is refused with a sentence if it ${title}`, async () => {
-      const code = `done = Command.run(*${JSON.stringify(words)}${options && `, ${options}`})
+    it(`fails with a reason if the output ${title}`, async () => {
+      const code = `done = Command.run(*${JSON.stringify(argv)}${options && `, ${options}`})
         puts done.reason, done.success?.inspect, done.output.bytesize < 1 << 20`;
       expect(await rubyOutput(scripts, ["runtime/command"], code)).to.equal(`${reason}\nnil\ntrue`);
     });
   }
 
-  it("is whole below the limits, with its news in time and whatever its bytes are", async () => {
+  it("returns the complete output below the limits, and streams progress lines in any encoding", async () => {
     const code = `news = []
       done = Command.run("sh", "-c", "printf '* \u00fc\\\\n* '; sleep 0.2; printf 'b\\\\n'; cat; printf '\\\\n* c'", input: "x" * 9_000_000, silence: 20) { |one| news << one }
       p news, done.out.size, done.out.encoding, done.success?`;

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("A login at a hypervisor during an enrolment", () => {
+describe("An SSH login to a host", () => {
   const scripts = Library.forChapter("ruby");
 
-  // An SSH client whose answers are these, one after the other, and which lets in afterwards.
-  async function triesUntilLoggedIn(answer: string, times: number): Promise<string> {
+  // Logs in with a stub SSH client that fails `failures` times with the error and then succeeds.
+  async function logIn(error: string, failures: number): Promise<string> {
     const { stdout, stderr } = await scripts.script(
       `
       set -e
@@ -13,8 +13,8 @@ describe("A login at a hypervisor during an enrolment", () => {
       cat >"$folder/ssh" <<'SSH'
       #!/bin/bash
       echo try >>"\${0%/*}/tries"
-      [[ $(wc -l <"\${0%/*}/tries") -gt ${times} ]] && { cat; exit; }
-      echo "${answer}" >&2
+      [[ $(wc -l <"\${0%/*}/tries") -gt ${failures} ]] && { cat; exit; }
+      echo "${error}" >&2
       exit 255
       SSH
       chmod +x "$folder/ssh"
@@ -30,7 +30,7 @@ describe("A login at a hypervisor during an enrolment", () => {
     return stdout;
   }
 
-  for (const answer of [
+  for (const error of [
     "ssh: connect to host 192.0.2.1 port 22: Connection timed out",
     "ssh: connect to host 192.0.2.1 port 22: Connection refused",
     "ssh: connect to host 192.0.2.1 port 22: No route to host",
@@ -39,23 +39,23 @@ describe("A login at a hypervisor during an enrolment", () => {
     "Connection closed by 192.0.2.1 port 22",
     "Connection timed out during banner exchange",
   ]) {
-    it(`is tried again after "${answer}"`, async () => {
-      expect(await triesUntilLoggedIn(answer, 2)).to.equal("the whole input\n3 tries\n");
+    it(`is retried after "${error}"`, async () => {
+      expect(await logIn(error, 2)).to.equal("the whole input\n3 tries\n");
     });
   }
 
-  it("is given up after three connections, with the reason", async () => {
-    const answer = "ssh: connect to host 192.0.2.1 port 22: Connection timed out";
-    expect(await triesUntilLoggedIn(answer, 3)).to.equal(`${answer}\n3 tries\n`);
+  it("fails with the cause after three attempts", async () => {
+    const error = "ssh: connect to host 192.0.2.1 port 22: Connection timed out";
+    expect(await logIn(error, 3)).to.equal(`${error}\n3 tries\n`);
   });
 
-  for (const answer of [
+  for (const error of [
     "oneadmin@kvm1: Permission denied (publickey).",
     "Connection to kvm1 closed by remote host.",
     "ssh: Could not resolve hostname kvm1: Name or service not known",
   ]) {
-    it(`is tried once where the machine, or DNS, says "${answer}"`, async () => {
-      expect(await triesUntilLoggedIn(answer, 1)).to.equal(`${answer}\n1 tries\n`);
+    it(`isn't retried after "${error}"`, async () => {
+      expect(await logIn(error, 1)).to.equal(`${error}\n1 tries\n`);
     });
   }
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** Three pods whose volumes are new, though the ConfigMap has the zone 12ab. `joins N` is one look of that pod. */
-const setting = `
+/** Three pods with new volumes, while the ConfigMap has epoch 12ab. `joins N` runs one join attempt of pod N. */
+const prelude = `
   export OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless
   for each in 0 1 2; do mkdir -p /tmp/pod$each/.opennebula-kubernetes; done
   sed '/^trap /,$d' $LIBRARY/raft/join-zone >/tmp/functions
@@ -20,39 +20,39 @@ const setting = `
   )
 `;
 
-describe("Several pods that have all lost their volumes", () => {
+describe("Replicas that have all lost their volumes", () => {
   const scripts = Library.forChapter("sqlite3");
 
-  async function said(script: string): Promise<string> {
-    const { stdout, stderr } = await scripts.script(`${setting}${script}`);
+  async function run(script: string): Promise<string> {
+    const { stdout, stderr } = await scripts.script(`${prelude}${script}`);
     return `${stdout}${stderr}`.replace(/^.*waiting for a leader.*\n/gm, "").trim();
   }
 
-  it("say so", async () => {
-    expect(await said("joins 1; joins 0")).to.match(
+  it("report the loss", async () => {
+    expect(await run("joins 1; joins 0")).to.match(
       /^one-0: the volumes of all pods are new, .* restore a backup/,
     );
   });
 
-  it("don't go on with databases from before the first one was alone", async () => {
-    const found = await said(`
+  it("don't continue with databases that predate the scale-down to one replica", async () => {
+    const output = await run(`
       for each in 1 2; do echo joined 12ab >/tmp/pod$each/.opennebula-kubernetes/raft; done
       echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed; joins 0`);
-    expect(found).to.match(
+    expect(output).to.match(
       /^one-0: the first pod has no database, and those of the other pods are from before `replicas` became 1/,
     );
   });
 
-  it("restore a backup: the others are ready, so that the first one is replaced, and does it", async () => {
-    expect(await said("restore=yes; joins 1; rm /run/one/raft/standby; waiting='1 2'; joins 0")).to
+  it("restore a backup: the other pods report ready so that the first pod is replaced and runs the restore", async () => {
+    expect(await run("restore=yes; joins 1; rm /run/one/raft/standby; waiting='1 2'; joins 0")).to
       .equal(`one-1: counts as ready
 one-0: changing the database of all pods
 one-0: makes a zone in the place of 12ab`);
   });
 
-  // It would go on with half a copy after a kill, or the ConfigMap would name a zone that no volume has.
-  it("change no database while a full volume can't note it", async () => {
-    const found = await said(`
+  // Otherwise a killed pod would continue with a partial copy, or the ConfigMap would record a zone that no volume has.
+  it("change no database if the marker file can't be written to a full volume", async () => {
+    const output = await run(`
       export OPENNEBULA_POD=one-0 HOME=/tmp/pod0 ROLE=one-0
       . /tmp/functions
       wants_restore() { false; }
@@ -67,12 +67,12 @@ one-0: makes a zone in the place of 12ab`);
       mkdir -p $MARKER.new $JOINING $RAFT_RUN
       use_copy 12ab || true
       (make_zone 12ab || true) || true`);
-    expect(found).not.to.match(/replaces|names the zone/);
-    expect(found).to.contain("raft can't be written, for the reason above.");
+    expect(output).not.to.match(/replaces|names the zone/);
+    expect(output).to.contain("raft can't be written, for the reason above.");
   });
 
-  it("don't do so while one of them may run", async () => {
-    expect(await said("restore=yes; waiting=1; joins 0")).to.equal(
+  it("don't restore while a replica may still be running", async () => {
+    expect(await run("restore=yes; waiting=1; joins 0")).to.equal(
       "one-0: waiting until enough of the pods stand by for another database",
     );
   });

@@ -3,12 +3,12 @@ import { Library } from "../../support/library";
 import { fixture } from "../../support/projectFiles";
 import { needNokogiri } from "../../support/ruby";
 
-describe("Work on many backups", function () {
+describe("VM backup processing", function () {
   this.timeout(100_000);
   const scripts = Library.forChapter("ruby");
   needNokogiri(scripts);
 
-  it("grows no faster than their number", async () => {
+  it("scales linearly with the number of backups", async () => {
     const variables = { TEXT: fixture("many-backups.rb"), COUNTS: "[1000, 3000]" };
     const { stdout, stderr } = await scripts.script('ruby -e "$TEXT"', "", variables);
     expect(stdout, stderr).to.match(/^\[/);

@@ -24,21 +24,21 @@ const answers: Record<string, string> = {
   "backupjobpool.info":
     "<P><BACKUPJOB><ID>0</ID><UID>0</UID><ERROR_VMS><ID>7</ID></ERROR_VMS><TEMPLATE><MANAGED_BY>opennebula-kubernetes</MANAGED_BY>" +
     "<TRIAL_TIME>1700000300</TRIAL_TIME><TRIAL_ERROR>no answer</TRIAL_ERROR></TEMPLATE></BACKUPJOB></P>",
-  "vmpool.infoextended": `<P>${saved(7, "")}${saved(8, "")}${saved(9, "NO")}</P>`,
+  "vmpool.infoextended": `<P>${buildVmXml(7, "")}${buildVmXml(8, "")}${buildVmXml(9, "NO")}</P>`,
   "imagepool.info":
     "<P><IMAGE><ID>1</ID><TYPE>6</TYPE><VMS><ID>7</ID></VMS><DATASTORE_ID>100</DATASTORE_ID><REGTIME>1700000200</REGTIME>" +
     "<SIZE>5</SIZE></IMAGE></P>",
 };
 
-/** A virtual machine, and what its template says about backups. */
-function saved(id: number, wish: string): string {
+/** Returns a VM whose user template has this BACKUP attribute. */
+function buildVmXml(id: number, backup: string): string {
   return (
     `<VM><ID>${id}</ID><NAME>vm${id}</NAME><STATE>3</STATE><STIME>1700000100</STIME><HISTORY_RECORDS><HISTORY/>` +
-    `</HISTORY_RECORDS><USER_TEMPLATE><BACKUP>${wish}</BACKUP></USER_TEMPLATE></VM>`
+    `</HISTORY_RECORDS><USER_TEMPLATE><BACKUP>${backup}</BACKUP></USER_TEMPLATE></VM>`
   );
 }
 
-describe("The exporter of measurements", () => {
+describe("The metrics exporter", () => {
   const played = new PlayedScripts();
   const { scripts } = played;
 
@@ -52,7 +52,7 @@ describe("The exporter of measurements", () => {
     return stdout;
   }
 
-  it("shows hosts, machines, datastores and the zone in the form that Prometheus reads", async () => {
+  it("exports hosts, VMs, datastores and the zone in the Prometheus format", async () => {
     const text = await scrape();
     for (const line of [
       'opennebula_oned_up{front_end="cloud/one"} 1',
@@ -77,34 +77,34 @@ describe("The exporter of measurements", () => {
     expect(text).not.to.contain("oneadmin:secret");
   });
 
-  it("shows which virtual machines lack a backup, and what became of the last trial", async () => {
-    const shown = (await scrape())
+  it("exports the VMs without a backup and the result of the last restore test", async () => {
+    const samples = (await scrape())
       .split("\n")
       .filter((line) => /^opennebula_vms?_\w*(backup|trial|opted)/.test(line));
-    const of = (id: number): string =>
+    const labelsFor = (id: number): string =>
       `{front_end="cloud/one",one_vm_id="${id}",one_vm_name="vm${id}"}`;
-    expect(shown).to.have.members([
+    expect(samples).to.have.members([
       'opennebula_vms_without_backup{front_end="cloud/one"} 1',
       'opennebula_vms_opted_out{front_end="cloud/one"} 1',
-      `opennebula_vm_backup_timestamp_seconds${of(7)} 1700000200`,
-      `opennebula_vm_backup_timestamp_seconds${of(8)} 1700000100`,
-      `opennebula_vm_backup_failed${of(7)} 1`,
-      `opennebula_vm_backup_failed${of(8)} 0`,
+      `opennebula_vm_backup_timestamp_seconds${labelsFor(7)} 1700000200`,
+      `opennebula_vm_backup_timestamp_seconds${labelsFor(8)} 1700000100`,
+      `opennebula_vm_backup_failed${labelsFor(7)} 1`,
+      `opennebula_vm_backup_failed${labelsFor(8)} 0`,
       'opennebula_vm_trial_timestamp_seconds{front_end="cloud/one"} 1700000300',
       'opennebula_vm_trial_failed{front_end="cloud/one"} 1',
     ]);
   });
 
   for (const method of ["system.version", "hostpool.info"]) {
-    it(`says so where oned doesn't answer ${method}`, async () => {
+    it(`reports oned as down if ${method} fails`, async () => {
       const text = await scrape({ refusals: [{ method, text: "no" }] });
       expect(text).to.contain('opennebula_oned_up{front_end="cloud/one"} 0');
       expect(text).not.to.contain("opennebula_host_total");
     });
   }
 
-  it("asks oned seldom, which logs each call", async () => {
-    const alone = { ...answers, "zone.raftstatus": "<RAFT><STATE>0</STATE></RAFT>" };
+  it("caches API responses, because oned logs every call", async () => {
+    const standalone = { ...answers, "zone.raftstatus": "<RAFT><STATE>0</STATE></RAFT>" };
     const { stdout } = await played.run(
       `played -r $LIBRARY/metrics/exporter.rb -e '
         class Counted < Oned
@@ -118,7 +118,7 @@ describe("The exporter of measurements", () => {
         exporter = Metrics::Exporter.new(Counted.new(port: 1), front_end: "cloud/one")
         shown = (0...20).map { |n| Clock.time = 1000.0 + (30 * n); exporter.scrape.lines.grep_v(/api_seconds|data_volume/) }
         puts JSON.generate([shown.uniq.size, Counted::CALLS])'`,
-      { answers: alone },
+      { answers: standalone },
     );
     expect(JSON.parse(stdout)).to.deep.equal([
       1,
@@ -136,7 +136,7 @@ describe("The exporter of measurements", () => {
     ]);
   });
 
-  it("measures the free room of the data volume, and goes on without an answer", async () => {
+  it("exports the data volume's free space, and omits the metric if df fails or hangs", async () => {
     const { stdout } = await scripts.script(`mkdir -p ~/bin && cd ~/bin
       measure() {
         { echo '#!/bin/bash'; cat; } >df && chmod +x df
@@ -160,9 +160,9 @@ describe("The exporter of measurements", () => {
 
   const time = "2026-01-01T00:00:00Z";
   const severities = ["danger", "wrong", "lost", "waste"].map((severity) => ({ severity }));
-  for (const [what, file, content, shown] of [
+  for (const [subject, file, content, samples] of [
     [
-      "what became of the last backup",
+      "the result of the last backup",
       "/etc/opennebula/backup-result/backup",
       { time, size: 12, verifyError: "a hole" },
       [
@@ -173,32 +173,32 @@ describe("The exporter of measurements", () => {
       ],
     ],
     [
-      "that no backup was made",
+      "a zero timestamp if there is no backup yet",
       "/etc/opennebula/backup-result/backup",
       {},
       ["backup_timestamp_seconds 0"],
     ],
     [
-      "what became of the last copy",
+      "the result of the last backup replication",
       "/etc/opennebula/copy-result/backup",
       { lockedUntil: time },
       ["backup_copy_timestamp_seconds 0", "backup_copy_locked_until_timestamp_seconds 1767225600"],
     ],
     [
-      "in what OpenNebula and its hypervisors disagree",
+      "the findings of the consistency check",
       "/run/one/check.json",
       { time, findings: severities, notCompared: [] },
       ["check_timestamp_seconds 1767225600", "check_dangers 1", "check_faults 2"],
     ],
   ] as const) {
-    it(`reads ${what}`, async () => {
+    it(`exports ${subject}`, async () => {
       const text = await scrape(
         {},
         `install -D /dev/stdin ${file} <<<'${JSON.stringify(content)}'`,
       );
       const labels = /\{front_end="cloud\/one"(,copied="backup")?\}/g;
       const lines = text.replaceAll(labels, "").split("\n");
-      expect(lines).to.include.members(shown.map((line) => `opennebula_${line}`));
+      expect(lines).to.include.members(samples.map((line) => `opennebula_${line}`));
     });
   }
 });

@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import { library, PlayedScripts } from "../../support/playedScripts";
 
-const failed = 3;
-const refused = "oneadmin@kvm0: Permission denied (publickey).";
+const errorState = 3;
+const loginError = "oneadmin@kvm0: Permission denied (publickey).";
 
-describe("An enrolment that waits for monitoring", () => {
+describe("Host enrollment waiting for monitoring", () => {
   const scripts = new PlayedScripts();
 
-  /** What becomes of hosts of tests/fixtures/enrolled.rb, and which of them leave and enter service. */
+  /** Returns the hosts (see tests/fixtures/enrolled.rb) that remain unmonitored, and the host.status calls. */
   async function wait(hosts: object): Promise<readonly [string, readonly string[]]> {
     const { stdout, stderr } = await scripts.run(
       `mkdir -p /run/one && echo /var/tmp/one >/run/one/scripts-remote-dir
@@ -18,25 +18,28 @@ describe("An enrolment that waits for monitoring", () => {
     );
     expect(stderr).to.equal("");
     const { notes } = JSON.parse(scripts.left()) as { notes: string[] };
-    const orders = notes.filter((note) => note.startsWith("host.status"));
-    return [stdout.trim().split("\n").at(-1) ?? "", orders];
+    const statusCalls = notes.filter((note) => note.startsWith("host.status"));
+    return [stdout.trim().split("\n").at(-1) ?? "", statusCalls];
   }
 
-  it("has hosts in error monitored at once, each one time", async () => {
-    const hosts = { kvm0: { id: 0, state: failed }, kvm1: { id: 1, state: failed, mute: true } };
-    const [left, orders] = await wait({ ...hosts, kvm2: { id: 2 } });
-    expect(left).to.equal('["kvm1"]');
+  it("restarts monitoring once for each host in the ERROR state", async () => {
+    const hosts = {
+      kvm0: { id: 0, state: errorState },
+      kvm1: { id: 1, state: errorState, mute: true },
+    };
+    const [unmonitored, statusCalls] = await wait({ ...hosts, kvm2: { id: 2 } });
+    expect(unmonitored).to.equal('["kvm1"]');
     const once = ["host.status 0 2", "host.status 0 0", "host.status 1 2", "host.status 1 0"];
-    expect([...orders].sort()).to.deep.equal(once.sort());
+    expect([...statusCalls].sort()).to.deep.equal(once.sort());
   });
 
-  it("leaves those to OpenNebula that don't let oneadmin in", async () => {
-    const host = { id: 0, state: failed, ssh: refused };
+  it("doesn't restart monitoring of a host that rejects oneadmin's login", async () => {
+    const host = { id: 0, state: errorState, ssh: loginError };
     expect(await wait({ kvm0: host })).to.deep.equal(['["kvm0"]', []]);
   });
 
-  it("leaves no host out of service if OpenNebula refuses that", async () => {
-    const [, orders] = await wait({ kvm0: { id: 0, state: failed, stays: "no" } });
-    expect(orders.slice(0, 2)).to.deep.equal(["host.status 0 2", "host.status 0 0"]);
+  it("enables the host again even if OpenNebula rejects a status change", async () => {
+    const [, statusCalls] = await wait({ kvm0: { id: 0, state: errorState, stays: "no" } });
+    expect(statusCalls.slice(0, 2)).to.deep.equal(["host.status 0 2", "host.status 0 0"]);
   });
 });

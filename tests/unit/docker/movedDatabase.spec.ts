@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { LocalServer } from "../../support/localServer";
 
-/** A file with two users, and a server whose tables have one already. */
-const setting = `
+/** A SQLite file with two users, and a database server that already has one user. */
+const prelude = `
   export OPENNEBULA_DB_BACKEND=mysql OPENNEBULA_DB_HOST=db OPENNEBULA_DB_MIGRATE_FROM=sqlite
   mkdir -p $HOME/.opennebula-kubernetes
   printf '[client]\\nsocket=%s\\nuser=root\\ndefault-character-set=utf8mb4\\n' "$SOCKET" >/tmp/client.cnf
@@ -17,15 +17,15 @@ const setting = `
   users() { ask opennebula <<<"SELECT * FROM user_pool ORDER BY oid"; }
 `;
 
-// The long tests have OpenNebula's own tables, and what can go wrong.
-describe("The move of SQLite's database to a server", () => {
+// The long tests use OpenNebula's real schema and cover the failure cases.
+describe("The migration from SQLite to a database server", () => {
   const scripts = Library.forChapter("mariadbd", "mariadb-install-db", "mysql", "sqlite3");
   const server = LocalServer.forChapter();
 
   const run = (script: string) =>
-    scripts.script(`${setting}${script}`, "", { SOCKET: server.socket });
+    scripts.script(`${prelude}${script}`, "", { SOCKET: server.socket });
 
-  it("brings every letter over, and keeps the file in the backups", async () => {
+  it("preserves all characters, and keeps the SQLite file in the backups directory", async () => {
     const { stdout, stderr } = await run(`
       ask opennebula <<<"DELETE FROM user_pool"
       move_from_file
@@ -33,9 +33,9 @@ describe("The move of SQLite's database to a server", () => {
     expect(stdout, stderr).to.equal("0\tNULL\n1\tjürgen's \\b 🙂\n2\n");
   });
 
-  it("takes nobody's users away", async () => {
+  it("doesn't overwrite existing users", async () => {
     const { stdout, stderr } = await run("(move_from_file) || users; ls $HOME/one.db");
     expect(stdout).to.match(/^0\ttheirs\n\S+one\.db\n$/);
-    expect(stderr).to.contain("has users already, and so has");
+    expect(stderr).to.contain("already have users");
   });
 });

@@ -2,7 +2,10 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { needGem, rubyOutput } from "../../support/ruby";
 
-/** Asks for a bucket whose store gives these answers, one after the other: errors by their names, or nothing. */
+/**
+ * Calls `ensure_bucket` against a stub S3 client. ANSWERS has the responses by operation: an error name, or null for
+ * success.
+ */
 const program = `
 enabled = { object_lock_configuration: { object_lock_enabled: 'Enabled' } }
 client = Aws::S3::Client.new(stub_responses: true, region: 'us-east-1')
@@ -12,32 +15,32 @@ Copies::ObjectLock.new(Struct.new(:client, :name).new(client, 'copies'), 30).ens
 puts client.api_requests.map { |request| request[:operation_name] }`;
 
 const [noLock, noBucket] = ["ObjectLockConfigurationNotFoundError", "NoSuchBucket"];
-const asked = "get_object_lock_configuration";
+const getLock = "get_object_lock_configuration";
 
-describe("A bucket for copies that can't be deleted", () => {
+describe("The Object Lock bucket for immutable copies", () => {
   const scripts = Library.forChapter("ruby");
   needGem(scripts, "aws-sdk-s3");
 
-  for (const [title, answers, said] of [
+  for (const [title, answers, expectedRequests] of [
     [
-      "may lack its lock while another Job makes it",
-      { [asked]: [noLock, null] },
-      [asked, "head_bucket", asked],
+      "may briefly have no lock configuration while another Job creates it",
+      { [getLock]: [noLock, null] },
+      [getLock, "head_bucket", getLock],
     ],
     [
-      "may come from another Job first",
+      "may be created by another Job first",
       {
-        [asked]: [noBucket, null],
+        [getLock]: [noBucket, null],
         head_bucket: ["NotFound"],
         create_bucket: ["BucketAlreadyOwnedByYou"],
       },
-      [asked, "head_bucket", "create_bucket", asked],
+      [getLock, "head_bucket", "create_bucket", getLock],
     ],
   ] as const) {
     it(title, async () => {
       const variables = { ANSWERS: JSON.stringify(answers) };
       const requests = await rubyOutput(scripts, ["copies/object_lock"], program, variables);
-      expect(requests.split("\n")).to.deep.equal(said);
+      expect(requests.split("\n")).to.deep.equal(expectedRequests);
     });
   }
 });

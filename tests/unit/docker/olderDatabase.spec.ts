@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** A front-end whose volume remembers its database, and that database as it is now. */
-const setting = `
+/** A front-end's SQLite database, and a data volume that has used this database before. */
+const prelude = `
   export VOLUME_LOCK=1 OPENNEBULA_POD=one-0
   kept=$HOME/.opennebula-kubernetes
   mkdir -p $kept $HOME/{.one,backups} /run/lock/one /etc/opennebula/credentials /usr/lib/one/ruby/onedb/shared
@@ -25,60 +25,61 @@ const setting = `
   numbers_now() { query "SELECT last_oid FROM pool_control WHERE tablename IN ('image_pool', 'vm_pool') ORDER BY tablename; SELECT body FROM cluster_pool"; }
 `;
 
-describe("A volume whose database", () => {
+describe("The database check at startup", () => {
   const scripts = Library.forChapter("ruby", "sqlite3");
 
-  async function said(script: string): Promise<string> {
-    const { stdout, stderr } = await scripts.script(`${setting}${script}`);
+  async function run(script: string): Promise<string> {
+    const { stdout, stderr } = await scripts.script(`${prelude}${script}`);
     return `${stdout}${stderr}`.trim();
   }
 
-  const noted = "(. $LIBRARY/load database/age; note_numbers || note_numbers); cat $kept/given\n";
+  const recordIds =
+    "(. $LIBRARY/load database/age; note_numbers || note_numbers); cat $kept/given\n";
 
-  it("was put back from an older copy has it count as restored, once", async () => {
-    const found = await said(`${noted}
+  it("treats a database that was rolled back as restored, once", async () => {
+    const output = await run(`${recordIds}
       query "UPDATE pool_control SET last_oid = 4 WHERE tablename = 'vm_pool'"
       role; role; numbers_now`);
-    expect(found).to.match(
-      /^image_pool 3\nvm_pool 7\n.*: the database is older than this volume, which knows of later objects: it counts as restored\n10003\n10007\n/,
+    expect(output).to.match(
+      /^image_pool 3\nvm_pool 7\n.*: the database is older than this volume, which records newer objects: treating the database as restored\n10003\n10007\n/,
     );
-    expect(found).to.match(
+    expect(output).to.match(
       /<TEMPLATE><RESTORED_BACKUP><!\[CDATA\[1700000500\]\]><\/RESTORED_BACKUP><\/TEMPLATE>/,
     );
   });
 
-  it("was put back from before its first machine gives no number twice", async () => {
-    const found = await said(`${noted}
+  it("doesn't reuse IDs after a rollback to before the first VM", async () => {
+    const output = await run(`${recordIds}
       query "DELETE FROM pool_control WHERE tablename <> 'user_pool'; DELETE FROM history"
       role; numbers_now`);
-    expect(found).to.contain("\n10003\n10007\n").and.to.contain("CDATA[1600000000]");
+    expect(output).to.contain("\n10003\n10007\n").and.to.contain("CDATA[1600000000]");
   });
 
-  /** What a running oned carries out, here by SQLite itself. */
+  /** Rolls the database back under a running oned, whose statements SQLite executes directly here. */
   const live = `
     . $LIBRARY/load database/age
     ruby() { [[ $* == *through_oned.rb ]] && query "$(cat)"; }
     note_numbers || note_numbers
     query "UPDATE pool_control SET last_oid = 4 WHERE tablename = 'vm_pool'"`;
 
-  it("is replaced by an older one while oned runs gives no number twice", async () => {
-    const found = await said(`${live}
+  it("doesn't reuse IDs after a rollback while oned is running", async () => {
+    const output = await run(`${live}
       note_numbers; note_numbers; cat $kept/given; note_numbers || note_numbers; cat $kept/given; numbers_now`);
-    expect(found).to.match(
+    expect(output).to.match(
       /^image_pool 3\nvm_pool 7\nimage_pool 10003\nvm_pool 10007\n10003\n10007\n.*<RESTORED_BACKUP>/,
     );
   });
 
-  it("is replaced so beside one of several pods leaves that to the leader", async () => {
-    const found = await said(`${live}
+  it("leaves the correction of a rolled-back database to the leader", async () => {
+    const output = await run(`${live}
       touch /run/one/members
       note_numbers; note_numbers; cat $kept/given; numbers_now
       touch /run/one/leader; note_numbers || note_numbers; numbers_now`);
-    expect(found).to.match(/^image_pool 3\nvm_pool 7\n3\n4\n[^\n]*\n10003\n10007\n/);
+    expect(output).to.match(/^image_pool 3\nvm_pool 7\n3\n4\n[^\n]*\n10003\n10007\n/);
   });
 
-  it("is replaced so under several pods has each oned start again, and the next leader corrects it first", async () => {
-    const found = await said(`${live}
+  it("restarts each oned after a rollback with several replicas, and has the next leader correct the database first", async () => {
+    const output = await run(`${live}
       load raft/running
       mkdir -p $RAFT_RUN; touch /run/one/members
       query "CREATE TABLE logdb (applied)"
@@ -89,92 +90,96 @@ describe("A volume whose database", () => {
       echo 3 >/run/one/state
       for ((i = 0; i < 100; i++)); do [[ -e $OLDER ]] || break; sleep 0.1; done
       numbers_now; ls $OLDER $UNFIT 2>&1 || true`);
-    expect(found).to.match(/^older\n\S+older\n3\n4\n[^\n]*\n10003\n10007\n.*<RESTORED_BACKUP>/);
-    expect(found).to.match(/oned starts again with it/);
+    expect(output).to.match(/^older\n\S+older\n3\n4\n[^\n]*\n10003\n10007\n.*<RESTORED_BACKUP>/);
+    expect(output).to.match(/oned starts again with it/);
   });
 
-  it("takes a number back that it refused has lost none", async () => {
-    const found = await said(`
+  it("doesn't mistake the ID of a failed allocation for a rollback", async () => {
+    const output = await run(`
       . $LIBRARY/load database/age
       last() { query "UPDATE pool_control SET last_oid = $1 WHERE tablename = 'vm_pool'"; }
       note_numbers || note_numbers; last 8; note_numbers; last 7; note_numbers; note_numbers; cat $kept/given`);
-    expect(found).to.equal("image_pool 3\nvm_pool 7");
+    expect(output).to.equal("image_pool 3\nvm_pool 7");
   });
 
-  it("has gone on loses no number on a full volume", async () => {
-    const found = await said(`
+  it("keeps the recorded IDs on a full volume", async () => {
+    const output = await run(`
       . $LIBRARY/load database/age
       note_numbers || note_numbers
       ln -s /dev/full $kept/given.new
       query "UPDATE pool_control SET last_oid = 8 WHERE tablename = 'vm_pool'"
       note_numbers || note_numbers || true
       head -c 40 $kept/given`);
-    expect(found).to.match(/^(cat: .*\n)*image_pool 3\nvm_pool 7(\ncat: .*)*$/);
+    expect(output).to.match(/^(cat: .*\n)*image_pool 3\nvm_pool 7(\ncat: .*)*$/);
   });
 
-  it("was to be replaced by a restore that was taken back comes back", async () => {
-    const found = await said(`
+  it("rolls back an interrupted restore that is no longer requested", async () => {
+    const output = await run(`
       (PLACE=$HOME; . $LIBRARY/load backup/restored-files
         mkdir -p $SET $HOME/.ssh; touch -d '1 hour ago' $kept/database
         keep_former; echo second >$BEGUN
         echo backup >$HOME/.one/one_key; echo backup >$HOME/one.db) 2>/dev/null
       role; cat $HOME/.one/one_key; ls $kept; numbers_now`);
-    expect(found).to.equal(
-      "oned: a restore was interrupted, and isn't wanted any more: what was there before it is put back\nkey\ndatabase\n3\n7\n<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>",
+    expect(output).to.equal(
+      "oned: rolling back an interrupted restore that is no longer requested\nkey\ndatabase\n3\n7\n<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>",
     );
   });
 
-  it("was replaced so, and has gone on since, stays", async () => {
-    const found = await said(`
+  it("keeps a database that has been used since an interrupted restore", async () => {
+    const output = await run(`
       (PLACE=$HOME; . $LIBRARY/load backup/restored-files
         mkdir -p $SET $HOME/.ssh; keep_former; echo second >$BEGUN; touch -d '1 hour ago' $BEGUN) 2>/dev/null
       query "UPDATE pool_control SET last_oid = 9 WHERE tablename = 'vm_pool'"
       role; ls $kept; numbers_now`);
-    expect(found).to.equal("database\n3\n9\n<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>");
+    expect(output).to.equal("database\n3\n9\n<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>");
   });
 
-  it("has gone on leaves it as it is", async () => {
-    const found = await said(`${noted}
+  it("leaves a database with newer objects unchanged", async () => {
+    const output = await run(`${recordIds}
       query "UPDATE pool_control SET last_oid = 8 WHERE tablename = 'vm_pool'"
       role; numbers_now`);
-    expect(found).to.equal(
+    expect(output).to.equal(
       "image_pool 3\nvm_pool 7\n3\n8\n<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>",
     );
   });
 
-  it("is gone begins no new cloud, and keeps the logins of its daemons", async () => {
-    const found = await said("rm $HOME/one.db; answer=1 role; ls $HOME/.one");
-    expect(found).to.match(
-      /the database SQLite is empty, and this front-end had users there: .*\none_key\nsunstone_auth$/,
+  it("doesn't start a new cloud if the database is missing, and keeps the service credentials", async () => {
+    const output = await run("rm $HOME/one.db; answer=1 role; ls $HOME/.one");
+    expect(output).to.match(
+      /database SQLite is empty, but this front-end previously had users in it\. .*\none_key\nsunstone_auth$/,
     );
   });
 
-  it("is gone before its second start begins no new cloud either", async () => {
-    const found = await said(`rm $kept/database; ${noted} rm $HOME/one.db; answer=1 role`);
-    expect(found).to.contain("the database SQLite is empty, and this front-end had users there: ");
+  it("doesn't start a new cloud if the database is lost before the second start", async () => {
+    const output = await run(`rm $kept/database; ${recordIds} rm $HOME/one.db; answer=1 role`);
+    expect(output).to.contain(
+      "database SQLite is empty, but this front-end previously had users in it. ",
+    );
   });
 
-  it("was upgraded, and the upgrade taken back, has a way back to the copy", async () => {
-    const found = await said(
+  it("suggests the pre-upgrade copy after an image rollback", async () => {
+    const output = await run(
       `query "UPDATE db_versioning SET version = '7.6.0'"; touch $HOME/backups/before-upgrade-7.4.0-to-7.6.0.db; answer=3 role`,
     );
-    expect(found).to.match(
-      /came after it: kubectl exec one-0 -c sshd -- cp \S+to-7\.6\.0\.db \S+one\.db$/,
+    expect(output).to.match(
+      /since the upgrade: kubectl exec one-0 -c sshd -- cp \S+to-7\.6\.0\.db \S+one\.db$/,
     );
   });
 
-  it("fails in the middle of onedb's question doesn't count as empty", async () => {
-    const found = await said(
+  it("doesn't treat the database as empty if onedb fails", async () => {
+    const output = await run(
       `query "UPDATE db_versioning SET version = '7.2.0'"; answer=1 role; ls $HOME/.one`,
     );
-    expect(found).to.match(/can't be asked for its version .*\none_key\nsunstone_auth$/);
+    expect(output).to.match(/failed to query the database version .*\none_key\nsunstone_auth$/);
   });
 
-  // A new front-end with the settings of another one, whose database is on a server.
-  it("isn't its own doesn't upgrade it", async () => {
-    const found = await said(
+  // A new front-end that reuses the settings, and so the database server, of another front-end.
+  it("doesn't upgrade another front-end's database", async () => {
+    const output = await run(
       `query "UPDATE db_versioning SET version = '7.2.0'"; rm $HOME/.one/*; role; ls $HOME/backups`,
     );
-    expect(found).to.match(/^\S+ the database has users, but \S+one_key is missing[^\n]*$/);
+    expect(output).to.match(
+      /^\S+ the database has users, but its encryption key \S+one_key is missing[^\n]*$/,
+    );
   });
 });

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("another password of oneadmin", () => {
+describe("The configured oneadmin password", () => {
   const scripts = Library.forChapter("ruby", "sqlite3");
 
-  it("takes the place of the last one, also where a start was killed half-way", async () => {
+  it("replaces the previous password even if an earlier start was killed midway", async () => {
     const { stdout, stderr } = await scripts.script(`
       mkdir -p ~/.one ~/.opennebula-kubernetes /etc/opennebula/credentials
       . $LIBRARY/load identity/credentials identity/password
@@ -25,7 +25,7 @@ describe("another password of oneadmin", () => {
     expect(stdout, stderr).to.equal("killed: oneadmin:first-word\noneadmin:third-word\n");
   });
 
-  it("comes with a database that was put back from before its last change, and nobody is locked out", async () => {
+  it("is reapplied to a database that was rolled back to before the last rotation", async () => {
     const { stdout, stderr } = await scripts.script(`
       mkdir -p ~/.one ~/.opennebula-kubernetes /etc/opennebula/credentials
       . $LIBRARY/load identity/credentials identity/serveradmin

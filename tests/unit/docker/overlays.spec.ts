@@ -4,10 +4,10 @@ import { needNokogiri } from "../../support/ruby";
 import { skipWithout } from "../../support/skip";
 
 const library = "/usr/local/lib/opennebula-kubernetes/vm-backup";
-const folder = "/var/lib/one/datastores/0/42";
+const directory = "/var/lib/one/datastores/0/42";
 
-/** Stand-ins for SSH, which runs the command here, and for libvirt, whose disks are in a file. */
-const commands = `
+/** Stubs for ssh, which runs the command locally, and for virsh, which reads the disk list from a file. */
+const stubs = `
   mkdir -p /tmp/bin && export PATH=/tmp/bin:$PATH
   cat >/tmp/bin/ssh <<'EOF'
 #!/bin/bash
@@ -28,23 +28,23 @@ esac
 EOF
   chmod +x /tmp/bin/*`;
 
-describe("Disks that a backup hasn't merged", () => {
+describe("Disk overlays that a backup left unmerged", () => {
   const scripts = Library.forChapter("ruby");
   needNokogiri(scripts);
 
-  /** Prints the reasons against backups of these machines, the files that are left, and what libvirt was told. */
-  async function merged(
+  /** Returns the reasons that block the VMs' backups, the remaining overlay files, and the virsh calls. */
+  async function runMerge(
     text: string,
     variables: Readonly<Record<string, string>> = {},
   ): Promise<string> {
     const { stdout, stderr } = await scripts.script(
-      `${commands}
+      `${stubs}
       touch /tmp/calls
       ${text}
-      # QEMU, as far as anybody sees it.
+      # A process that looks like QEMU.
       ruby -e 'sleep 30' -- -name guest=one-42 &
       ruby -r ${library}/overlays.rb -r ${library}/machine.rb -r nokogiri -e '
-        # OpenNebula has the machines as they were listed.
+        # OpenNebula returns the VMs as they were listed.
         cloud, known = Object.new, {}
         def cloud.update(*) = nil
         def cloud.call(*) = nil
@@ -64,63 +64,67 @@ describe("Disks that a backup hasn't merged", () => {
     return stdout + stderr.replace(/^.*warning.*$/gm, "");
   }
 
-  const left = `mkdir -p ${folder}/tmp && touch ${folder}/disk.0 ${folder}/disk.1 && echo new >${folder}/tmp/overlay_0.qcow2 && echo new >${folder}/tmp/overlay_1.qcow2
-    echo "vda ${folder}/disk.0" >/tmp/disks-one-42`;
-  const writing = `${left}; echo "vdb ${folder}/tmp/overlay_1.qcow2" >>/tmp/disks-one-42`;
+  const leftOverlays = `mkdir -p ${directory}/tmp && touch ${directory}/disk.0 ${directory}/disk.1 && echo new >${directory}/tmp/overlay_0.qcow2 && echo new >${directory}/tmp/overlay_1.qcow2
+    echo "vda ${directory}/disk.0" >/tmp/disks-one-42`;
+  const activeOverlay = `${leftOverlays}; echo "vdb ${directory}/tmp/overlay_1.qcow2" >>/tmp/disks-one-42`;
 
-  it("are merged before the next backup deletes what they lack", async () => {
-    const place = scripts.path(folder);
-    expect(await merged(writing)).to.equal(
-      // Nobody knows whether OpenNebula has merged this one.
+  it("are merged before the next backup could delete them", async () => {
+    const vmDirectory = scripts.path(directory);
+    expect(await runMerge(activeOverlay)).to.equal(
+      // This overlay is kept because OpenNebula may or may not have merged it.
       "./datastores/0/42/unmerged-TIME/overlay_0.qcow2\n" +
-        `blockcommit one-42 vdb --base ${place}/disk.1 --active --pivot --keep-relative\n` +
+        `blockcommit one-42 vdb --base ${vmDirectory}/disk.1 --active --pivot --keep-relative\n` +
         "snapshot-delete one-42 one-42-backup --metadata\n",
     );
   });
 
-  it("keep their machine from being backed up while the host can't merge them", async () => {
-    const told = await merged(writing, { DENIED: "yes" });
-    expect(told).to.match(/^42: kvm1 can't merge its disks after an earlier backup, .* let it run/);
-    expect(told).to.contain("/tmp/overlay_1.qcow2\n").and.not.contain("snapshot-delete");
-  });
-
-  it("stay for people where the machine was started again without them", async () => {
-    const told = await merged(left);
-    expect(told).to.match(/^42: its disks lack what it wrote .*\/42\/unmerged-\d+ on kvm1\n/);
-    expect(told).to.contain("./datastores/0/42/unmerged-TIME/overlay_1.qcow2");
-  });
-
-  it("keep a machine that is off from being backed up until somebody has them merged", async () => {
-    const told = await merged(left, { STATE: "8" });
-    expect(told).to.match(
-      /^42: its disks on kvm1 lack .* `npx opennebula-kubernetes check --repair`/,
+  it("block the VM's backup while the host can't merge them", async () => {
+    const output = await runMerge(activeOverlay, { DENIED: "yes" });
+    expect(output).to.match(
+      /^42: kvm1 can't merge its overlays from an earlier backup, .* keep the VM running/,
     );
-    expect(told).to.contain("./datastores/0/42/tmp/overlay_1.qcow2");
+    expect(output).to.contain("/tmp/overlay_1.qcow2\n").and.not.contain("snapshot-delete");
   });
 
-  it("don't exist on simulated hypervisors, which nobody can log in to", async () => {
+  it("are kept for manual recovery if the VM was restarted without them", async () => {
+    const output = await runMerge(leftOverlays);
+    expect(output).to.match(
+      /^42: its disks are missing data written .*\/42\/unmerged-\d+ on kvm1\n/,
+    );
+    expect(output).to.contain("./datastores/0/42/unmerged-TIME/overlay_1.qcow2");
+  });
+
+  it("block the backup of a powered-off VM until a user merges them", async () => {
+    const output = await runMerge(leftOverlays, { STATE: "8" });
+    expect(output).to.match(
+      /^42: its disks on kvm1 are missing .* `npx opennebula-kubernetes check --repair`/,
+    );
+    expect(output).to.contain("./datastores/0/42/tmp/overlay_1.qcow2");
+  });
+
+  it("aren't searched for on simulated hosts, which have no SSH login", async () => {
     const simulated = "echo machine_driver >/etc/one/oned.conf; echo exit 255 >/tmp/bin/ssh";
-    expect(await merged(simulated)).to.equal("");
+    expect(await runMerge(simulated)).to.equal("");
   });
 
-  it("aren't made where AppArmor would forbid to merge more than one", async () => {
+  it("are avoided if AppArmor would deny merging more than one disk", async () => {
     for (const LIBVIRT of ["9.0.0", "12.0.0"]) {
-      expect(await merged("", { LIBVIRT })).to.match(
-        /^42: AppArmor on kvm1 would forbid to merge its disks after the backup; set [^\n]*\n$/,
+      expect(await runMerge("", { LIBVIRT })).to.match(
+        /^42: AppArmor on kvm1 would prevent merging its overlays after the backup; set [^\n]*\n$/,
       );
     }
-    expect(await merged("", { LIBVIRT: "12.10.0" })).to.equal("");
-    expect(await merged("", { LIBVIRT: "9.0.0", DRIVER: "none" })).to.equal("");
+    expect(await runMerge("", { LIBVIRT: "12.10.0" })).to.equal("");
+    expect(await runMerge("", { LIBVIRT: "9.0.0", DRIVER: "none" })).to.equal("");
   });
 });
 
-describe("A merge of disks that was killed", () => {
+describe("A killed overlay merge", () => {
   const scripts = Library.forChapter("ruby");
   skipWithout("qemu-img", "qemu-io");
 
-  it("goes on, though the disk is newer than what is missing in it", async () => {
+  it("resumes even though the disk is newer than the overlay", async () => {
     const { stdout, stderr } = await scripts.script(
-      `mkdir -p ${folder}/tmp /tmp/bin && cd ${folder}
+      `mkdir -p ${directory}/tmp /tmp/bin && cd ${directory}
       qemu-img create -q -f qcow2 disk.0 1M
       qemu-img create -q -f qcow2 -F qcow2 -b $PWD/disk.0 tmp/overlay_0.qcow2
       qemu-io -c "write -q -P 0x41 0 512" tmp/overlay_0.qcow2
@@ -132,9 +136,9 @@ describe("A merge of disks that was killed", () => {
       qemu-io -r -c "read -v 0 4" disk.0 | head -n 1
       ls`,
     );
-    const said = stdout.replace(/`[^`]*`/, "qemu-img");
-    const reason = "qemu-img gives no reason";
-    expect(said, stderr).to.equal(
+    const output = stdout.replace(/`[^`]*`/, "qemu-img");
+    const reason = "qemu-img printed no message";
+    expect(output, stderr).to.equal(
       `{"0/42":"${reason}"}\n{}\n00000000:  41 41 41 41  AAAA\ndisk.0\ntmp\n`,
     );
   });

@@ -4,31 +4,32 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { projectFolder } from "../../support/projectFiles";
 
-const own = "http://127.0.0.1:2633/RPC2";
+const localEndpoint = "http://127.0.0.1:2633/RPC2";
 
-describe("After `onezone set`, which leaves another zone's address in the home", () => {
+describe("The endpoint that `onezone set` stores in the home directory", () => {
   const scripts = Library.forChapter("rsync");
-  const set = "mkdir -p ~/.one && echo http://other.example.net:2633/RPC2 >~/.one/one_endpoint";
+  const setEndpoint =
+    "mkdir -p ~/.one && echo http://other.example.net:2633/RPC2 >~/.one/one_endpoint";
 
-  it("OpenNebula's commands in each role ask this front-end", async () => {
+  it("is overridden for OpenNebula's CLI in every entrypoint command", async () => {
     const { stdout, stderr } = await scripts.script(
-      `${set}
+      `${setEndpoint}
       echo 'echo "$ONE_XMLRPC"' >/usr/local/lib/opennebula-kubernetes/roles/asks
       bash /usr/local/bin/entrypoint asks`,
     );
-    expect(stdout.trim(), stderr).to.equal(own);
+    expect(stdout.trim(), stderr).to.equal(localEndpoint);
   });
 
-  it("so do those that Jobs and other pods run through SSH", () => {
+  it("is overridden for commands that Jobs and other pods run over SSH", () => {
     const file = join(projectFolder, "docker/library/identity/sshd_config");
     expect(readFileSync(file, "utf8")).to.match(
       /^SetEnv .*\bONE_XMLRPC=http:\/\/127\.0\.0\.1:2633\/RPC2$/m,
     );
   });
 
-  it("backups and restores leave the address behind, and what is beside it not", async () => {
+  it("is excluded from backups and restores, unlike the other files in its directory", async () => {
     const { stdout, stderr } = await scripts.script(
-      `${set} && echo key >~/.one/one_key
+      `${setEndpoint} && echo key >~/.one/one_key
       SET=/tmp/set PLACE=/tmp/place
       . $LIBRARY/load backup/set
       copy_into home/.one ~/.one

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { projectFolder } from "../../support/projectFiles";
 
-describe("FireEdge", () => {
-  it("calls its own zone beside it, and others where they are", () => {
+describe("FireEdge in a federation", () => {
+  it("calls its own zone on localhost, and other zones at their endpoints", () => {
     const zones = [0, 100].map((id) => ({
       id: String(id),
       rpc: `https://zone${id}/RPC2`,
@@ -13,8 +13,8 @@ describe("FireEdge", () => {
     const program = `global.zones = ${JSON.stringify(zones)}; console.log(JSON.stringify(global.zones))`;
     const file = join(projectFolder, "docker/library/federation/own_zone.js");
     const options = { encoding: "utf8", env: { ...process.env, OWN_ZONE: "100" } } as const;
-    const found = execFileSync(process.execPath, ["--require", file, "-e", program], options);
-    expect(JSON.parse(found)).to.deep.equal([
+    const output = execFileSync(process.execPath, ["--require", file, "-e", program], options);
+    expect(JSON.parse(output)).to.deep.equal([
       zones[0],
       { ...zones[1], rpc: "http://localhost:2633/RPC2", zeromq: "tcp://localhost:2101" },
     ]);

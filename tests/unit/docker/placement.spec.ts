@@ -11,12 +11,12 @@ const nic = (network: number): string => `<NIC><NETWORK_ID>${network}</NETWORK_I
 const disk = (datastore: number): string =>
   `<DISK><DATASTORE_ID>${datastore}</DATASTORE_ID><SIZE>1</SIZE></DISK>`;
 
-const kind = "<VENDOR>10de</VENDOR><DEVICE>2236</DEVICE>";
-const device = (machine: number): string => `<PCI>${kind}<VMID>${machine}</VMID></PCI>`;
+const pciType = "<VENDOR>10de</VENDOR><DEVICE>2236</DEVICE>";
+const device = (vm: number): string => `<PCI>${pciType}<VMID>${vm}</VMID></PCI>`;
 const off = { state: 8, sub: 0 };
-const sameProcessor = "<CPU_MODEL><MODEL>host-passthrough</MODEL></CPU_MODEL>";
+const hostPassthrough = "<CPU_MODEL><MODEL>host-passthrough</MODEL></CPU_MODEL>";
 
-/** Machines of one host, with the reason why they can't leave it; those without one can. */
+/** VMs on one host, each with the reason why it can't migrate. VMs without a reason can migrate. */
 const cases: readonly (readonly [Partial<TestMachine>, string?])[] = [
   [{}],
   [{ template: "<PCI><SHORT_ADDRESS>01:00.0</SHORT_ADDRESS></PCI>" }, "has the PCI device 01:00.0"],
@@ -25,116 +25,120 @@ const cases: readonly (readonly [Partial<TestMachine>, string?])[] = [
   [{ cpu: 8 }, "needs 8.0 CPUs, which no other host has free"],
   [
     { template: "<DISK><SIZE>20000</SIZE></DISK>" },
-    "has local disks of 20000 MB, for which no other host has room",
+    "has 20000 MB of local disks, for which no other host has enough free space",
   ],
-  [{ requires: 'CLUSTER_ID = 0 &amp; NAME = "kvm1"' }, "has requirements that no other host meets"],
-  [{ sub: 16 }, "is in a state that only `onevm recover` ends"],
+  [
+    { requires: 'CLUSTER_ID = 0 &amp; NAME = "kvm1"' },
+    "has scheduling requirements that no other host meets",
+  ],
+  [{ sub: 16 }, "is in a state that requires `onevm recover`"],
   [
     { requires: `${"(".repeat(4000)}ID = 7${")".repeat(4000)}` },
-    `has requirements that can't be read here: ${"(".repeat(200)}…`,
+    `has scheduling requirements that can't be parsed: ${"(".repeat(200)}…`,
   ],
   [
     { template: nic(8) },
-    "needs network 8, which is in no cluster: add it by `onecluster addvnet CLUSTER 8`",
+    "needs network 8, which is in no cluster: add it with `onecluster addvnet CLUSTER 8`",
   ],
   [
     { template: nic(5) + disk(3) },
-    "needs datastore 3, which is in no cluster: add it by `onecluster adddatastore CLUSTER 3`",
+    "needs datastore 3, which is in no cluster: add it with `onecluster adddatastore CLUSTER 3`",
   ],
-  [{ template: nic(5) + disk(2) }, "has networks and disks that no cluster has together"],
+  [{ template: nic(5) + disk(2) }, "has networks and disks that are not all in one cluster"],
   [
     { datastore: 9 },
-    "has its disks in datastore 9, which was deleted: `onevm migrate 12 HOST DATASTORE` gives it another one",
+    "has its disks in the deleted datastore 9: assign another one with `onevm migrate 12 HOST DATASTORE`",
   ],
   [
-    { template: sameProcessor },
-    "uses its host's own processor (CPU_MODEL), and no other host has the same; power it off, then it can move",
+    { template: hostPassthrough },
+    "uses its host's CPU model (CPU_MODEL), which no other host has; power it off to migrate it",
   ],
-  [{ template: sameProcessor, ...off }],
-  // Also while it is off, and the larger one comes first.
-  [{ template: `<PCI>${kind}</PCI>`, ...off, memory: 2 }],
-  [{ template: `<PCI>${kind}</PCI>`, ...off }, "needs a PCI device that no other host has free"],
+  [{ template: hostPassthrough, ...off }],
+  // PCI devices also count for powered-off VMs. The larger VM gets the only free device.
+  [{ template: `<PCI>${pciType}</PCI>`, ...off, memory: 2 }],
+  [{ template: `<PCI>${pciType}</PCI>`, ...off }, "needs a PCI device that no other host has free"],
 ];
 
-describe("A virtual machine that has to leave its host", () => {
+describe("A VM on a host that is being drained", () => {
   const cloud = new MaintainedHosts();
-  const all = (machines: readonly Partial<TestMachine>[]): Record<string, TestMachine> =>
-    Object.fromEntries(machines.map((one, id) => [id, { host: "kvm1", memory: 1, ...one }]));
+  const toVmsById = (vms: readonly Partial<TestMachine>[]): Record<string, TestMachine> =>
+    Object.fromEntries(vms.map((vm, id) => [id, { host: "kvm1", memory: 1, ...vm }]));
 
-  it("is named with the reason if it can't, before any moves", async () => {
+  it("is reported with the reason if it can't migrate, before any migration starts", async () => {
     const others = { processor: "Epyc", devices: device(7) + device(-1) };
     const hosts = { kvm1: {}, kvm2: others, kvm3: { processor: "Epyc", cluster: 1 } };
-    const machines = all(cases.map(([machine]) => machine));
-    const { code, lines, changes } = await cloud.maintain("drain kvm1", machines, hosts, {
+    const vms = toVmsById(cases.map(([vm]) => vm));
+    const { code, lines, changes } = await cloud.maintain("drain kvm1", vms, hosts, {
       clusters,
     });
     expect([code, changes]).to.deep.equal([1, []]);
     expect(lines).to.have.members(
       cases.flatMap(([, reason], id) =>
-        reason === undefined ? [] : [`kvm1: ${id} (vm${id}) can't move: it ${reason}`],
+        reason === undefined ? [] : [`kvm1: ${id} (vm${id}) can't be migrated: it ${reason}`],
       ),
     );
   });
 
-  it("goes only to a cluster that has its networks and disks today", async () => {
-    const former =
+  it("migrates only to a cluster that currently has its networks and datastores", async () => {
+    const staleRequirements =
       "<AUTOMATIC_REQUIREMENTS>(CLUSTER_ID = 0) &amp; !(ID = 1)</AUTOMATIC_REQUIREMENTS>";
-    const templates = ["", nic(6) + disk(1), nic(5) + disk(1), nic(6) + former];
-    // kvm2 has less room than kvm3.
-    const machines = { ...all(templates.map((template) => ({ template }))), 99: { host: "kvm2" } };
+    const templates = ["", nic(6) + disk(1), nic(5) + disk(1), nic(6) + staleRequirements];
+    // kvm2 has less free capacity than kvm3.
+    const vms = { ...toVmsById(templates.map((template) => ({ template }))), 99: { host: "kvm2" } };
     const hosts = { kvm1: {}, kvm2: {}, kvm3: { cluster: 1 } };
-    const { lines, changes } = await cloud.maintain("drain kvm1", machines, hosts, { clusters });
+    const { lines, changes } = await cloud.maintain("drain kvm1", vms, hosts, { clusters });
     const moves = changes.filter((call) => call.startsWith("migrate"));
     expect(moves, lines.join("\n")).to.have.members(
       ["kvm3", "kvm3", "kvm2", "kvm3"].map((host, id) => `migrate ${id} to ${host} while it runs`),
     );
-    const apart = await cloud.maintain(
+    const separateCluster = await cloud.maintain(
       "drain kvm1",
       { 1: { host: "kvm1", template: nic(5) } },
       { kvm1: {}, kvm3: { cluster: 1 } },
       { clusters },
     );
-    expect(apart.lines).to.deep.equal([
-      "kvm1: 1 (vm1) can't move: it has networks or disks that aren't in the cluster of any other host",
+    expect(separateCluster.lines).to.deep.equal([
+      "kvm1: 1 (vm1) can't be migrated: it has networks or disks that aren't in the cluster of any other host",
     ]);
   });
 
-  const role = (name: string, machines: string, more = ""): string =>
-    `<ROLE><NAME>${name}</NAME><VMS>${machines}</VMS>${more}</ROLE>`;
+  const role = (name: string, vms: string, more = ""): string =>
+    `<ROLE><NAME>${name}</NAME><VMS>${vms}</VMS>${more}</ROLE>`;
   const group = (roles: string, rules = ""): string =>
     `<VM_GROUP><ROLES>${roles}</ROLES><TEMPLATE>${rules}</TEMPLATE></VM_GROUP>`;
   const both = role("web", "1") + role("db", "2");
   for (const [rule, groups, targets] of [
-    ["machines of a role apart", group(role("db", "1,2,4", "<POLICY>ANTI_AFFINED</POLICY>")), []],
-    ["roles apart", group(both, "<ANTI_AFFINED>web, db</ANTI_AFFINED>"), ["kvm3", "kvm2"]],
-    ["roles together", group(both, "<AFFINED>web,db</AFFINED>"), ["kvm3", "kvm3"]],
     [
-      "a role on hosts",
-      group(role("db", "1,2", "<HOST_AFFINED>2</HOST_AFFINED>")),
-      ["kvm3", "kvm3"],
+      "VM anti-affinity within a role",
+      group(role("db", "1,2,4", "<POLICY>ANTI_AFFINED</POLICY>")),
+      [],
     ],
+    ["role anti-affinity", group(both, "<ANTI_AFFINED>web, db</ANTI_AFFINED>"), ["kvm3", "kvm2"]],
+    ["role affinity", group(both, "<AFFINED>web,db</AFFINED>"), ["kvm3", "kvm3"]],
+    ["host affinity", group(role("db", "1,2", "<HOST_AFFINED>2</HOST_AFFINED>")), ["kvm3", "kvm3"]],
     [
-      "a role off hosts",
+      "host anti-affinity",
       group(role("db", "1,2", "<HOST_ANTI_AFFINED>1</HOST_ANTI_AFFINED>")),
       ["kvm3", "kvm3"],
     ],
   ] as const) {
-    it(`keeps to the rule of a VM group: ${rule}`, async () => {
-      const machines = { 1: { host: "kvm1" }, 2: { host: "kvm1" }, 4: { host: "kvm2" } };
-      const { lines, changes } = await cloud.maintain("drain kvm1", machines, undefined, {
+    it(`respects the VM group rule: ${rule}`, async () => {
+      const vms = { 1: { host: "kvm1" }, 2: { host: "kvm1" }, 4: { host: "kvm2" } };
+      const { lines, changes } = await cloud.maintain("drain kvm1", vms, undefined, {
         groups,
       });
-      // OpenNebula names the newest machine first.
+      // OpenNebula lists the newest VM first.
       expect(changes.filter((call) => call.startsWith("migrate"))).to.deep.equal(
-        targets.map((host, place) => `migrate ${2 - place} to ${host} while it runs`),
+        targets.map((host, index) => `migrate ${2 - index} to ${host} while it runs`),
       );
-      const refusal = "can't move: it is in a VM group whose rules no other host meets";
-      expect(lines.includes(`kvm1: 1 (vm1) ${refusal}`)).to.equal(targets.length === 0);
+      const reason =
+        "can't be migrated: it is in a VM group whose affinity rules no other host satisfies";
+      expect(lines.includes(`kvm1: 1 (vm1) ${reason}`)).to.equal(targets.length === 0);
     });
   }
 });
 
-describe("A requirement of a virtual machine", () => {
+describe("A VM's scheduling requirement", () => {
   const scripts = Library.forChapter("ruby");
   const host = `<HOST><ID>7</ID><CLUSTER_ID>100</CLUSTER_ID><TEMPLATE><ARCH>x86_64</ARCH><GPU>2</GPU></TEMPLATE><HOST_SHARE><DATASTORES><ID>1</ID><ID>5</ID></DATASTORES></HOST_SHARE></HOST>`;
   const requirements: readonly (readonly [string, boolean])[] = [
@@ -151,7 +155,7 @@ describe("A requirement of a virtual machine", () => {
     ['"HOST_SHARE/DATASTORES/ID" @> 5', true],
   ];
 
-  it("is read as OpenNebula does", async () => {
+  it("is evaluated as OpenNebula evaluates it", async () => {
     const code = `
       host = Nokogiri::XML('${host}').root
       texts = ${JSON.stringify(requirements.map(([text]) => text))}

@@ -2,11 +2,14 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { inPlace, rubyOutput } from "../../support/ruby";
 
-describe("The drill of a power control", () => {
+describe("The fencing device drill", () => {
   const scripts = Library.forChapter("ruby");
 
-  /** What becomes known of a host whose power is off by then, and which answers the first so many logins. */
-  function tried(logins: number, printed = ""): Promise<string> {
+  /**
+   * Returns the template updates for a host whose device reports Off and that accepts only the first `logins` SSH
+   * logins.
+   */
+  function runDrill(logins: number, printed = ""): Promise<string> {
     const code = `
       Command.define_singleton_method(:ssh) { |*, **| @asked = @asked.to_i + 1; new(ENV["PRINTED"], "", Struct.new(:success?).new(@asked <= ${logins})) }
       oned = PlayedOned.new
@@ -17,7 +20,7 @@ describe("The drill of a power control", () => {
     return rubyOutput(scripts, ["recovery/drill"], inPlace + code, { PRINTED: printed });
   }
 
-  it("tries each that answers, and keeps the host's UUID", async () => {
+  it("checks every reachable host, and records its UUID", async () => {
     const code = `
       uuid = "4c4c4544-0042-3510-8052-b7c04f305731"
       class Command; def self.ssh(host, *words, **)
@@ -31,27 +34,27 @@ describe("The drill of a power control", () => {
       p(*oned.objects["host"].values.map(&:template))`;
     const lines = (await rubyOutput(scripts, ["recovery/drill"], inPlace + code)).split("\n");
     expect(lines).to.include(
-      "kvm2 can't be switched off: its power control is that of another server, with the UUID 137503f40c7b-2508-0153-2400-4454c4c4 instead of 4c4c4544-0042-3510-8052-b7c04f305731: correct the address in `powerControl`, or set `powerControl.checkServer: false` if the controller shows a wrong one",
+      "kvm2 can't be fenced: its fencing device is that of another server, with UUID 137503f40c7b-2508-0153-2400-4454c4c4 instead of 4c4c4544-0042-3510-8052-b7c04f305731: correct the address in `powerControl`, or set `powerControl.checkServer: false` if the BMC reports a wrong UUID",
     );
     expect(lines.filter((line) => line.startsWith('{"SYSTEM_UUID"'))).to.have.length(2);
     expect(lines.join()).not.to.match(/kvm[34]/);
   });
 
-  it("finds that it belongs to another server, if the host is on", async () => {
-    expect(await tried(2))
+  it("detects a device of another server if the host is on", async () => {
+    expect(await runDrill(2))
       .to.contain("POWER_FAULT")
       .and.to.contain("another server");
   });
 
-  it("finds a datastore whose server would keep the locks of a dead host", async () => {
-    const folder = scripts.path("/var/lib/one/datastores/0");
-    const mount = (options: string): string => `${folder} rw,${options},proto=tcp\n`;
-    expect(await tried(1, mount("vers=3"))).to.contain("<RECOVERY_NFS3>YES");
+  it("detects an NFSv3 datastore whose server would keep the locks of a failed host", async () => {
+    const directory = scripts.path("/var/lib/one/datastores/0");
+    const mount = (options: string): string => `${directory} rw,${options},proto=tcp\n`;
+    expect(await runDrill(1, mount("vers=3"))).to.contain("<RECOVERY_NFS3>YES");
     const others = `${mount("vers=4.2")}${mount("vers=3,nolock")}/mnt rw,vers=3\n`;
-    expect(await tried(1, others)).not.to.contain("YES");
+    expect(await runDrill(1, others)).not.to.contain("YES");
   });
 
-  it("says nothing of it if the host died meanwhile", async () => {
-    expect(await tried(1)).to.equal("");
+  it("reports no fault if the host failed during the drill", async () => {
+    expect(await runDrill(1)).to.equal("");
   });
 });

@@ -11,10 +11,10 @@ const proxy = `:tproxy:
   :remote_port: 5031
 `;
 
-describe("The proof that a cloud works", () => {
+describe("The smoke test", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("tells what fails from what can't be tried, and goes on", async () => {
+  it("distinguishes failed steps from impossible steps, and continues", async () => {
     const code = `
       step = Proof::Step.new("Each")
       good = step.try(%w[a b c]) do |one|
@@ -33,16 +33,16 @@ describe("The proof that a cloud works", () => {
     ]);
   });
 
-  for (const [what, endpoint, address] of [
-    ["the address of machines", "http://203.0.113.5:5030/", '"http://203.0.113.5:5030"'],
+  for (const [target, endpoint, address] of [
+    ["the endpoint that VMs use", "http://203.0.113.5:5030/", '"http://203.0.113.5:5030"'],
     [
-      "the other end of the hypervisors' proxy",
+      "the target of the hosts' transparent proxy",
       "http://169.254.16.9:5030",
       '"http://192.0.2.7:5031"',
     ],
-    ["no address", undefined, "nil"],
+    ["no address if no endpoint is configured", undefined, "nil"],
   ] as const) {
-    it(`asks OneGate at ${what}`, async () => {
+    it(`calls OneGate at ${target}`, async () => {
       const settings = endpoint === undefined ? "" : `ONEGATE_ENDPOINT = "${endpoint}"`;
       const code = `
         { "/tmp/oned" => ${JSON.stringify(settings)}, "/tmp/proxy" => ${JSON.stringify(proxy)} }.each { |file, text| File.write(file, text) }
@@ -51,11 +51,11 @@ describe("The proof that a cloud works", () => {
     });
   }
 
-  describe("leaves nothing", () => {
+  describe("cleanup", () => {
     skipWithout("restic");
     needGem(scripts, "aws-sdk-s3");
 
-    it("but a repository in which a former machine has backups", async () => {
+    it("deletes its repository unless it has backups of an earlier VM", async () => {
       const code = `
         def (VmBackup::Datastore).show(*) = { "ID" => 101, "RESTIC_PASSWORD" => "a-password" }
         repositories = VmBackup::Repositories.new(VmBackup::Datastore.show, [])
@@ -66,23 +66,23 @@ describe("The proof that a cloud works", () => {
         repositories.repository("7").must("no", "backup", "saved")
         %w[7 8].each { |name| Proof::SavedMachine.new(nil).send(:forget, 101, name) }
         p places.map { |place| File.exist?(place) }`;
-      const found = await rubyOutput(scripts, ["proof/saved_machine.rb"], code);
-      expect(found).to.equal("[true, false]");
+      const output = await rubyOutput(scripts, ["proof/saved_machine.rb"], code);
+      expect(output).to.equal("[true, false]");
     });
   });
 
-  describe("a screen", () => {
+  describe("console check", () => {
     let server: Server;
     afterEach(() => {
       server.close();
     });
 
     for (const [greeting, result] of [
-      ["RFB 003.008\n", "answers at port"],
-      ["SSH-2.0-OpenSSH", "something else than VNC"],
+      ["RFB 003.008\n", "responds on port"],
+      ["SSH-2.0-OpenSSH", "is not VNC"],
     ] as const) {
-      it(`that says ${greeting.trim()}`, async () => {
-        // The other side may leave before it has read all.
+      it(`classifies the greeting ${greeting.trim()}`, async () => {
+        // The client may disconnect before it has read everything.
         const greet = (socket: Socket) => socket.on("error", () => undefined).end(greeting);
         server = createServer(greet).listen(0, "127.0.0.1");
         await once(server, "listening");

@@ -5,31 +5,36 @@ import { testRuby } from "../../support/rubyTable";
 
 const scripts = Library.forChapter("ruby", "sqlite3");
 
-describe("Before oned starts, the log of a pod", () => {
+describe("A replica's Raft log before oned starts", () => {
   const rows = [
-    ["is kept if the leader has the same", "7 3 1\n8 3 0", "7 3\n8 3", "same"],
-    ["is kept if it is shorter", "7 3 1", "7 3", "same"],
-    ["loses records that no other pod has", "7 3 1\n8 3 0\n9 3 0", "7 3", "cut 8"],
-    ["loses those that another leader replaced", "7 3 1\n8 3 0\n9 3 0", "7 3\n8 3\n9 4", "cut 9"],
-    ["is replaced if another record was applied", "7 3 1\n8 3 0", "7 4\n8 4", "other"],
+    ["is kept if it matches the leader's log", "7 3 1\n8 3 0", "7 3\n8 3", "same"],
+    ["is kept if it is a prefix of the leader's log", "7 3 1", "7 3", "same"],
+    ["is truncated at records that no other replica has", "7 3 1\n8 3 0\n9 3 0", "7 3", "cut 8"],
+    [
+      "is truncated at records that another leader replaced",
+      "7 3 1\n8 3 0\n9 3 0",
+      "7 3\n8 3\n9 4",
+      "cut 9",
+    ],
+    ["is replaced if a conflicting record was applied", "7 3 1\n8 3 0", "7 4\n8 4", "other"],
     ["is replaced if the leader has purged its records", "7 3 1\n8 3 0", "", "other"],
-    ["waits for the newest leader", "7 3 1\n8 6 0", "7 3\n8 5", "later"],
+    ["waits for the leader of the latest term", "7 3 1\n8 6 0", "7 3\n8 5", "later"],
   ] as const;
   let results: string[] = [];
 
   before(async () => {
-    const compare = ([, own, leaders]: (typeof rows)[number]): string =>
-      `ruby --disable=gems $LIBRARY/raft/compare_log.rb 5 <<<'${own}\n\n${leaders}'`;
+    const compare = ([, localLog, leaderLog]: (typeof rows)[number]): string =>
+      `ruby --disable=gems $LIBRARY/raft/compare_log.rb 5 <<<'${localLog}\n\n${leaderLog}'`;
     results = (await scripts.script(rows.map(compare).join("\n"))).stdout.split("\n");
   });
 
-  for (const [place, [title, , , result]] of rows.entries()) {
+  for (const [index, [title, , , result]] of rows.entries()) {
     it(title, () => {
-      expect(results[place]).to.equal(result);
+      expect(results[index]).to.equal(result);
     });
   }
 
-  it("is read from the newest record that was applied, and cut", async () => {
+  it("is read from the newest applied record, and can be truncated", async () => {
     const { stdout, stderr } = await scripts.script(
       `sqlite3 ~/one.db "CREATE TABLE logdb ${logColumns};
         INSERT INTO logdb VALUES (0, 0, '', 0, 0, '1'), (9, 2, '', 0, 0, '1'), (10, 2, '', 0, 0, '0'), (11, 3, '', 0, 0, '0')"
@@ -45,9 +50,9 @@ describe("Before oned starts, the log of a pod", () => {
   });
 });
 
-describe("A pod whose database differs from the zone's", () => {
-  /** Nine checks of a pod with these log records, index, term and whether applied, beside others in these states. */
-  const setting = `
+describe("A replica with a diverged database", () => {
+  /** Runs nine checks on a replica with these log records (index, term, applied) and these Raft states. */
+  const prelude = `
     def watched(records, own, *states)
       File.write(DatabaseEpoch::MARKER, 'joined 12ab')
       rows = records.map { |index, term, applied| "(#{index}, #{term}, '', 0, 0, '#{applied}')" }.join(', ')
@@ -66,23 +71,31 @@ describe("A pod whose database differs from the zone's", () => {
       puts goes_on ? 'goes on' : 'ends', File.read(DatabaseEpoch::MARKER), Dir['/run/one/raft/*'].map { |file| File.basename(file) }.sort
     end
     SKIPPED = [[7, 3, 1], [8, 4, 0], [9, 4, 1]]`;
-  const ends =
+  const exits =
     /^raft: .*A copy of the leader's replaces it\none-1 DatabaseDiverged\nends\ndiverged 12ab\ndiverged\nunfit/;
 
-  const stays = "goes on\njoined 12ab";
+  const keepsRunning = "goes on\njoined 12ab";
 
-  testRuby(scripts, ["status", "divergence"], setting, [
-    ["ends as follower", "watched(SKIPPED, 2, 3, 2)", new RegExp(`${ends.source}\nunsure$`)],
-    ["ends as leader", "watched(SKIPPED, 3, 2, 2)", ends],
-    ["ends if a record isn't applied for long", "watched([[7, 3, 1], [8, 4, 0]], 2, 3, 2)", ends],
-    ["stays if it isn't committed", "watched([[9, 3, 1], [10, 4, 0]], 2, 3, 2)", stays],
+  testRuby(scripts, ["status", "divergence"], prelude, [
+    ["exits as a follower", "watched(SKIPPED, 2, 3, 2)", new RegExp(`${exits.source}\nunsure$`)],
+    ["exits as the leader", "watched(SKIPPED, 3, 2, 2)", exits],
     [
-      "stays, and isn't ready, if it is needed for a majority",
+      "exits if a committed record stays unapplied",
+      "watched([[7, 3, 1], [8, 4, 0]], 2, 3, 2)",
+      exits,
+    ],
+    [
+      "keeps running if the unapplied record isn't committed",
+      "watched([[9, 3, 1], [10, 4, 0]], 2, 3, 2)",
+      keepsRunning,
+    ],
+    [
+      "keeps running but reports not ready if it is needed for quorum",
       "watched(SKIPPED, 2, 3, nil)",
       /when the others have a majority.*\none-1 DatabaseDiverged\ngoes on\njoined 12ab\ndiverged/,
     ],
     [
-      "gives a record time that was committed while the checks were held up",
+      "allows time to apply a record that was committed while the checks were delayed",
       `divergence = Divergence.new(nil, nil)
       divergence.define_singleton_method(:records) { |_| [10, 9] }
       [[0, 3, 9], [14, 2, 12]].each do |time, state, commit|
@@ -91,7 +104,11 @@ describe("A pod whose database differs from the zone's", () => {
       end`,
       "true\ntrue",
     ],
-    ["stays if its log is whole", "watched([[8, 4, 1], [9, 4, 1]], 2, 3, 2)", stays],
+    [
+      "keeps running if its log has no gaps",
+      "watched([[8, 4, 1], [9, 4, 1]], 2, 3, 2)",
+      keepsRunning,
+    ],
   ]);
 
   testRuby(
@@ -104,7 +121,7 @@ describe("A pod whose database differs from the zone's", () => {
     end`,
     [
       [
-        "is reported in the events of the pod",
+        "is reported in a pod event",
         "CLUSTER.event('one-1', 'DatabaseDiverged', 'a record was skipped')",
         /^POST \/api\/v1\/namespaces\/\w*\/events .*"uid":"an-identity".*"reason":"DatabaseDiverged"/m,
       ],

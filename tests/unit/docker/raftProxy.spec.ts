@@ -1,8 +1,11 @@
 import { Library } from "../../support/library";
 import { testRuby } from "../../support/rubyTable";
 
-/** What oned sends: leader, committed index, term; index and term of a record, and of the one before it. */
-const setting = `
+/**
+ * `call` takes oned's arguments: leader, commit index and term, then index and term of the record and of the previous
+ * record.
+ */
+const prelude = `
   def call(*numbers, sql: '')
     params = numbers.each_with_index.map { |number, place| place.even? ? "<i4>#{number}</i4>" : "<i8>#{number}</i8>" }
     values = ['<string>oneadmin:a-password</string>', *params, '<i8>-1</i8>', "<string>#{sql}</string>"]
@@ -24,20 +27,20 @@ const setting = `
   HEARTBEAT = call(0, 9, 4, 0, 0, 0, 0)
   VOTE = HEARTBEAT.sub('replicate', 'voterequest')`;
 
-const both = "passed(call(0, 7, 4, 8, 3, 7, 3, sql: 'x'), call(0, 8, 4, 0, 0, 0, 0))";
+const recordAndHeartbeat = "passed(call(0, 7, 4, 8, 3, 7, 3, sql: 'x'), call(0, 8, 4, 0, 0, 0, 0))";
 
 const sender = (stateAndTerm: string): string => `statuses('one-0' => [${stateAndTerm}, 8, 7, 3])`;
-const refused = "refused\nrefused";
+const bothRejected = "refused\nrefused";
 
-describe("Calls from other pods", () => {
-  testRuby(Library.forChapter("ruby"), ["raft_proxy"], setting, [
+describe("The Raft proxy", () => {
+  testRuby(Library.forChapter("ruby"), ["raft_proxy"], prelude, [
     [
-      "pass if they aren't about the log",
+      "forwards calls that don't concern the log",
       "passed(HEARTBEAT.sub('replicate', 'info')); puts ASKED.size",
       "unchanged\n0",
     ],
     [
-      "ask for votes in vain while there is a leader",
+      "rejects vote requests while there is a leader",
       `statuses('one-0' => [3, 4, 9, 9, 4])
       PROXY.note(HEARTBEAT, BAD)
       passed(VOTE)
@@ -50,13 +53,13 @@ describe("Calls from other pods", () => {
       "unchanged\nrefused\nunchanged\nrefused",
     ],
     [
-      "restart the election timer in the candidate's term if oned grants the vote",
+      "restarts the election timer in the candidate's term if oned grants the vote",
       `Control.define_method(:postpone_election) { |term| puts "term #{term}" }
       [BAD, GOOD].each { |answer| PROXY.note(call(5, 2, 9, 4).sub('replicate', 'voterequest'), answer) }`,
       "term 5",
     ],
     [
-      "ask for votes at once if the leader has stepped down",
+      "forwards vote requests as soon as the leader has stepped down",
       `statuses('one-0' => [3, 4, 9, 9, 4])
       PROXY.note(HEARTBEAT, GOOD)
       passed(VOTE)
@@ -65,7 +68,7 @@ describe("Calls from other pods", () => {
       "refused\nunchanged",
     ],
     [
-      "request votes at once if the leader rejects connections, but not if it is only slow",
+      "forwards vote requests at once if the leader refuses connections, but not if it is only slow",
       `PROXY.note(HEARTBEAT, GOOD)
       passed(VOTE)
       Status.define_singleton_method(:of) { |_| sleep 0.5; nil }
@@ -74,25 +77,33 @@ describe("Calls from other pods", () => {
       "unchanged\nrefused",
     ],
     [
-      "pass if the leader sends a record, and it is asked once",
+      "forwards the leader's records, and verifies the leader only once",
       `statuses('one-0' => [3, 4, 8, 7, 4])
       passed(call(0, 7, 4, 8, 4, 7, 3, sql: 'x' * 9999), call(0, 8, 4, 9, 4, 8, 4, sql: 'x'))
       puts ASKED.size`,
       "unchanged\nunchanged\n1",
     ],
-    ["are refused if the sender steps down", `${sender("2, 4")}; ${both}`, refused],
-    ["are refused if it leads in an earlier term", `${sender("3, 3")}; ${both}`, refused],
-    ["are refused if it is a candidate", `${sender("1, 4")}; ${both}`, refused],
-    ["are refused if it doesn't answer", both, refused],
     [
-      "are refused if the term has another leader, even if the sender doesn't know that",
+      "rejects records from a sender that has stepped down",
+      `${sender("2, 4")}; ${recordAndHeartbeat}`,
+      bothRejected,
+    ],
+    [
+      "rejects records from the leader of an earlier term",
+      `${sender("3, 3")}; ${recordAndHeartbeat}`,
+      bothRejected,
+    ],
+    ["rejects records from a candidate", `${sender("1, 4")}; ${recordAndHeartbeat}`, bothRejected],
+    ["rejects records from an unresponsive sender", recordAndHeartbeat, bothRejected],
+    [
+      "rejects records if the term has another leader, even if the sender is unaware of it",
       `statuses('one-0' => [3, 4, 8, 7, 3], 'one-2' => [3, 4, 8, 7, 4])
       PROXY.admit(call(2, 7, 4, 8, 4, 7, 3, sql: 'x'))
       passed(call(0, 7, 4, 8, 3, 7, 3, sql: 'x'), call(2, 7, 4, 9, 4, 8, 4, sql: 'x'))`,
       "refused\nunchanged",
     ],
     [
-      "pass from the new leader if terms start again with a restored database",
+      "forwards the new leader's records if terms restart with a restored database",
       `statuses('one-2' => [3, 4, 8, 7, 4])
       PROXY.admit(call(2, 7, 4, 8, 4, 7, 3, sql: 'x'))
       PROXY.note(call(2, 7, 4, 8, 4, 7, 3, sql: 'x'), GOOD)
@@ -101,7 +112,7 @@ describe("Calls from other pods", () => {
       "unchanged\ncommitted 0",
     ],
     [
-      "pass from a former leader, which learns of the new term by the answer",
+      "forwards calls from a deposed leader, which learns the new term from the response",
       `statuses('one-0' => [3, 3, 8, 7, 3])
       PROXY.admit(call(0, 7, 3, 8, 3, 7, 3, sql: 'x'))
       statuses('one-2' => [3, 4, 8, 7, 4])
@@ -110,12 +121,12 @@ describe("Calls from other pods", () => {
       "unchanged",
     ],
     [
-      "commit all if the last record is the leader's",
+      "keeps the commit index if the last local record is the leader's",
       "statuses('one-0' => [3, 4, 9, 9, 4], '127.0.0.1' => [2, 4, 9, 7, 4]); passed(HEARTBEAT)",
       "unchanged",
     ],
     [
-      "commit no more than the records that oned has taken from this leader",
+      "caps the commit index at the records that oned has accepted from this leader",
       `statuses('one-0' => [3, 4, 9, 9, 4], '127.0.0.1' => [2, 4, 9, 7, 3])
       passed(HEARTBEAT)
       [[8, GOOD], [9, BAD], [9, GOOD]].each do |index, answer|

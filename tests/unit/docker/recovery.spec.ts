@@ -8,10 +8,10 @@ import { inPlace, rubyOutput } from "../../support/ruby";
 const library = "/usr/local/lib/opennebula-kubernetes";
 const fixture = join(projectFolder, "tests/fixtures/dying-hosts.rb");
 
-describe("A recovery", () => {
+describe("VM failover", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("lets no machine run twice, whatever dies, freezes or is cut off, and has it write elsewhere after 5 s", async function () {
+  it("never causes split-brain under crashes, freezes and partitions, and restarts VMs in about 5 s", async function () {
     this.timeout(120_000);
     const script = `LIBRARY=${library} ruby "$FIXTURE" 1 4`;
     const { stdout, stderr } = await scripts.script(script, "", { FIXTURE: fixture }, 110);
@@ -26,73 +26,76 @@ describe("A recovery", () => {
     const cloud = new MaintainedHosts();
     const kvm1 = { host: "kvm1" };
     const forecast = async (
-      machines: object,
+      vms: object,
       shared = true,
       host = {},
-      words = "",
-      next = {},
+      args = "",
+      secondHost = {},
     ): Promise<string | undefined> => {
-      const given = { hosts: { kvm1: host, kvm2: next }, machines, shared };
-      const { stdout, stderr } = await cloud.run(`caretaker.rb recover forecast ${words}`, given);
+      const state = { hosts: { kvm1: host, kvm2: secondHost }, machines: vms, shared };
+      const { stdout, stderr } = await cloud.run(`caretaker.rb recover forecast ${args}`, state);
       expect(stderr).to.equal("");
       return stdout.split("\n").find((line) => line.includes("kvm1"));
     };
 
-    it("counts the machines that start elsewhere, and names the others with the reason", async () => {
+    it("counts the VMs that would fail over, and lists the others with the reason", async () => {
       const off = { ...kvm1, state: 8, sub: 0 };
       const starting = { ...kvm1, sub: 2 };
-      const away = { host: "kvm2" };
-      expect(await forecast({ 1: kvm1, 2: off, 3: starting, 4: away })).to.equal(
+      const onOtherHost = { host: "kvm2" };
+      expect(await forecast({ 1: kvm1, 2: off, 3: starting, 4: onOtherHost })).to.equal(
         "if kvm1 dies, 1 of 1 virtual machines start elsewhere",
       );
       const large = { ...kvm1, memory: 9000 };
-      const waits = { ...kvm1, attributes: "<RECOVERY>no</RECOVERY>" };
-      expect(await forecast({ 1: kvm1, 2: large, 3: waits })).to.equal(
+      const optedOut = { ...kvm1, attributes: "<RECOVERY>no</RECOVERY>" };
+      expect(await forecast({ 1: kvm1, 2: large, 3: optedOut })).to.equal(
         "if kvm1 dies, 1 of 3 virtual machines start elsewhere; " +
           'vm2 needs 9000 MB of memory, which no other host has free; vm3 has RECOVERY = "NO"',
       );
       expect(await forecast({ 1: { ...kvm1, locked: true } })).to.contain(
-        "0 of 1 virtual machines start elsewhere; vm1 is locked, and moves only after `onevm unlock`",
+        "0 of 1 virtual machines start elsewhere; vm1 is locked and can't be moved until you run `onevm unlock`",
       );
     });
 
-    it("sends no machine where its shared storage isn't mounted", async () => {
+    it("places no VM on a host that hasn't mounted its shared storage", async () => {
       const other = { storage: "7 0" };
       const lost =
-        "0 of 1 virtual machines start elsewhere; vm1 has its disks in datastore 0, which no other host sees";
+        "0 of 1 virtual machines start elsewhere; vm1 has its disks in datastore 0, which no other host can access";
       expect(await forecast({ 1: kvm1 }, true, {}, "", other)).to.contain(lost);
       expect(await forecast({ 1: kvm1 }, true, other)).to.contain(lost);
     });
 
-    it("leaves out hosts that are about to be removed", async () => {
+    it("excludes hosts that are about to be removed", async () => {
       expect(await forecast({ 1: kvm1 }, true, {}, "--without kvm2")).to.equal(
-        "if kvm1 dies, 0 of 1 virtual machines start elsewhere; vm1 has no other host that works",
+        "if kvm1 dies, 0 of 1 virtual machines start elsewhere; vm1 has no other available host",
       );
       expect(await forecast({ 1: kvm1 }, true, {}, "--without kvm1")).to.equal(undefined);
     });
 
-    it("counts none where the power control can't be used", async () => {
-      const fault = "its power control at 192.0.2.9 doesn't answer";
+    it("counts no VMs if the fencing device is unusable", async () => {
+      const fault = "its fencing device at 192.0.2.9 doesn't respond";
       expect(await forecast({ 1: kvm1 }, true, { fault })).to.equal(
-        `if kvm1 dies, 0 of 1 virtual machines start elsewhere by themselves, since ${fault}. ` +
+        `if kvm1 dies, 0 of 1 virtual machines start elsewhere automatically, because ${fault}. ` +
           "After `npx opennebula-kubernetes hypervisors dead kvm1`, 1 of them do",
       );
     });
 
-    it("says that disks on one host are lost with it, and gives room by priority", async () => {
+    it("reports VMs with local disks, and assigns capacity by priority", async () => {
       expect(await forecast({ 1: kvm1, 2: kvm1 }, false)).to.equal(
         "if kvm1 dies, 0 of 2 virtual machines start elsewhere; vm2, vm1: each has its disks on this host only",
       );
-      const first = "<RECOVERY_PRIORITY>9</RECOVERY_PRIORITY>";
+      const highPriority = "<RECOVERY_PRIORITY>9</RECOVERY_PRIORITY>";
       const large = { ...kvm1, memory: 6000 };
-      const text = await forecast({ 1: large, 2: { ...large, memory: 5000, attributes: first } });
+      const text = await forecast({
+        1: large,
+        2: { ...large, memory: 5000, attributes: highPriority },
+      });
       expect(text).to.contain("1 of 2").and.to.contain("vm1 needs 6000 MB");
     });
   });
 
-  it("starts machines again after a power cut, two at a time, whatever others have failed", async () => {
-    // The host is up for a minute. 1 to 6 went down with it: 4 and 5 are locked, and the owner of 6 is gone. 7 was off before, 8 and 9 have
-    // failed, and 10 starts all the time.
+  it("restarts VMs after a power outage, two at a time, regardless of other failed VMs", async () => {
+    // The host has been up for a minute. VMs 1 to 6 went down with it: 4 and 5 are locked, and the owner of 6 was
+    // deleted. VM 7 was already off, 8 and 9 have failed, and 10 is stuck booting.
     const code = `
       nothing = JSON.generate(version: 1, domains: [], processes: [], images: [], files: [])
       Command.define_singleton_method(:ssh) { |_, *words, **| new(words.first == "ruby" ? nothing : "60.00 9", "", Struct.new(:success?).new(true)) }
@@ -113,15 +116,19 @@ describe("A recovery", () => {
         oned.pass(9)
       end`;
     const lines = (await rubyOutput(scripts, ["recovery/restarts"], inPlace + code)).split("\n");
-    const told = lines.map((line) => /^kvm1: \d+ \(vm\d+\) (can't|starts)/.exec(line)?.[0] ?? line);
-    expect(lines[0]).to.contain("its owner was deleted: `onevm chown 6 USER GROUP`");
-    expect(told).to.deep.equal([
+    const summary = lines.map(
+      (line) => /^kvm1: (\d+ \(vm\d+\) can't|restarting \d+ \(vm\d+\))/.exec(line)?.[0] ?? line,
+    );
+    expect(lines[0]).to.contain(
+      "its owner was deleted: assign a new owner with `onevm chown 6 USER GROUP`",
+    );
+    expect(summary).to.deep.equal([
       ...[6, 5, 4].map((id) => `kvm1: ${id} (vm${id}) can't`),
-      ...[3, 2, 1].flatMap((id) => [`kvm1: ${id} (vm${id}) starts`, "later"]),
+      ...[3, 2, 1].flatMap((id) => [`kvm1: restarting ${id} (vm${id})`, "later"]),
     ]);
   });
 
-  it("has a host monitored anew that came back, though it misses a connection", async () => {
+  it("restarts monitoring of a host that is back, even if one connection fails", async () => {
     const code = `
       ended = Struct.new(:exitstatus) { def success? = exitstatus.zero? }
       answers = [["", "ssh: connect to host kvm1 port 22: Connection refused", ended.new(255)], ["5.00 1.00", "", ended.new(0)]]
@@ -136,7 +143,7 @@ describe("A recovery", () => {
     );
   });
 
-  it("names the command that restores a machine whose disks are gone", async () => {
+  it("prints the command that restores a VM whose disks are lost", async () => {
     const code = `
       oned = PlayedOned.new
       oned.add_machine(7, "db")
@@ -144,12 +151,12 @@ describe("A recovery", () => {
       machine = Struct.new(:id, :name)
       puts Recovery::Rescue.advice(Cloud.new(oned), "kvm1", [machine.new(7, "db; rm"), machine.new(8, "web")])`;
     expect(await rubyOutput(scripts, ["recovery/rescue"], inPlace + code)).to.equal(
-      "their disks are on kvm1 only; if it doesn't come back: `npx opennebula-kubernetes vm-backup restore 7` " +
+      "their disks exist only on kvm1; if the host doesn't come back: `npx opennebula-kubernetes vm-backup restore 7` " +
         "for db; rm as of 1970-01-02T00:00:00Z, web: no backup",
     );
   });
 
-  it("isn't done twice when a person and the pod that watches begin it", async () => {
+  it("runs only once if a user and the watcher pod both start it", async () => {
     const code = `
       Lock.send(:remove_const, :PAUSE); Lock::PAUSE = 0.05
       host, done, oned = Struct.new(:id, :name).new(7, "kvm7"), Queue.new, PlayedOned.new
@@ -163,17 +170,17 @@ describe("A recovery", () => {
     expect(
       (await rubyOutput(scripts, ["recovery/rescue"], inPlace + code)).split("\n"),
     ).to.deep.equal([
-      "kvm7: waiting for its recovery, which has begun already",
+      "kvm7: waiting for the failover that is already in progress",
       ...["moved", "web1 on kvm8", "the rest moved"],
     ]);
   });
 });
 
-describe("OpenNebula's drivers", () => {
+describe("VM failover and OpenNebula's drivers", () => {
   const scripts = Library.forChapter("ruby", "pgrep");
 
-  it("lose their connections to a dead host, and only those, as long as it is being recovered", async () => {
-    // In the place of ssh, a shell that waits.
+  it("kills the drivers' SSH connections to the failed host, and only those, during the failover", async () => {
+    // A waiting shell serves as the ssh stub.
     const { stdout, stderr } = await scripts.script(`
       export LIBRARY=/usr/local/lib/opennebula-kubernetes ROLE=oned TMPDIR=/tmp
       cp "$(command -v bash)" /tmp/ssh
@@ -195,8 +202,8 @@ describe("OpenNebula's drivers", () => {
     expect(stdout, stderr).to.equal("true\nended with 137\nthe other one goes on\n");
   });
 
-  it("may have left a machine on the host to which it was migrating", async () => {
-    // The last try of the first two ended with the death of host 1, and the others came in another way.
+  it("detects a VM that an interrupted migration left on the target host", async () => {
+    // The last migration of VMs 1 and 2 was interrupted by the failure of host 1. VMs 3 and 4 have other histories.
     const code = `
       $host = { version: 1, domains: [[1, 1], [2, 5]], processes: [], images: [], files: [] }
       class Command; def self.ssh(*, **)
@@ -213,7 +220,7 @@ describe("OpenNebula's drivers", () => {
       machine = Struct.new(:id, :since)
       records.each_key { |id| p migrations.obstacle(machine.new(id, 990)) }
       p migrations.obstacle(machine.new(1, 10))
-      # Libvirt has lost it, or doesn't answer.
+      # libvirt has lost the domain, or doesn't respond.
       $host.merge!(domains: [], processes: [{ machine: 2, uuid: "", arriving: false, files: [] }])
       puts migrations.obstacle(machine.new(2, 990))[/and .*?,/]
       $host.merge!(domains: nil, processes: [])
@@ -221,10 +228,10 @@ describe("OpenNebula's drivers", () => {
     expect(
       (await rubyOutput(scripts, ["recovery/migrations"], inPlace + code)).split("\n"),
     ).to.deep.equal([
-      '"was migrating to kvm2, and runs there, which OpenNebula doesn\'t know: end it there by `virsh --connect qemu:///system destroy one-1`"',
+      '"was migrating to kvm2 and is running there, unknown to OpenNebula: stop it on that host with `virsh --connect qemu:///system destroy one-1`"',
       ...["nil", "nil", "nil", "nil"],
-      "and runs there,",
-      "was migrating to kvm2, and may run there: libvirt on kvm2 doesn't answer",
+      "and is running there,",
+      "was migrating to kvm2 and may be running there: libvirt on kvm2 doesn't respond",
     ]);
   });
 });

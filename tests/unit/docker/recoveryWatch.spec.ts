@@ -1,16 +1,17 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** A name for which no server is asked. */
-const nowhere = "kvm..";
+/** An invalid hostname, which fails to resolve without a DNS query. */
+const invalidHostname = "kvm..";
 
-describe("The pod that has the front-end watch its hypervisors", () => {
+describe("The failover watcher pod", () => {
   const scripts = Library.forChapter("ruby", "jq");
 
-  it("tells the next leader which hosts are silent already, and waits for no event", async () => {
-    // In the place of ssh: the first leader dies soon, and the second one ends the test. In between, kvm2 dies.
+  it("passes the unresponsive hosts to the next leader, and doesn't block on events", async () => {
+    // The ssh stub simulates a first leader that exits early and a second leader that ends the test. kvm2 fails in
+    // between.
     const hosts = ["kvm3", "kvm4"].map((name) => ({ name, address: "127.0.0.1", sshPort: 1 }));
-    const plan = { afterSeconds: 5, hosts: [{ name: "kvm2", address: nowhere }, ...hosts] };
+    const plan = { afterSeconds: 5, hosts: [{ name: "kvm2", address: invalidHostname }, ...hosts] };
     const { stdout, stderr } = await scripts.script(`
       export LIBRARY=/usr/local/lib/opennebula-kubernetes ROLE=recovery-watch TMPDIR=/tmp/role OPENNEBULA_FRONT_END=one
       mkdir -p $TMPDIR /tmp/bin /etc/opennebula/{credentials,hostkey,recovery}
@@ -41,14 +42,15 @@ SSH
     expect(plans[0]).to.equal(JSON.stringify({ ...plan, silent: {}, awake: {} }));
     expect(plans[1]).to.match(/"silent":\{"kvm2":\d+,"kvm1":([2-9]|\d\d)\}/);
     expect(stdout).to.contain(
-      "waiting until oneadmin can log in to one by SSH: Connection refused",
+      "waiting until oneadmin can log in to one over SSH: Connection refused",
     );
     expect(plans[1]).to.match(/"awake":\{"kvm3":\[9\d,\d\]\}/);
     expect(stdout).not.to.match(/EVENT|SILENT|AWAKE/);
   });
 
-  // Each failed login ended a part of the program, which deleted the keys. Then nobody watched the hypervisors.
-  it("keeps its files, however often the front-end can't be reached", async () => {
+  // Regression test: the exit trap ran in a subshell after each failed login and deleted the keys, which left the hosts
+  // unwatched.
+  it("keeps its files however often the front-end is unreachable", async () => {
     const { stdout } = await scripts.script(`
       TMPDIR=$(mktemp -d)
       eval "$(grep '^trap ' /usr/local/lib/opennebula-kubernetes/roles/recovery-watch)"
@@ -61,26 +63,26 @@ SSH
     expect(stdout).to.equal("there\n");
   });
 
-  for (const [what, reached, told] of [
-    ["tells of a silent host when it reaches the others", 2, /^SILENT {"kvm1":\d+}\n$/],
-    ["says nothing when it reaches no host itself", 0, /^$/],
+  for (const [title, reached, expected] of [
+    ["reports an unresponsive host if it reaches the other hosts", 2, /^SILENT {"kvm1":\d+}\n$/],
+    ["reports nothing if it reaches no host", 0, /^$/],
   ] as const) {
-    it(`${what}, while there is no leader`, async () => {
-      const hosts = ["kvm1", "kvm2", "kvm3"].map((name, place) => {
-        const isReached = place > 0 && place <= reached;
-        return { name, address: isReached ? "127.0.0.1" : nowhere, sshPort: 1 };
+    it(`${title} while there is no leader`, async () => {
+      const hosts = ["kvm1", "kvm2", "kvm3"].map((name, index) => {
+        const isReached = index > 0 && index <= reached;
+        return { name, address: isReached ? "127.0.0.1" : invalidHostname, sshPort: 1 };
       });
-      // It looks once, a second after kvm1 was silent for the leader.
+      // Polls once, a second after kvm1 stopped responding to the leader.
       const plan = { afterSeconds: 5, hosts, silent: { kvm1: 1 } };
       const { code, stdout, stderr } = await scripts.script(`
         echo 'def sleep(*) = exit' >/tmp/once.rb
         ruby -r /tmp/once.rb /usr/local/lib/opennebula-kubernetes/recovery/observe.rb <<<'${JSON.stringify(plan)}'`);
-      expect(stdout).to.match(told);
+      expect(stdout).to.match(expected);
       expect({ code, stderr }).to.deep.equal({ code: 0, stderr: "" });
     });
   }
 
-  it("hears when the pod that watched leads no longer", async () => {
+  it("is notified when the watching replica loses leadership", async () => {
     const { stdout, stderr } = await scripts.script(`
       library=/usr/local/lib/opennebula-kubernetes
       cat >/tmp/oned.rb <<'RUBY'
@@ -98,8 +100,8 @@ RUBY
       wait $!`);
     expect(stderr).to.equal("");
     expect(stdout.split("\n")).to.deep.equal([
-      "watching the hosts: if one is silent for 5 s and proven to be off, its virtual machines start elsewhere",
-      ...["SILENT {}", "this pod doesn't lead any more", "code 75", ""],
+      "monitoring the hosts: the VMs of a host fail over when it has been unresponsive for 5 s and is confirmed fenced",
+      ...["SILENT {}", "this pod is no longer the leader", "code 75", ""],
     ]);
   });
 });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** A plan whose only host is this one. */
-const hypervisor = `
+/** Defines `declare`, which writes the SSH files for a plan with the single host kvm1. */
+const prelude = `
   include Enrolment
   def declare(more = {})
     given = { "name" => "kvm1", "imDriver" => "kvm", "vmDriver" => "kvm", "cluster" => "default" }
@@ -11,21 +11,21 @@ const hypervisor = `
   def known = File.read(SshFiles::KNOWN)
   `;
 
-describe("SSH to hypervisors", () => {
+describe("The SSH configuration for hosts", () => {
   const scripts = Library.forChapter("ruby", "ssh-keygen");
 
-  async function outcome(script: string): Promise<string> {
+  async function run(script: string): Promise<string> {
     const { stdout, stderr } = await scripts.script(
       `mkdir ~/.ssh && echo "kvm1 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOld" >~/.ssh/known_hosts
       ruby -r $LIBRARY/enrolment/plan.rb -r $LIBRARY/enrolment/ssh_files.rb -`,
-      hypervisor + script,
+      prelude + script,
     );
     expect(stderr).to.equal("");
     return stdout;
   }
 
-  it("takes the port and the address that are declared", async () => {
-    const written = await outcome(
+  it("uses the configured port and address", async () => {
+    const written = await run(
       `declare("sshPort" => 2222); puts File.read(SshFiles::CONFIGURATION)
       declare("address" => "192.0.2.1", "sshPort" => 22); puts File.read(SshFiles::CONFIGURATION)
       declare; puts File.read(SshFiles::CONFIGURATION)`,
@@ -35,16 +35,16 @@ describe("SSH to hypervisors", () => {
     );
   });
 
-  it("forgets the host key of one that was removed, or that was installed again", async () => {
+  it("removes the host key of a host that was removed or reinstalled", async () => {
     const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINew";
-    const found = await outcome(
+    const output = await run(
       `declare; p known.empty?, Peers.all
       declare("sshHostKey" => "${key} root@kvm1"); p known.empty?, Peers.changes({})
       heard = Peers.all
       declare("sshHostKey" => "${key}"); p Peers.changes(heard)
       SshFiles.forget("kvm1"); p Peers.changes(heard)`,
     );
-    expect(found.trim().split("\n")).to.deep.equal([
+    expect(output.trim().split("\n")).to.deep.equal([
       "false",
       "{}",
       "true",

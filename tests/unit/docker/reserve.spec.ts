@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** A volume that is full as long as its probe leads to /dev/full. The reserve is all that can go. */
-const volume = `
+/** Simulates a volume that is full while its probe file links to /dev/full. Only deleting the reserve frees space. */
+const prelude = `
   . $LIBRARY/load storage/reserve
   probe=$HOME/.opennebula-kubernetes/raft-probe
   mkdir -p "\${probe%/*}"
@@ -12,29 +12,31 @@ const volume = `
   state() { if [[ -e $HOME/reserve ]]; then stat -c %s "$HOME/reserve"; else echo none; fi; }
 `;
 
-describe("The reserve on the data volume", () => {
+describe("The space reserve on the data volume", () => {
   const scripts = Library.forChapter();
 
-  it("is made where there is much more room, and used when the volume is full", async () => {
-    const { stdout, stderr } = await scripts.script(`${volume}
+  it("is created if there is ample free space, and released when the volume is full", async () => {
+    const { stdout, stderr } = await scripts.script(`${prelude}
       room=639 && keep_reserve "$HOME" && state
       room=640 && keep_reserve "$HOME" && state
       fill && keep_reserve "$HOME" && state
       room=64 && keep_reserve "$HOME" && state
       room=64000 && fill && keep_reserve "$HOME" && state`);
     expect(stdout.trim().split("\n")).to.deep.equal(["none", "67108864", "none", "none", "none"]);
-    expect(stderr).to.match(/^oned: the data volume is full: .*Delete images, or raise stor.*\n$/);
+    expect(stderr).to.match(
+      /^oned: the data volume is full: .*Delete images, or increase stor.*\n$/,
+    );
   });
 
   it("lets OpenNebula start on a full volume", async () => {
-    const { code, stderr } = await scripts.script(`${volume}
+    const { code, stderr } = await scripts.script(`${prelude}
       : >"$HOME/reserve" && fill
       wait_for_room "$HOME"`);
-    expect([code, stderr]).to.match(/^0,oned: the data volume is full: OpenNebula now uses/);
+    expect([code, stderr]).to.match(/^0,oned: the data volume is full: OpenNebula is now using/);
   });
 
-  it("once used, lets the start tell the reason, and wait for room from then on", async () => {
-    const { code, stdout, stderr } = await scripts.script(`${volume}
+  it("once released, makes startup fail once with the cause and then wait for free space", async () => {
+    const { code, stdout, stderr } = await scripts.script(`${prelude}
       fill
       (wait_for_room "$HOME") || echo $?
       (sleep 0.5 && command rm "$probe") &
@@ -43,12 +45,12 @@ describe("The reserve on the data volume", () => {
       (wait_for_room "$HOME") || echo $?`);
     expect([code, stdout]).to.deep.equal([0, "75\nstarted\n75\n"]);
     expect(stderr).to.match(
-      /^(oned: the data volume is full, so OpenNebula can't start: .*\n){2}$/,
+      /^(oned: the data volume is full, so OpenNebula can't start\. .*\n){2}$/,
     );
   });
 
-  it("has no part in other faults of the volume", async () => {
-    const { code, stdout } = await scripts.script(`${volume}
+  it("isn't released for other volume errors", async () => {
+    const { code, stdout } = await scripts.script(`${prelude}
       : >"$HOME/reserve" && mkdir "$probe"
       wait_for_room "$HOME" && state && write_error "$HOME"`);
     expect([code, stdout]).to.match(/^0,0\n.*Is a directory/);

@@ -3,10 +3,10 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { projectFolder } from "../../support/projectFiles";
 
-describe("OpenNebula's drivers that restore disks", () => {
+describe("OpenNebula's patched restore drivers", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("notice that a backup can't be read before they replace a disk", async () => {
+  it("detect an unreadable backup before replacing a disk", async () => {
     const { stdout, stderr } = await scripts.script(`
       . $LIBRARY/load configuration/patches
       mkdir -p remotes/tm/{ssh,local,shared}
@@ -22,9 +22,9 @@ describe("OpenNebula's drivers that restore disks", () => {
     expect(stdout).to.equal("replaces the disk\nstops\nunsupported\n");
   });
 
-  it("give each disk its own format, and keep what snapshots need", async () => {
+  it("restore each disk in its own format, and preserve snapshot links", async () => {
     const driver = `#!/usr/bin/env ruby
-      # The second one has no image, and its owner has written its format.
+      # The second disk has no image, so the VM's owner controls its format.
       formats = ['raw', '$(touch disk.run)'].each_with_index.to_h { |text, id| ["/VM/TEMPLATE/DISK[DISK_ID='#{id}']/DRIVER", text] }
       action = Struct.new(:vm).new(formats)
       rhost, rdir = 'kvm1', Dir.pwd
@@ -67,7 +67,7 @@ describe("OpenNebula's drivers that restore disks", () => {
     ]);
   });
 
-  it("take what a machine's owner has written for a text, and for no command", async () => {
+  it("don't execute text that the VM's owner controls", async () => {
     const driver = `driver_action = "<NAME>Bob's '; touch $HOME/run; echo '</NAME>"
       system('bash', '-c', "echo '#{driver_action}' | cat")`;
     const { stdout } = await scripts.script(
@@ -83,7 +83,7 @@ describe("OpenNebula's drivers that restore disks", () => {
     expect(stdout).to.equal("<NAME>Bob's '; touch $HOME/run; echo '</NAME>\n");
   });
 
-  it("leave no password in the log", async () => {
+  it("mask passwords in the log", async () => {
     const driver = `script = "export RESTIC_PASSWORD='a<b]'; <RESTIC_PASSWORD><![CDATA[a<b]]]></RESTIC_PASSWORD> <A>b</A>"
       err = nil || "Command failed:\\n#{script}"
       puts err`;
@@ -105,7 +105,7 @@ describe("OpenNebula's drivers that restore disks", () => {
     ["7.0", "sparse"],
     ["7.2 and 7.4", "sparse,fsync"],
   ] as const) {
-    it(`leave no newer data on an LVM volume and write no partial backup, in OpenNebula ${version}`, async () => {
+    it(`overwrite newer data on an LVM volume and write no partial backup in OpenNebula ${version}`, async () => {
       const driver = `puts <<~EOS
       qemu-img convert -m 4 -O raw 'saved' 'saved.raw'
       dd if='saved.raw' of='volume' bs=64k conv=${conversion}
@@ -134,7 +134,7 @@ describe("OpenNebula's drivers that restore disks", () => {
     });
   }
 
-  const patchStandins = async (change: string): Promise<string> => {
+  const patchStubDrivers = async (change: string): Promise<string> => {
     const { stdout, stderr } = await scripts.script(
       `. $LIBRARY/load configuration/patches
       cp -r "$REMOTES" remotes
@@ -151,13 +151,13 @@ describe("OpenNebula's drivers that restore disks", () => {
 
   it("report nothing if every patch matches, also through symlinks", async () => {
     const link = "rm -r remotes/tm/qcow2 && ln -s shared remotes/tm/qcow2";
-    expect(await patchStandins(link)).to.equal("");
+    expect(await patchStubDrivers(link)).to.equal("");
   });
 
   it("report each file that is missing or that a patch doesn't match", async () => {
     const change =
       "sed -i s/conv=sparse/oflag=direct/ remotes/tm/lib/lvm.rb; rm remotes/tm/lib/tm_action.rb";
-    expect(await patchStandins(change)).to.equal(
+    expect(await patchStubDrivers(change)).to.equal(
       "the patch lvm-write-zeros.sed doesn't match tm/lib/lvm.rb\n" +
         "the patch mask-backup-passwords.sed doesn't match tm/lib/tm_action.rb\n",
     );

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { BackupScripts, succeeded } from "../../support/backupScripts";
 
-describe("A restore of an old backup", function () {
+describe("A restore of an old snapshot", function () {
   this.timeout(100_000);
   const scripts = new BackupScripts();
   const request = "some of one/one in its own backups";
-  const kept = { OPENNEBULA_BACKUP_RETENTION: "--keep-last 9" };
+  const retention = { OPENNEBULA_BACKUP_RETENTION: "--keep-last 9" };
   let old = "";
 
-  /** Makes a backup of a front-end with this password, which has restored a backup before. */
+  /** Backs up a front-end that has this oneadmin password and has completed the restore request `restored`. */
   const backUp = (password: string, restored: string) =>
     scripts.run(
       `cd /tmp/given/home
@@ -19,13 +19,13 @@ describe("A restore of an old backup", function () {
         jq -Rn --slurpfile former manifest.json '$former[0] + {checksums: ([inputs | capture("^(?<value>[0-9a-f]+)  ./(?<key>.*)$")] | from_entries)}' >/tmp/manifest
       mv /tmp/manifest manifest.json
       ROLE=backup bash "$LIBRARY/roles/backup"`,
-      kept,
+      retention,
     );
 
-  const restore = (wanted: string) =>
+  const restore = (restoreRequest: string) =>
     scripts.run(
       `. "$LIBRARY/load" backup/restoring
-      fetch_wanted /tmp/restored "${wanted}"
+      fetch_wanted /tmp/restored "${restoreRequest}"
       cat /tmp/restored/home/.one/one_auth; echo "$AGAIN"`,
       { OPENNEBULA_RESTORE_SNAPSHOT: old },
     );
@@ -36,20 +36,20 @@ describe("A restore of an old backup", function () {
     succeeded(await backUp("new", request));
   });
 
-  it("brings that one the first time", async () => {
+  it("restores the requested snapshot the first time", async () => {
     expect(succeeded(await restore("another request"))).to.equal("oneadmin:old\n\n");
   });
 
-  it("brings the newest one once the volume was lost after it", async () => {
-    const found = await restore(request);
-    expect(succeeded(found)).to.equal("oneadmin:new\nyes\n");
-    expect(found.stderr).to.match(/the volume is new: it gets the newest backup, of \d{4}-/);
+  it("restores the latest snapshot if the volume is lost after the restore", async () => {
+    const result = await restore(request);
+    expect(succeeded(result)).to.equal("oneadmin:new\nyes\n");
+    expect(result.stderr).to.match(/the volume is new: restoring the latest backup, from \d{4}-/);
   });
 
-  it("doesn't call a newest one changed that comes from no restore", async () => {
-    succeeded(await scripts.role("backup", kept));
-    const found = await restore(request);
-    expect(succeeded(found)).to.equal("oneadmin:old\n\n");
-    expect(found.stderr).not.to.contain("has changed since it was made");
+  it("doesn't report the latest snapshot as modified if it doesn't descend from a restore", async () => {
+    succeeded(await scripts.role("backup", retention));
+    const result = await restore(request);
+    expect(succeeded(result)).to.equal("oneadmin:old\n\n");
+    expect(result.stderr).not.to.contain("was modified after it was created");
   });
 });

@@ -4,8 +4,8 @@ import { Library } from "../../support/library";
 describe("After a restore, new objects", () => {
   const scripts = Library.forChapter("ruby", "sqlite3");
 
-  /** What a query finds, after a restore of a database with these rows: by default the last number of each kind. */
-  async function lastNumbers(
+  /** Restores a database with these rows and returns the query's result, by default the last ID of each pool. */
+  async function queryAfterRestore(
     rows: string,
     query = "SELECT * FROM pool_control ORDER BY tablename",
   ): Promise<string> {
@@ -20,37 +20,39 @@ describe("After a restore, new objects", () => {
     return `${stdout}${stderr}`.trim();
   }
 
-  it("get no number of one that was made after the backup and may still be there", async () => {
+  it("don't reuse the IDs of objects that were created after the backup", async () => {
     const rows = "INSERT INTO pool_control VALUES ('host_pool', 3), ('vm_pool', 41)";
-    expect(await lastNumbers(rows)).to.equal("host_pool|53\nvm_pool|10041");
+    expect(await queryAfterRestore(rows)).to.equal("host_pool|53\nvm_pool|10041");
   });
 
-  // Other zones of a federation have machines of these users and groups.
-  it("get none of a table that zones share", async () => {
+  // Other zones of a federation have VMs of these users and groups.
+  it("don't reuse IDs in the tables that zones share", async () => {
     const rows = "INSERT INTO pool_control VALUES ('group_pool', 101), ('user_pool', 3)";
-    expect(await lastNumbers(rows)).to.equal("group_pool|10101\nuser_pool|10003\nvm_pool|9999");
+    expect(await queryAfterRestore(rows)).to.equal(
+      "group_pool|10101\nuser_pool|10003\nvm_pool|9999",
+    );
   });
 
-  it("get none either where the backup has no machine", async () => {
-    expect(await lastNumbers("")).to.equal("vm_pool|9999");
-    const hosts = await lastNumbers("CREATE TABLE host_pool (oid INTEGER)");
+  it("don't reuse IDs even if the backup has no VMs or hosts", async () => {
+    expect(await queryAfterRestore("")).to.equal("vm_pool|9999");
+    const hosts = await queryAfterRestore("CREATE TABLE host_pool (oid INTEGER)");
     expect(hosts).to.equal("host_pool|49\nvm_pool|9999");
   });
 
-  // OpenNebula gives them away one after the other.
-  it("get no address of a machine that was made after the backup", async () => {
+  // OpenNebula assigns addresses sequentially.
+  it("don't reuse the IP addresses of VMs that were created after the backup", async () => {
     const range = (taken: string, rest: string): string =>
       `<AR><ALLOCATED><![CDATA[${taken}]]></ALLOCATED>${rest}</AR>`;
     const next = (index: number): string => `<NEXT_INDEX><![CDATA[${index}]]></NEXT_INDEX>`;
     const size = "<SIZE><![CDATA[10]]></SIZE>";
     const network = (...ranges: string[]): string =>
       `<VNET><NAME>a&amp;ü</NAME><AR_POOL>${ranges.join("")}</AR_POOL><TEMPLATE></TEMPLATE></VNET>`;
-    const former = network(range(" 0 5 1 5 2 5", size + next(3)), range("", size));
-    const found = await lastNumbers(
-      `CREATE TABLE network_pool (oid INTEGER, body); INSERT INTO network_pool VALUES (4, '${former}')`,
+    const original = network(range(" 0 5 1 5 2 5", size + next(3)), range("", size));
+    const body = await queryAfterRestore(
+      `CREATE TABLE network_pool (oid INTEGER, body); INSERT INTO network_pool VALUES (4, '${original}')`,
       "SELECT body FROM network_pool",
     );
-    expect(found).to.equal(
+    expect(body).to.equal(
       network(range(" 0 5 1 5 2 5", size + next(6)), range("", size + next(5))),
     );
   });

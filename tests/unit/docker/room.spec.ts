@@ -1,21 +1,21 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The first datastore", () => {
+describe("The readiness check for the default datastore", () => {
   const scripts = Library.forChapter();
 
-  for (const [what, process, answer, code] of [
-    ["isn't measured yet", "echo 5", "echo '<TOTAL_MB>0</TOTAL_MB>'", 1],
-    ["is measured", "echo 5", "echo '<TOTAL_MB>2048</TOTAL_MB>'", 0],
-    ["was deleted", "echo 5", "false", 0],
-    ["can't be measured", "echo 60", "echo '<TOTAL_MB>0</TOTAL_MB>'", 0],
-    ["is of an oned in another container", "false", "echo '<TOTAL_MB>0</TOTAL_MB>'", 0],
+  for (const [condition, ps, query, code] of [
+    ["the datastore hasn't been monitored yet", "echo 5", "echo '<TOTAL_MB>0</TOTAL_MB>'", 1],
+    ["the datastore has been monitored", "echo 5", "echo '<TOTAL_MB>2048</TOTAL_MB>'", 0],
+    ["the datastore was deleted", "echo 5", "false", 0],
+    ["monitoring has timed out", "echo 60", "echo '<TOTAL_MB>0</TOTAL_MB>'", 0],
+    ["oned runs in another container", "false", "echo '<TOTAL_MB>0</TOTAL_MB>'", 0],
   ] as const) {
-    it(`${code === 0 ? "doesn't keep" : "keeps"} oned from being ready: it ${what}`, async () => {
+    it(`${code === 0 ? "passes" : "fails"} if ${condition}`, async () => {
       const result = await scripts.script(`
         . $LIBRARY/load storage/room
-        ps() { ${process}; }
-        ask_live() { ${answer}; }
+        ps() { ${ps}; }
+        ask_live() { ${query}; }
         is_measured`);
       expect([result.code, result.stderr]).to.deep.equal([code, ""]);
     });

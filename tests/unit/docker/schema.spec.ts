@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The schema of the database", () => {
+describe("The database schema check", () => {
   const scripts = Library.forChapter("ruby", "sqlite3");
 
-  /** What it is found to be, and whether onedb was asked, with the versions of the shared and of the local tables. */
-  async function judged(shared: string, local: string): Promise<string> {
+  /** Returns the schema state for these versions of the shared and local tables, and whether onedb was called. */
+  async function checkSchema(shared: string, local: string): Promise<string> {
     const table = (name: string, version: string): string =>
       `CREATE TABLE ${name} (oid INTEGER, version TEXT); INSERT INTO ${name} VALUES (0, '7.2.0'), (1, '${version}');`;
     const { stdout, stderr } = await scripts.script(
@@ -19,8 +19,8 @@ describe("The schema of the database", () => {
     return stdout.replaceAll("\n", " ") + stderr;
   }
 
-  it("is current without a word of onedb if both kinds of tables are", async () => {
-    expect(await judged("7.4.0", "7.4.0")).to.equal("current ");
+  it("reports a current schema without calling onedb if both versions match", async () => {
+    expect(await checkSchema("7.4.0", "7.4.0")).to.equal("current ");
   });
 
   for (const [shared, local] of [
@@ -28,8 +28,8 @@ describe("The schema of the database", () => {
     ["7.2.0", "7.4.0"],
     ["7.4.1", "7.4.1"],
   ] as const) {
-    it(`is judged by onedb at ${shared} and ${local}`, async () => {
-      expect(await judged(shared, local)).to.equal("onedb was asked old ");
+    it(`calls onedb for versions ${shared} and ${local}`, async () => {
+      expect(await checkSchema(shared, local)).to.equal("onedb was asked old ");
     });
   }
 });

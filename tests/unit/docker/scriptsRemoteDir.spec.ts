@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("the hosts' driver directory", () => {
+describe("The driver directory on hosts (SCRIPTS_REMOTE_DIR)", () => {
   const scripts = Library.forChapter();
 
   for (const [version, configuration, directory] of [

@@ -1,11 +1,11 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("What OpenNebula's drivers log", () => {
+describe("The log of OpenNebula's drivers", () => {
   const scripts = Library.forChapter("ruby");
 
-  /** What Ruby code writes to stderr in a container whose log Kubernetes keeps. */
-  async function logged(code: string): Promise<string> {
+  /** Returns the stderr of Ruby code that runs with the container's log filter. */
+  async function captureStderr(code: string): Promise<string> {
     const { stderr } = await scripts.script(
       `. $LIBRARY/load runtime/logs
       bash -c 'ruby -'`,
@@ -24,32 +24,34 @@ describe("What OpenNebula's drivers log", () => {
       `RC=\`systemd-run --setenv="RESTIC_PASSWORD=$RESTIC_PASSWORD" restic backup\``,
       "",
     ].join("\n");
-  const without = script("", "").replaceAll("=''", "=***");
+  const masked = script("", "").replaceAll("=''", "=***");
 
   for (const [title, password] of [
     ["a password", "canary-password"],
-    ["one with signs of regular expressions", ".*[a](b)+\\1$^|?{2}"],
-    ["one with quotes", `a'b"c'`],
-    ["one that is part of other words", "export"],
-    ["an empty one", ""],
+    ["a password with regular expression metacharacters", ".*[a](b)+\\1$^|?{2}"],
+    ["a password with quotes", `a'b"c'`],
+    ["a password that also occurs in other text", "export"],
+    ["an empty password", ""],
   ] as const) {
-    it(`is whole except for secrets: ${title}`, async () => {
+    it(`masks only the secret for ${title}`, async () => {
       const text = JSON.stringify(JSON.stringify(script(password, "canary-key")));
       const code = `require "json"\ntext = JSON.parse(${text})\n`;
-      expect(await logged(`${code}STDERR.puts text`)).to.equal(without);
-      expect(await logged(`${code}STDERR.puts text.lines`)).to.equal(without);
-      expect(await logged(`${code}warn text`)).to.equal(without);
-      const trace = await logged(`${code}raise text`);
+      expect(await captureStderr(`${code}STDERR.puts text`)).to.equal(masked);
+      expect(await captureStderr(`${code}STDERR.puts text.lines`)).to.equal(masked);
+      expect(await captureStderr(`${code}warn text`)).to.equal(masked);
+      const trace = await captureStderr(`${code}raise text`);
       expect(trace).to.contain("AWS_SECRET_ACCESS_KEY=***").and.not.contain("canary");
-      expect(await logged(`${code}$stderr.write("ERROR: ", text)`)).to.equal(`ERROR: ${without}`);
+      expect(await captureStderr(`${code}$stderr.write("ERROR: ", text)`)).to.equal(
+        `ERROR: ${masked}`,
+      );
     });
   }
 
-  it("is as it was written where it has no secret, wrong bytes too", async () => {
+  it("is unchanged if it has no secrets, and tolerates invalid UTF-8", async () => {
     const lines = ["the password is wrong", "export LANG=C", "RESTIC_PASSWORD isn't set", "ü"];
     const written = lines.map((line) => `warn ${JSON.stringify(line)}`).join("\n");
-    expect(await logged(written)).to.equal(`${lines.join("\n")}\n`);
+    expect(await captureStderr(written)).to.equal(`${lines.join("\n")}\n`);
     const code = `STDERR.puts "\\xFFexport A_SECRET=\\xFE", "\\xFF"`;
-    expect(await logged(code)).to.equal("\uFFFDexport A_SECRET=***\n\uFFFD\n");
+    expect(await captureStderr(code)).to.equal("\uFFFDexport A_SECRET=***\n\uFFFD\n");
   });
 });

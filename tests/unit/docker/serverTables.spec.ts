@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { LocalServer } from "../../support/localServer";
 
-/** A front-end's database with two machines, and a dump of it that names one of them otherwise. */
-const setting = `
+/** A front-end's database with two VMs, and a dump in which one VM has another name. */
+const prelude = `
   export OPENNEBULA_DB_BACKEND=mysql OPENNEBULA_DB_HOST=db PLACE=$HOME
   kept=$HOME/.opennebula-kubernetes dump=/tmp/dump.sql
   mkdir -p $kept/restoring.set/home $HOME/{backups,.one,.ssh}
@@ -14,47 +14,47 @@ const setting = `
     CREATE TABLE pool_control (tablename VARCHAR(32) PRIMARY KEY, last_oid BIGINT UNSIGNED); INSERT INTO pool_control VALUES ('vm_pool', 7), ('user_pool', 3);
     CREATE TABLE cluster_pool (oid INT PRIMARY KEY, body MEDIUMTEXT); INSERT INTO cluster_pool VALUES (0, '<CLUSTER><TEMPLATE></TEMPLATE></CLUSTER>');
     CREATE TABLE vm_pool (oid INT PRIMARY KEY, name VARCHAR(99)); INSERT INTO vm_pool VALUES (1, 'web'), (2, 'from the dump')"
-  # All tests have the same one.
+  # All tests share this dump.
   [[ -e $SOCKET.sql ]] || mysqldump --defaults-file=/tmp/client.cnf --hex-blob opennebula >$SOCKET.sql
   cp $SOCKET.sql $dump
   query opennebula -e "UPDATE vm_pool SET name = 'live' WHERE oid = 2"
   machines() { query opennebula -e "SELECT GROUP_CONCAT(name ORDER BY oid) FROM vm_pool"; }
 `;
 
-describe("OpenNebula's tables on a server", function () {
+describe("OpenNebula's tables on a database server", function () {
   this.timeout(120_000);
   const scripts = Library.forChapter("mariadbd", "mariadb-install-db", "mysql", "mysqldump", "jq");
   const server = LocalServer.forChapter();
 
-  async function said(script: string): Promise<string> {
-    const { stdout, stderr } = await scripts.script(`${setting}${script}`, "", {
+  async function run(script: string): Promise<string> {
+    const { stdout, stderr } = await scripts.script(`${prelude}${script}`, "", {
       SOCKET: server.socket,
     });
     return `${stdout}${stderr}`.trim();
   }
 
-  const upgradeCut = `
+  const interruptedUpgrade = `
     printf '%s\\n' db:3306/opennebula $dump >$kept/upgrading
     (. $LIBRARY/load database/upgrade; clear_upgrade) 2>/dev/null || echo refused
     machines`;
 
-  it("get the dump of an upgrade that was interrupted", async () => {
-    expect(await said(upgradeCut)).to.equal("web,from the dump");
+  it("are restored from the dump after an interrupted upgrade", async () => {
+    expect(await run(interruptedUpgrade)).to.equal("web,from the dump");
   });
 
   for (const [title, damage] of [
     ["is missing", "rm $dump"],
-    ["was cut", "sed -i '$d' $dump"],
-    ["has a row that the server refuses", `sed -i "s/(1,'web')/(1,'web','more')/" $dump`],
+    ["is truncated", "sed -i '$d' $dump"],
+    ["has a row that the server rejects", `sed -i "s/(1,'web')/(1,'web','more')/" $dump`],
   ] as const) {
-    it(`stay as they are where the dump ${title}`, async () => {
-      expect(await said(`${damage}${upgradeCut}`)).to.equal("refused\nweb,live");
+    it(`stay unchanged if the dump ${title}`, async () => {
+      expect(await run(`${damage}${interruptedUpgrade}`)).to.equal("refused\nweb,live");
     });
   }
 
-  // A person may have made the database, or a former server.
-  it("are changed where the server sorts their texts in another way than others", async () => {
-    const found = await said(`
+  // The database may have been created manually or on another server.
+  it("can be updated if their collation differs from the server's default", async () => {
+    const output = await run(`
       query opennebula -e "CREATE TABLE network_pool (oid INT, body MEDIUMTEXT COLLATE utf8mb4_unicode_ci);
         INSERT INTO network_pool VALUES (4, '<VNET><AR_POOL><AR><SIZE>9</SIZE></AR></AR_POOL></VNET>')"
       . $LIBRARY/load database/older
@@ -68,11 +68,11 @@ describe("OpenNebula's tables on a server", function () {
         Undo::Writer.new(cloud).exchange("network_pool", "oid = 4", "body", $stdin.read.chomp, "changed")' \
         <<<"$(asked "SELECT body FROM network_pool")" | query opennebula
       asked "SELECT body FROM network_pool"`);
-    expect(found).to.equal("1\nchanged");
+    expect(output).to.equal("1\nchanged");
   });
 
-  it("are replaced by a restore, and another program's stay", async () => {
-    const found = await said(`
+  it("are replaced by a restore, which keeps another application's tables", async () => {
+    const output = await run(`
       query opennebula -e "CREATE TABLE orders (id INT PRIMARY KEY); INSERT INTO orders VALUES (5); CREATE TABLE opennebula_kubernetes (made INT); CREATE TABLE old_vm_pool (oid INT)"
       printf '%s\\n' db:3306/opennebula $dump >$kept/upgrading
       echo of-the-file >$HOME/one.db
@@ -85,91 +85,91 @@ describe("OpenNebula's tables on a server", function () {
       ls $kept $HOME
       grep -c live $HOME/backups/before-restore-*/database.sql`);
     const tables = "cluster_pool\norders\npool_control\nuser_pool\nvm_pool";
-    expect(found.split("\n").slice(0, 10).join("\n")).to.equal(
+    expect(output.split("\n").slice(0, 10).join("\n")).to.equal(
       `web,from the dump\n${tables}\n5\n10003\n10007\n1`,
     );
-    expect(found)
+    expect(output)
       .to.match(/\n1$/)
       .and.not.to.match(/\n(upgrading|one\.db)\n/);
   });
 
-  // Both another program's and OpenNebula's tables are in the dump, and the other program goes on.
-  const shared = `
+  // The dump also contains the table of another application, which keeps writing.
+  const foreignTables = `
     query opennebula -e "CREATE TABLE orders (id INT); INSERT INTO orders VALUES (5)"
     mysqldump --defaults-file=/tmp/client.cnf --hex-blob opennebula >$dump
     query opennebula -e "INSERT INTO orders VALUES (6); UPDATE vm_pool SET name = 'later' WHERE oid = 2"
     orders() { query opennebula -e "SELECT COUNT(*) FROM orders; SHOW TABLES" | paste -sd ' '; }`;
 
-  it("are upgraded beside another program's", async () => {
-    const found = await said(`${shared}
+  it("are upgraded without affecting another application's tables", async () => {
+    const output = await run(`${foreignTables}
       . $LIBRARY/load database/upgrade
       make_database $SECOND && make_database $FORMER && query $SECOND <$dump
       query $SECOND -e "CREATE TABLE migrated (a INT); UPDATE vm_pool SET name = 'upgraded'"
       exchange
       drop_copies
       machines; orders; query -e "SHOW DATABASES LIKE 'opennebula%'"`);
-    expect(found).to.equal(
+    expect(output).to.equal(
       "upgraded,upgraded\n2 cluster_pool migrated orders pool_control user_pool vm_pool\nopennebula",
     );
   });
 
-  it("lose what an interrupted upgrade has made, and nothing that another program has made since", async () => {
-    const found = await said(`${shared}
+  it("are rolled back after an interrupted upgrade without losing another application's changes", async () => {
+    const output = await run(`${foreignTables}
       . $LIBRARY/load database/upgrade
       DUMP=$dump begin_change
       query opennebula -e "CREATE TABLE new_pool (oid INT, body TEXT); DROP TABLE user_pool; CREATE TABLE invoices (a INT)"
       clear_upgrade 2>/dev/null
       machines; orders`);
-    expect(found).to.equal(
+    expect(output).to.equal(
       "web,live\n2 cluster_pool invoices orders pool_control user_pool vm_pool",
     );
   });
 
-  it("stay where somebody has put them back after an upgrade was interrupted", async () => {
-    const found = await said(`
+  it("stay unchanged if a user has restored them after an interrupted upgrade", async () => {
+    const output = await run(`
       . $LIBRARY/load database/upgrade
       DUMP=$dump begin_change
       query opennebula -e "DROP TABLE opennebula_kubernetes_changing"
       clear_upgrade 2>&1 | cut -d ' ' -f 2-7; ls $kept; machines
       DUMP=$dump begin_change; clear_upgrade 2>/dev/null; machines; query opennebula -e "SHOW TABLES LIKE '%changing'"`);
-    expect(found).to.equal(
-      "the upgrade of the database was\nrestoring.set\nweb,live\nweb,from the dump",
+    expect(output).to.equal(
+      "the database upgrade was interrupted, but\nrestoring.set\nweb,live\nweb,from the dump",
     );
   });
 
-  it("are taken over where only the volume was lost", async () => {
-    const found = await said(`
+  it("are reused if only the data volume was lost", async () => {
+    const output = await run(`
       . $LIBRARY/load backup/restored-files
       mkdir -p $SET/home/.one; echo key >$SET/home/.one/one_key
       own() { if has_own_server; then echo yes; else echo no; fi; }
       own; query opennebula -e "$(HOME=$SET/home cloud | sed "s/.*/CREATE TABLE opennebula_kubernetes_cloud SELECT '&' AS cloud/")"; own
       OPENNEBULA_RESTORE_FORCE=yes; own; AGAIN=yes; own
       touch $kept/database; own`);
-    expect(found).to.equal("no\nyes\nno\nyes\nno");
+    expect(output).to.equal("no\nyes\nno\nyes\nno");
   });
 
-  // Two front-ends have the same settings by mistake, and one of them upgrades the database.
-  it("have copies and a mark during an upgrade that only the front-end deletes which has made them", async () => {
-    const found = await said(`
+  // Two front-ends have the same settings by mistake, and one of them is upgrading the database.
+  it("have upgrade copies and a marker table that only the upgrading front-end deletes", async () => {
+    const output = await run(`
       . $LIBRARY/load database/upgrade
       left() { query -e "SHOW DATABASES LIKE 'opennebula%'; SELECT COUNT(*) FROM information_schema.tables WHERE table_name = '$CHANGED'"; }
       make_database $SECOND; changed "" | in_database; clear_upgrade; left
       mkdir $SCRATCH; clear_upgrade; left; ls $HOME`);
-    expect(found).to.equal("opennebula\nopennebula_upgrade\n1\nopennebula\n0\nbackups");
+    expect(output).to.equal("opennebula\nopennebula_upgrade\n1\nopennebula\n0\nbackups");
   });
 
-  it("aren't used again while SQLite has newer ones", async () => {
-    const found = await said(`${cut}
+  it("aren't reused while SQLite has newer data", async () => {
+    const output = await run(`${interruptedMigration}
       echo SQLite >$IN_USE
       (move_from_file) || ls $HOME/one.db
       rm $HOME/one.db; (move_from_file) && echo goes on`);
-    expect(found).to.match(
-      /^\S+one\.db\ngoes on\n.*has users already, and so has .*one\.db: empty that database/,
+    expect(output).to.match(
+      /^\S+one\.db\ngoes on\n.*both database .* and .*one\.db already have users\. To migrate the file, empty the database/,
     );
   });
 
-  it("are replaced by those of another pod, beside another program's", async () => {
-    const found = await said(`${shared}
+  it("are replaced with another replica's copy without affecting another application's tables", async () => {
+    const output = await run(`${foreignTables}
       mkdir -p /run/one $HOME/joining
       cp /tmp/client.cnf /run/one/database.cnf; echo opennebula >/run/one/database.cnf.name
       rm /tmp/client.cnf; mv $dump $HOME/joining/one.db; echo key >$HOME/.one/one_key
@@ -177,28 +177,26 @@ describe("OpenNebula's tables on a server", function () {
       query() { live_client mysql -N -B -e "\${!#}"; }
       put_copy
       machines; orders`);
-    expect(found).to.equal(
+    expect(output).to.equal(
       "web,live\n2 cluster_pool opennebula_kubernetes_cloud orders pool_control user_pool vm_pool",
     );
   });
 
-  // A kill during the move of SQLite's two users, of which the server has one.
-  const cut = `
+  // Sets up a migration of two SQLite users that was killed when the server had one of them.
+  const interruptedMigration = `
     sqlite3 $HOME/one.db "CREATE TABLE user_pool (oid INT); INSERT INTO user_pool VALUES (0), (1)"
     . $LIBRARY/load database/move
     client() { "$1" --defaults-file=/tmp/client.cnf "\${@:2}"; }`;
 
-  it("aren't used while they have only a part of SQLite's", async () => {
-    const found = await said(`${cut}
+  it("aren't used after a partial migration from SQLite", async () => {
+    const output = await run(`${interruptedMigration}
       query opennebula -e "CREATE TABLE opennebula_kubernetes (made INT)"
       (move_from_file) || ls $HOME/one.db`);
-    expect(found).to.match(
-      /^\S+one\.db\n.*has only a part of what is in .*migrateFrom to "sqlite"/,
-    );
+    expect(output).to.match(/^\S+one\.db\n.*contains only part of .*migrateFrom to "sqlite"/);
   });
 
-  it("aren't backed up while they are moved or upgraded", async () => {
-    const found = await said(`
+  it("aren't backed up during a migration or an upgrade", async () => {
+    const output = await run(`
       mkdir -p /run/one; cp /tmp/client.cnf /run/one/database.cnf; echo opennebula >/run/one/database.cnf.name
       export SET=$HOME/set; mkdir $SET
       . $LIBRARY/load backup/set
@@ -206,22 +204,23 @@ describe("OpenNebula's tables on a server", function () {
       copy
       query opennebula -e "CREATE TABLE opennebula_kubernetes (made INT)"; copy
       query opennebula -e "DROP TABLE opennebula_kubernetes"; touch $kept/upgrading; copy`);
-    const refusals = ["moved", "upgraded"].map(
-      (what) => `the database is being ${what}: the next backup has all of it.`,
+    const errors = ["moved", "upgraded"].map(
+      (operation) =>
+        `the database is being ${operation}. The next backup will include the complete database.`,
     );
-    expect(found).to.equal(["database.sql", ...refusals].join("\n"));
+    expect(output).to.equal(["database.sql", ...errors].join("\n"));
   });
 
-  it("have all of SQLite's until SQLite is used again", async () => {
-    const found = await said(`${cut}
+  it("count as fully migrated until SQLite is used again", async () => {
+    const output = await run(`${interruptedMigration}
       place >$MOVED; (OPENNEBULA_DB_BACKEND= move_from_file); ls $HOME
       place >$MOVED; (move_from_file) 2>/dev/null; ls $HOME`);
-    expect(found).to.equal("backups\none.db\nbackups");
+    expect(output).to.equal("backups\none.db\nbackups");
   });
 
-  // A copy of a front-end, where somebody tries something, has the same settings.
-  it("aren't touched while another front-end works with them", async () => {
-    const found = await said(`
+  // A test clone of a front-end has the same settings.
+  it("aren't touched while another front-end is connected", async () => {
+    const output = await run(`
       . $LIBRARY/load database/check
       query opennebula -e "CREATE TABLE processes (id INT AUTO_INCREMENT PRIMARY KEY, host VARCHAR(99), db VARCHAR(64), time INT);
         INSERT INTO processes (host, db, time) VALUES ('198.51.100.1:5000', 'opennebula', 0)"
@@ -232,19 +231,19 @@ describe("OpenNebula's tables on a server", function () {
       connect 2001:db8::4:1 opennebula 0
       other_front_end
       SECONDS=0; pause() { SECONDS=61; }; (refuse_second) 2>&1 | cut -d ' ' -f 2-`);
-    expect(found).to.match(
-      /^nobody\n2001:db8::4\nwaiting until .*\nthe database db:3306\/opennebula is in use by another front-end at 2001:db8::4, and/,
+    expect(output).to.match(
+      /^nobody\n2001:db8::4\nwaiting for the client .*\ndatabase db:3306\/opennebula is in use by another front-end at 2001:db8::4, and/,
     );
   });
 
-  it("that can't be counted have no number of users", async () => {
-    const found = await said(`
+  it("report an unknown user count if the query fails", async () => {
+    const output = await run(`
       . $LIBRARY/load backup/restored-files
       users
       query opennebula -e "RENAME TABLE user_pool TO gone; CREATE VIEW user_pool AS SELECT * FROM gone; DROP TABLE gone"
       users 2>/dev/null
       query opennebula -e "DROP VIEW user_pool; DROP TABLE vm_pool, cluster_pool, pool_control; CREATE TABLE orders (id INT)"
       users`);
-    expect(found).to.equal("1\nunknown\nnone");
+    expect(output).to.equal("1\nunknown\nnone");
   });
 });

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The role showback", () => {
+describe("The showback command", () => {
   const library = Library.forChapter();
 
-  /** Runs it with an `ssh` that says what it is to run in the pod, and ends with this code there. */
+  /** Runs the command with an `ssh` stub that prints the remote command and exits with this code. */
   const run = (code: number) =>
     library.script(`
       export ROLE=showback LIBRARY=/usr/local/lib/opennebula-kubernetes TMPDIR=/tmp OPENNEBULA_FRONT_END=one-0
@@ -18,15 +18,15 @@ describe("The role showback", () => {
       export -f ssh
       bash "$LIBRARY/roles/showback"`);
 
-  it("has the front-end calculate", async () => {
+  it("runs oneshowback on the front-end", async () => {
     const { code, stdout } = await run(0);
     expect(stdout).to.contain("one-0 oneshowback calculate\n");
     expect(code).to.equal(0);
   });
 
-  it("fails where that does", async () => {
+  it("fails if oneshowback fails", async () => {
     const { code, stderr } = await run(3);
-    expect(stderr).to.contain("oneshowback can't calculate, for the reason above");
+    expect(stderr).to.contain("oneshowback failed to calculate the costs, for the reason above");
     expect(code).to.equal(1);
   });
 });

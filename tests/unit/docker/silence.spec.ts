@@ -2,7 +2,10 @@ import { expect } from "chai";
 import { Library } from "../../support/library";
 import { inPlace, rubyOutput } from "../../support/ruby";
 
-/** Ruby for ports of this machine: one that gives no answer, as behind a firewall, since its queue is full; and one that nobody listens to. */
+/**
+ * Ruby for local ports: `mute` drops connections like a firewall because its backlog is full, and `closed` has no
+ * listener.
+ */
 const ports = `
   mute = lambda do |port = 0|
     server = Socket.new(:INET, :STREAM)
@@ -14,10 +17,10 @@ const ports = `
   closed = Socket.new(:INET, :STREAM).tap { |one| one.bind(Addrinfo.tcp("127.0.0.1", 0)) }
   port = ->(server) { server.connect_address.ip_port }`;
 
-describe("The silence of a hypervisor", () => {
+describe("Unresponsive host detection", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("isn't that of its firewall, and its SSH server isn't asked all the time", async () => {
+  it("isn't triggered by a firewall, and doesn't probe the SSH server continuously", async () => {
     const code = `${ports}
       held = [mute[], mute[]]
       Recovery::Pulse.send(:remove_const, :QUIET)
@@ -33,14 +36,14 @@ describe("The silence of a hypervisor", () => {
       mute[host.port].each { |socket| held << socket }
       pulse.define_singleton_method(:now) { super() + 3 }
       puts logins, pulse.silent([host]).size
-      # A refused connection is an answer.
+      # A refused connection counts as a response.
       puts pulse.silent([host, kind.new("localhost", port[closed])], ssh: true) == [host]`;
     const printed = await rubyOutput(scripts, ["recovery/pulse"], code);
     expect(printed.split("\n")).to.deep.equal(["0", "0", "0", "1", "1", "true"]);
   });
 
-  it("is known when other hosts have said which silent ones they reach", async () => {
-    // In the place of ssh: two witnesses are this machine, and the third doesn't answer.
+  it("asks other hosts which of the unresponsive hosts they can reach", async () => {
+    // With the ssh stub, two witnesses run locally and the third doesn't respond.
     const code = `${ports}
       class Command; def self.run(*words, **)
         words[-2] == "away" ? new("", "", Struct.new(:success?).new(false)) : new(*Open3.capture3("bash", "-c", words.last))
@@ -54,7 +57,7 @@ describe("The silence of a hypervisor", () => {
     );
   });
 
-  it("needs the answers of most others, also if one of them dies meanwhile", async () => {
+  it("needs only a majority of the witnesses, even if a witness fails meanwhile", async () => {
     const code = `
       class Patient < Recovery::Witnesses
         def look(other, _) = other == :dies ? sleep : []
@@ -65,7 +68,7 @@ describe("The silence of a hypervisor", () => {
     expect(await rubyOutput(scripts, ["recovery/witnesses"], code)).to.equal("[:silent]\ntrue");
   });
 
-  it("has it recovered, however long the others take to answer", async () => {
+  it("starts the failover however long the witnesses take to respond", async () => {
     const code = `
       Recovery::Inquiries.send(:remove_const, :FRESH); Recovery::Inquiries::FRESH = 0.2
       oned = PlayedOned.new

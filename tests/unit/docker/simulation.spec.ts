@@ -8,26 +8,26 @@ const host = (id: number, state: number, more = ""): string =>
   `<HOST><ID>${id}</ID><NAME>kvm${id}</NAME><STATE>${state}</STATE><IM_MAD>kvm</IM_MAD>` +
   `<HOST_SHARE><TOTAL_CPU>${state === 2 ? 1600 : 0}</TOTAL_CPU><TOTAL_MEM>0</TOTAL_MEM></HOST_SHARE>` +
   `<TEMPLATE>${more}</TEMPLATE></HOST>`;
-const machine = (id: number, on: number, state = 3): string =>
+const vm = (id: number, on: number, state = 3): string =>
   `<VM><ID>${id}</ID><LCM_STATE>${state}</LCM_STATE><DEPLOY_ID>one-${id}</DEPLOY_ID><TEMPLATE><VCPU>2</VCPU><MEMORY>1024</MEMORY>` +
   `</TEMPLATE><HISTORY_RECORDS><HISTORY><HID>${on}</HID></HISTORY></HISTORY_RECORDS></VM>`;
 const answers: Readonly<Record<string, string>> = {
   "hostpool.info":
     `<HOST_POOL>${host(0, 0)}${host(1, 2)}` +
     `${host(2, 0, "<SIMULATED_FAILURE>No route to host</SIMULATED_FAILURE>")}</HOST_POOL>`,
-  "vmpool.info": `<VM_POOL>${machine(7, 1)}${machine(8, 1, 6)}</VM_POOL>`,
+  "vmpool.info": `<VM_POOL>${vm(7, 1)}${vm(8, 1, 6)}</VM_POOL>`,
 };
 
 const simulation = "/usr/local/lib/opennebula-kubernetes/simulation";
 
-describe("The simulated hypervisors", () => {
+describe("The simulated hosts", () => {
   const scripts = Library.forChapter("ruby");
   const oned = OnedStub.forChapter(({ method }) => answers[method] ?? "");
   needNokogiri(scripts);
 
-  /** What the driver says, as "TYPE RESULT ID" and the text behind it, once it has said `count` lines. */
-  async function said(
-    orders: readonly string[],
+  /** Reads `count` messages from the monitor driver, and returns their payloads by "TYPE RESULT ID". */
+  async function runMonitorDriver(
+    requests: readonly string[],
     count: number,
     prepare = "",
   ): Promise<Map<string, string>> {
@@ -36,7 +36,7 @@ describe("The simulated hypervisors", () => {
       export ONE_XMLRPC=http://127.0.0.1:${oned.port}/RPC2
       ${prepare}
       coproc ruby ${simulation}/hypervisors.rb
-      printf '%s\\n' ${orders.map((order) => `'${order}'`).join(" ")} >&"\${COPROC[1]}"
+      printf '%s\\n' ${requests.map((request) => `'${request}'`).join(" ")} >&"\${COPROC[1]}"
       for ((i = 0; i < ${count}; i++)); do read -r -t 20 -u "\${COPROC[0]}" line && echo "$line"; done
       echo FINALIZE >&"\${COPROC[1]}"
       wait "$COPROC_PID" 2>/dev/null || true`,
@@ -52,9 +52,9 @@ describe("The simulated hypervisors", () => {
     );
   }
 
-  it("report for all hosts that the monitor daemon begins, and for no other", async () => {
-    const orders = ["INIT", "START_MONITOR - 0 0 x", "START_MONITOR - 2 0 x"];
-    const messages = await said(orders, 5);
+  it("report only for the hosts that monitord starts monitoring", async () => {
+    const requests = ["INIT", "START_MONITOR - 0 0 x", "START_MONITOR - 2 0 x"];
+    const messages = await runMonitorDriver(requests, 5);
     expect([...messages.keys()]).to.have.members([
       "INIT SUCCESS -",
       ...["SYSTEM_HOST SUCCESS 0", "MONITOR_HOST SUCCESS 0", "START_MONITOR SUCCESS 0"],
@@ -64,8 +64,8 @@ describe("The simulated hypervisors", () => {
     expect(messages.get("MONITOR_HOST FAILURE 2")).to.equal("No route to host");
   });
 
-  it("leave a host of a restored database as it was, and measure the machines that run there", async () => {
-    const messages = await said(["START_MONITOR - 1 0 x"], 3);
+  it("keep the capacity of a host from a restored database, and report metrics for its VMs", async () => {
+    const messages = await runMonitorDriver(["START_MONITOR - 1 0 x"], 3);
     expect([...messages.keys()]).to.have.members([
       "MONITOR_HOST SUCCESS 1",
       "MONITOR_VM SUCCESS 1",
@@ -80,25 +80,25 @@ describe("The simulated hypervisors", () => {
     expect(messages.get("MONITOR_VM SUCCESS 1")).to.match(/^VM=\[ID="7",DEPLOY_ID="one-7",.*\]\n$/);
   });
 
-  it("say where the machines run that were started here", async () => {
+  it("report the state of VMs that the simulation started or stopped", async () => {
     const known = `ruby -r ${simulation}/machines -e "m = Simulation::Machines.new; m.start(7, 'kvm1'); m.stop(8, 'kvm1')"`;
-    const messages = await said(["START_MONITOR - 1 0 x"], 4, known);
+    const messages = await runMonitorDriver(["START_MONITOR - 1 0 x"], 4, known);
     const state = (id: number, text: string): string =>
       `VM=[ID="${id}",DEPLOY_ID="one-${id}",STATE="${text}"]\n`;
     expect(messages.get("STATE_VM SUCCESS 1")).to.equal(state(7, "RUNNING") + state(8, "POWEROFF"));
   });
 });
 
-describe("The simulated virtual machines", () => {
+describe("The simulated VMs", () => {
   const scripts = Library.forChapter("ruby");
 
   const data = (host: string, target = ""): string =>
     Buffer.from(`<A><HOST>${host}</HOST><MIGR_HOST>${target}</MIGR_HOST></A>`).toString("base64");
 
-  /** Gives the driver one message after the other, and prints what `question` evaluates to at the end. */
-  async function told(
+  /** Sends the messages to the VM driver in order, and returns the responses and the final value of `expression`. */
+  async function runVmDriver(
     messages: readonly string[],
-    question: string,
+    expression: string,
     prepare = "",
   ): Promise<string> {
     const { stdout, stderr } = await scripts.script(
@@ -111,12 +111,12 @@ describe("The simulated virtual machines", () => {
         read -r -t 20 -u "\${COPROC[0]}" line && echo "$line"
       done
       echo FINALIZE >&"\${COPROC[1]}"
-      machines 'puts ${question}'`,
+      machines 'puts ${expression}'`,
     );
     return `${stdout}${stderr}`.trim();
   }
 
-  it("run on one host after each action, whatever becomes of oned", async () => {
+  it("run on at most one host after each action", async () => {
     const messages = [
       "INIT",
       `DEPLOY 7 ${data("kvm1")}`,
@@ -125,7 +125,7 @@ describe("The simulated virtual machines", () => {
       `DEPLOY 8 ${data("kvm1")}`,
       `SHUTDOWN 8 ${data("kvm1")}`,
     ];
-    expect(await told(messages, "m.all.sort.inspect, m.doubles.size")).to.equal(
+    expect(await runVmDriver(messages, "m.all.sort.inspect, m.doubles.size")).to.equal(
       [
         ...["INIT SUCCESS - -", "DEPLOY SUCCESS 7 one-7", "MIGRATE SUCCESS 7 one-7"],
         "DEPLOY FAILURE 7 machine 7 runs on kvm2 already",
@@ -135,26 +135,26 @@ describe("The simulated virtual machines", () => {
     );
   });
 
-  it("tell when one of them runs twice", async () => {
+  it("are reported if they run on two hosts", async () => {
     const messages = [`DEPLOY 7 ${data("kvm1")}`, `RESTORE 7 ${data("kvm2")}`];
-    expect(await told(messages, "m.doubles")).to.match(/7 starts on kvm2 and runs on kvm1$/);
+    expect(await runVmDriver(messages, "m.doubles")).to.match(/7 starts on kvm2 and runs on kvm1$/);
   });
 
-  it("end with their host, which refuses others until it is on again", async () => {
+  it("stop with their host, which rejects deployments while it is off", async () => {
     const prepare = `machines "m.start(7, 'kvm1'); m.switch_off('kvm1')"`;
     const messages = [`DEPLOY 8 ${data("kvm1")}`];
-    expect(await told(messages, "m.all.sort.inspect", prepare)).to.equal(
+    expect(await runVmDriver(messages, "m.all.sort.inspect", prepare)).to.equal(
       'DEPLOY FAILURE 8 ssh: connect to host kvm1 port 22: No route to host\n[["7", []]]',
     );
   });
 
-  it("fail when they are ordered to, once for each line of the order", async () => {
+  it("fail on demand, once for each line of the fault file", async () => {
     const prepare = `mkdir -p /var/lib/one/datastores/.simulation/orders
       printf '%s\\n' failure 0.1 >/var/lib/one/datastores/.simulation/orders/deploy`;
     const messages = Array.from({ length: 3 }, (_, id) => `DEPLOY ${id} ${data("kvm1")}`);
-    expect(await told(messages, "m.all.keys.sort.inspect", prepare)).to.equal(
+    expect(await runVmDriver(messages, "m.all.keys.sort.inspect", prepare)).to.equal(
       [
-        "DEPLOY FAILURE 0 This failure was ordered.",
+        "DEPLOY FAILURE 0 This failure was injected.",
         ...["DEPLOY SUCCESS 1 one-1", "DEPLOY SUCCESS 2 one-2", '["1", "2"]'],
       ].join("\n"),
     );
@@ -164,7 +164,7 @@ describe("The simulated virtual machines", () => {
 describe("The simulated storage", () => {
   const scripts = Library.forChapter("bash", "base64", "xmllint");
 
-  async function monitored(datastore: string): Promise<string> {
+  async function monitorDatastore(datastore: string): Promise<string> {
     const xml = `<DS_DRIVER_ACTION_DATA><DATASTORE>${datastore}</DATASTORE></DS_DRIVER_ACTION_DATA>`;
     const { stdout } = await scripts.script(
       `mkdir -p datastore/fs && install -m 0755 ${simulation}/storage simulation
@@ -175,12 +175,12 @@ describe("The simulated storage", () => {
     return stdout;
   }
 
-  it("keeps the size of a datastore, unless its template names one", async () => {
+  it("keeps the size of a datastore unless its template overrides it", async () => {
     const known = "<TOTAL_MB>500</TOTAL_MB><USED_MB>123</USED_MB>";
-    expect(await monitored(known)).to.equal("USED_MB=123\nTOTAL_MB=500\nFREE_MB=377\n");
-    const wanted =
+    expect(await monitorDatastore(known)).to.equal("USED_MB=123\nTOTAL_MB=500\nFREE_MB=377\n");
+    const overrides =
       "<SIMULATED_TOTAL_MB><![CDATA[16000000]]></SIMULATED_TOTAL_MB><SIMULATED_USED_MB>15999999</SIMULATED_USED_MB>";
-    expect(await monitored(`${known}<TEMPLATE>${wanted}</TEMPLATE>`)).to.equal(
+    expect(await monitorDatastore(`${known}<TEMPLATE>${overrides}</TEMPLATE>`)).to.equal(
       "USED_MB=15999999\nTOTAL_MB=16000000\nFREE_MB=1\n",
     );
   });

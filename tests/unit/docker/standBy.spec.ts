@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-/** `first` is what the first pod answers by SSH, `solo` whether its oned runs as the only one. */
-const setting = `
+/** `$first` sets whether the first pod responds over SSH, and `$solo` whether its oned runs in solo mode. */
+const prelude = `
   export OPENNEBULA_POD=one-1 OPENNEBULA_REPLICAS=3 OPENNEBULA_HEADLESS=one-headless
   . $LIBRARY/load raft/stand-by
   mkdir -p $RAFT_RUN
@@ -12,11 +12,11 @@ const setting = `
   ready() { if [[ -e $STANDBY ]]; then echo ready; else echo waits; fi; }
 `;
 
-describe("A pod that has no zone yet", () => {
+describe("A replica that has no zone yet", () => {
   const scripts = Library.forChapter();
 
-  it("counts as ready until Kubernetes has replaced the first pod, also one that can't start", async () => {
-    const { stdout, stderr } = await scripts.script(`${setting}
+  it("reports ready until Kubernetes has replaced the first pod, even if that pod can't start", async () => {
+    const { stdout, stderr } = await scripts.script(`${prelude}
       first=yes solo=yes; stand_by; ready
       solo=no; stand_by; ready
       first=no; stand_by; ready`);

@@ -1,11 +1,14 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("A side role that ends again and again", () => {
+describe("A sidecar service that keeps exiting", () => {
   const scripts = Library.forChapter("ruby");
 
-  /** Its pauses, until the container is to end in one of them: the last one, or the fourth. */
-  async function pauses(steadySeconds: number): Promise<string[]> {
+  /**
+   * Returns the restart delays and the last failure. The container is stopped at the maximum delay, or at the fourth if
+   * `steadySeconds` is 0.
+   */
+  async function collectDelays(steadySeconds: number): Promise<string[]> {
     const { code, stdout, stderr } = await scripts.script(
       `
       sed -i 's/^daemon /start() { echo "no such file" >\\&2; exit 3; }; &/' $LIBRARY/roles/oneflow
@@ -29,13 +32,13 @@ describe("A side role that ends again and again", () => {
     return stdout.trim().split("\n");
   }
 
-  it("starts after a growing pause, and says why it failed", async () => {
-    const [last, ...before] = (await pauses(300)).reverse();
+  it("restarts with exponential backoff, and records the cause", async () => {
+    const [last, ...before] = (await collectDelays(300)).reverse();
     expect(before.reverse()).to.deep.equal(["1", "2", "4", "8", "16", "32", "60"]);
-    expect(last).to.match(/^ended 7 times, last at [-\dT:]+Z with code 3: no such file$/);
+    expect(last).to.match(/^exited 7 times, last at [-\dT:]+Z with code 3: no such file$/);
   });
 
-  it("starts after a second where it ran well for long", async () => {
-    expect((await pauses(0)).slice(0, -1)).to.deep.equal(["1", "1", "1", "1"]);
+  it("restarts after 1 second if it had been running steadily", async () => {
+    expect((await collectDelays(0)).slice(0, -1)).to.deep.equal(["1", "1", "1", "1"]);
   });
 });

@@ -17,18 +17,18 @@ const tables = `
   CREATE TABLE zone_pool (oid INTEGER, body TEXT);
   INSERT INTO zone_pool VALUES (0, '<ZONE><ENDPOINT><![CDATA[http://cloud/RPC2]]></ENDPOINT><FIREEDGE_ENDPOINT>http://cloud</FIREEDGE_ENDPOINT></ZONE>'),
     (1, '<ZONE><ENDPOINT>http://cloud/RPC2/b</ENDPOINT></ZONE>');`;
-const others = ["network", "host", "datastore", "image", "template", "group"]
+const otherTables = ["network", "host", "datastore", "image", "template", "group"]
   .map((kind) => `CREATE TABLE ${kind}_pool (oid INTEGER, body TEXT);`)
   .join("");
 
-describe("The database of a twin", () => {
+describe("The database of a clone", () => {
   const scripts = Library.forChapter("sqlite3", "openssl");
 
-  it("has logins of its own, leads nowhere else, and does nothing by itself", async () => {
+  it("has its own credentials, no external endpoints, and no scheduled actions", async () => {
     const { stdout, stderr } = await scripts.script(
       `. "$LIBRARY/load" twin/copy
       mkdir -p /etc/opennebula/credentials && echo a-password-1 >/etc/opennebula/credentials/oneadmin-password
-      sqlite3 ~/one.db "${tables}${others}"
+      sqlite3 ~/one.db "${tables}${otherTables}"
       make_logins ~/.one; keep_rows ~/rows; take_over
       password_in ~/.one/one_auth | sha256sum; password_in ~/.one/sunstone_auth | sha256sum
       sqlite3 ~/one.db 'SELECT body FROM user_pool; SELECT done FROM schedaction_pool; SELECT body FROM zone_pool; SELECT sqlcmd FROM logdb'
@@ -49,7 +49,7 @@ describe("The database of a twin", () => {
   });
 });
 
-describe("What a twin knows of people", () => {
+describe("Credential scrubbing for a clone", () => {
   const scripts = Library.forChapter("sqlite3", "ruby");
   const secrets = [
     "hash-of-anna",
@@ -66,49 +66,49 @@ describe("What a twin knows of people", () => {
     <CONTEXT><TOKEN><![CDATA[YES]]></TOKEN><ROOT_PASSWORD><![CDATA[${root}]]></ROOT_PASSWORD><START_SCRIPT>${script}</START_SCRIPT></CONTEXT>
     <GRAPHICS><PASSWD>${vnc}</PASSWD></GRAPHICS><SECRET_ACCESS_KEY>${s3}</SECRET_ACCESS_KEY><URL>http://u:${proxy}@p/</URL>
     <BODY><![CDATA[{"db_password":"${flow}","nodes":3}]]></BODY><MEMORY>512</MEMORY></USER>`;
-  const forget = `. "$LIBRARY/load" twin/copy; mkdir /tmp/set; cat >/tmp/body`;
+  const prelude = `. "$LIBRARY/load" twin/copy; mkdir /tmp/set; cat >/tmp/body`;
 
-  const check = (left: string, stderr: string): void => {
-    for (const secret of secrets) expect(left, stderr).not.to.contain(secret);
+  const expectScrubbed = (output: string, stderr: string): void => {
+    for (const secret of secrets) expect(output, stderr).not.to.contain(secret);
     for (const kept of ["anna's", "YES", '"nodes":3', "<MEMORY>512<", "http://u:"]) {
-      expect(left.replaceAll("\\", ""), stderr).to.contain(kept);
+      expect(output.replaceAll("\\", ""), stderr).to.contain(kept);
     }
   };
 
-  it("is no password, token or key, whatever has it in SQLite's file", async () => {
+  it("removes passwords, tokens and keys from every table of a SQLite file", async () => {
     const { stdout, stderr } = await scripts.script(
-      `${forget}; cd /tmp/set; sqlite3 database.sqlite "CREATE TABLE any_pool (oid INTEGER, body MEDIUMTEXT); INSERT INTO any_pool VALUES (7, CAST(readfile('/tmp/body') AS TEXT))"
+      `${prelude}; cd /tmp/set; sqlite3 database.sqlite "CREATE TABLE any_pool (oid INTEGER, body MEDIUMTEXT); INSERT INTO any_pool VALUES (7, CAST(readfile('/tmp/body') AS TEXT))"
       forget_credentials /tmp/set; sqlite3 database.sqlite 'SELECT body FROM any_pool WHERE oid = 7'; tr -d '\\000' <database.sqlite; echo; ls`,
       body,
     );
-    check(stdout, stderr);
+    expectScrubbed(stdout, stderr);
     expect(stdout).to.match(/\ndatabase.sqlite\n$/);
   });
 
-  it("is none in a server's dump either", async () => {
+  it("removes passwords, tokens and keys from a SQL dump", async () => {
     const quoted = body.replaceAll(/[\\'"]/g, String.raw`\$&`).replaceAll("\n", String.raw`\n`);
     const line = `INSERT INTO \`user_pool\` VALUES (1,'it''s','${quoted}'),(2,'b','<A/>');`;
     const { stdout, stderr } = await scripts.script(
-      `${forget}; mv /tmp/body /tmp/set/database.sql; forget_credentials /tmp/set; cat /tmp/set/database.sql`,
+      `${prelude}; mv /tmp/body /tmp/set/database.sql; forget_credentials /tmp/set; cat /tmp/set/database.sql`,
       `${line}\n-- Dump completed`,
     );
-    check(stdout, stderr);
+    expectScrubbed(stdout, stderr);
     expect(stdout)
       .to.contain("VALUES (1,'it''s','<USER>")
       .and.contain("),(2,'b','<A/>');\n-- Dump");
   });
 });
 
-const machine = (id: number, memory: string, more = ""): string =>
+const buildVmXml = (id: number, memory: string, more = ""): string =>
   `<VM><ID>${id}</ID><NAME>web${id}</NAME><STATE>3</STATE><TEMPLATE><MEMORY>${memory}</MEMORY>${more}</TEMPLATE></VM>`;
 
-describe("What a twin compares", () => {
+describe("The object comparison of a clone", () => {
   const scripts = new PlayedScripts();
-  const now = machine(1, "512", "<CPU>1</CPU>").replace("<STATE>3", "<STATE>8");
+  const current = buildVmXml(1, "512", "<CPU>1</CPU>").replace("<STATE>3", "<STATE>8");
 
-  it("are the parts that people write: what an upgrade adds doesn't count, nor does a state", async () => {
+  it("compares user-defined attributes, and ignores states and attributes that an upgrade adds", async () => {
     const token = "<TOKEN_PASSWORD>a</TOKEN_PASSWORD>";
-    const rows = [machine(1, "512", token), machine(2, "1024")].map((xml) =>
+    const rows = [buildVmXml(1, "512", token), buildVmXml(2, "1024")].map((xml) =>
       Buffer.from(xml).toString("hex"),
     );
     const { stdout, stderr } = await scripts.run(
@@ -117,7 +117,7 @@ describe("What a twin compares", () => {
       printf '%s\\n' ${rows.join(" ")} >~/rows/vm_pool
       played -r ${library}/twin/comparison.rb -e \\
         'puts JSON.generate(Twin::Comparison.new(Oned.new(port: 1), ENV["HOME"] + "/rows").result["vm"])'`,
-      { answers: { "vm.info": now } },
+      { answers: { "vm.info": current } },
     );
     expect(stdout, stderr).to.equal(
       '{"same":1,"others":[{"name":"web2","reason":"NAME, MEMORY changed"}]}\n',
@@ -125,10 +125,10 @@ describe("What a twin compares", () => {
   });
 });
 
-describe("The driver of a twin's virtual machines", () => {
+describe("The VM driver of a clone", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("starts as slowly as the real one, which gets no order", async () => {
+  it("takes as long to start as the real driver, which receives no requests", async () => {
     const { stdout, stderr } = await scripts.script(
       `mkdir -p /usr/lib/one/mads /var/lib/one/datastores
       printf '#!/bin/bash\ncat >/tmp/orders; sleep 0.3; echo "$1" >/tmp/started\n' >/usr/lib/one/mads/one_vmm_exec
@@ -144,7 +144,7 @@ describe("The driver of a twin's virtual machines", () => {
   });
 });
 
-// A published image has links where the migrators belong.
+// A published image has symlinks in place of the migrators.
 const publishedImage = `
   mkdir -p /usr/lib/one/ruby/onedb /tmp/bin
   ln -s /run/one/migrators/shared /usr/lib/one/ruby/onedb/shared
@@ -153,11 +153,11 @@ const publishedImage = `
   chmod +x /tmp/bin/*
   export PATH=/tmp/bin:$PATH`;
 
-describe("What a twin gets of a backup", function () {
+describe("The backup that a clone receives", function () {
   this.timeout(100_000);
   const scripts = new BackupScripts();
 
-  it("is the database without keys and passwords, and the migrators that a published image lacks", async () => {
+  it("has the database but no keys or password files, plus the migrators that a published image lacks", async () => {
     await scripts.run(`ROLE=backup bash "$LIBRARY/roles/backup"`, { SET_VERSION: "7.2.0" });
     const proxy = "http://proxy.example.net:3128";
     const { stdout, stderr } = await scripts.run(

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The copies for undo", () => {
+describe("The database copies for undo", () => {
   const scripts = Library.forChapter("ruby");
 
-  it("are made again and again while the SSH server runs, and a failure is said once", async () => {
+  it("are taken periodically while sshd runs, and a repeated failure is logged once", async () => {
     const { stdout, stderr } = await scripts.script(
       `chmod +x /usr/local/bin/entrypoint
       nc() { :; }
@@ -18,15 +18,17 @@ describe("The copies for undo", () => {
       { OPENNEBULA_UNDO_SECONDS: "1" },
     );
     expect(stdout, stderr).to.equal("copy\ncopy\n");
-    expect(stderr.match(/sshd: deleted objects can't be remembered: .*full/g)).to.have.length(1);
+    expect(
+      stderr.match(/sshd: the history of deleted objects can't be recorded: .*full/g),
+    ).to.have.length(1);
   });
 
-  it("come from another replica on a new volume, and so do its notes of who has called", async () => {
+  it("are fetched from another replica onto a new volume, together with its call records", async () => {
     const { stdout, stderr } = await scripts.script(
       `printf 'OPENNEBULA_REPLICAS=3\nOPENNEBULA_HEADLESS=pods\nOPENNEBULA_POD=one-0\n' >/run/one/members
       mkdir -p /etc/opennebula/hostkey memory && echo key >/etc/opennebula/hostkey/ssh_host_key.pub
       touch memory/newest.gz memory/of-0
-      # The second pod is away, and the third one answers.
+      # The second pod is unreachable, and the third responds.
       ssh() {
         [[ $* == *@one-2.pods* ]] || return 255
         if [[ $* == *tar* ]]; then tar -C memory -c --exclude='of-*' .; else echo 'notes of one-2'; fi

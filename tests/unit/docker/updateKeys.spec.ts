@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The keys of a hypervisor", () => {
+describe("The SSH key update on a host", () => {
   const scripts = Library.forChapter("ssh-keygen");
 
-  it("are all kept when several change them at the same time", async () => {
+  it("loses no keys under concurrent updates", async () => {
     const { stdout, stderr } = await scripts.script(`
       mkdir -p ~/.ssh
       echo "ssh-ed25519 of-a-user" >~/.ssh/authorized_keys
@@ -18,7 +18,7 @@ describe("The keys of a hypervisor", () => {
     expect(stdout, stderr).to.equal(lines.join("\n"));
   });
 
-  it("take the new one of another hypervisor that was replaced, and its port", async () => {
+  it("installs the new host key and SSH settings of a peer that was replaced", async () => {
     const { stdout, stderr } = await scripts.script(`
       mkdir -p ~/.ssh
       printf '%s ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOld\n' kvm1 kvm2 >~/.ssh/known_hosts

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("Images that were uploaded in Sunstone", () => {
+describe("Images that were uploaded through Sunstone", () => {
   const scripts = Library.forChapter();
 
-  it("are deleted once oned has long copied them, and nothing else is", async () => {
+  it("are deleted long after oned has copied them, and other files are kept", async () => {
     const upload = "0123456789abcdef0123456789abcde";
     const result = await scripts.script(`
       . $LIBRARY/load storage/uploads

@@ -1,13 +1,13 @@
 import { expect } from "chai";
 import { s3, VmBackupRole } from "../../support/vmBackupRole";
 
-describe("What former backups have left on disks", () => {
+describe("Leftovers of earlier VM backups", () => {
   const role = new VmBackupRole();
 
-  it("keeps a machine from being backed up until its disks are merged", async () => {
+  it("block a VM's backup until its disks are merged", async () => {
     role.cloud.run("1", "web");
     role.cloud.run("2", "db");
-    const folder = {
+    const directory = {
       place: "0/1",
       inode: 1,
       born: 1,
@@ -16,22 +16,22 @@ describe("What former backups have left on disks", () => {
       kept: [],
       overlays: [0],
     };
-    // The last one is its answer when it is to merge them.
-    role.host = { ...role.host, folders: [folder], "0/1": "AppArmor forbids it" };
+    // The last property is the host's response to the merge request.
+    role.host = { ...role.host, folders: [directory], "0/1": "AppArmor forbids it" };
     const { code, stdout, stderr } = await role.task("run 1");
     expect(code).to.equal(1);
     expect(stdout + stderr)
       .to.contain("web (1)")
-      .and.contain("kvm1 can't merge its disks");
+      .and.contain("kvm1 can't merge its overlays");
     expect(role.cloud.jobs.get("100")?.template).to.include({ BACKUP_VMS: "2" });
   });
 
-  it("is removed from Ceph before a failed backup is tried again", async () => {
+  it("are removed from Ceph before a failed backup is retried", async () => {
     role.cloud.run("1", "web");
     role.cloud.fail("1");
     const disk = { TYPE: "RBD", SOURCE: "one/one-7", CLONE: "YES", DISK_ID: "0" };
-    const login = { CEPH_USER: "libvirt", CEPH_CONF: "" };
-    const xml = Object.entries({ ...disk, ...login }).map(
+    const credentials = { CEPH_USER: "libvirt", CEPH_CONF: "" };
+    const xml = Object.entries({ ...disk, ...credentials }).map(
       ([name, text]) => `<${name}>${text}</${name}>`,
     );
     Object.assign(role.cloud.machines.get("1")?.template ?? {}, { DISK: xml.join("") });

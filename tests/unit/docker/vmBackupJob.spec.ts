@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { Library } from "../../support/library";
 
-describe("The role vm-backup-job", () => {
+describe("The vm-backup-job command", () => {
   const library = Library.forChapter();
 
-  /** Runs it with an `ssh` that shows what it is to do in the pod, and ends there with each of these codes in turn. */
+  /** Runs the command with an `ssh` stub that prints the remote command and exits with each of these codes in turn. */
   const run = (task: string, ...codes: number[]) =>
     library.script(`
       export ROLE=vm-backup-job TMPDIR=/tmp/role OPENNEBULA_FRONT_END=one-0
@@ -27,23 +27,23 @@ describe("The role vm-backup-job", () => {
       export -f ssh sleep
       bash "$LIBRARY/roles/vm-backup-job"`);
 
-  it("gives the front-end its settings on stdin", async () => {
+  it("passes its settings to the front-end on stdin", async () => {
     const { code, stderr } = await run("settings", 0);
     expect(stderr).to.match(/one-0 \S+\/entrypoint vm-backup settings: the settings\n/);
     expect(code).to.equal(0);
   });
 
-  it("goes on after a broken connection, with the time at which it began", async () => {
+  it("resumes after a lost connection with the original start time", async () => {
     const { code, stderr } = await run("run", 255, 0);
     const times = [...stderr.matchAll(/vm-backup run (\d+): the settings/g)].map(
       ([, time]) => time,
     );
-    // The front-end's clock, not the Job's.
+    // The time comes from the front-end's clock, not the Job's.
     expect(times).to.deep.equal(["1700000000", "1700000000"]);
     expect(code).to.equal(0);
   });
 
-  it("fails with the reason that the front-end gives", async () => {
+  it("fails with the cause that the front-end reports", async () => {
     const { code, stderr } = await run("run", 1);
     expect(stderr).to.match(/vm-backup-job: db \(2\): no room\n$/);
     expect(code).to.equal(1);

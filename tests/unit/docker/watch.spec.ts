@@ -3,9 +3,9 @@ import { testRuby } from "../../support/rubyTable";
 
 const scripts = Library.forChapter("ruby");
 
-// A status is state, term, index of the last log record, committed index, term of the last record.
-describe("A leader", () => {
-  const setting = `
+// A status consists of Raft state, term, last log index, commit index and term of the last record.
+describe("A Raft leader", () => {
+  const prelude = `
     Status.define_singleton_method(:ask) { |*call| puts call.join(' ') }
     def looks(*looks, own: [3, 4, 9, 9, 4])
       members = Struct.new(:statuses).new
@@ -20,18 +20,34 @@ describe("A leader", () => {
   const behind = "{ 0 => [2, 4, 7, 7, 4], 2 => [2, 4, 9, 9, 4] }";
   const call = "127.0.0.1 one.cluster.update 0  1";
 
-  testRuby(scripts, ["empty_record"], setting, [
-    ["writes an empty record if a follower gets none", `looks(${behind}, ${behind})`, call],
-    ["writes none if all have its records", `looks(*[{ 0 => [2, 4, 9, 9, 4] }] * 2)`, ""],
-    ["writes none if they get records", `looks(${behind}, { 0 => [2, 4, 8, 8, 4] })`, ""],
-    ["writes none for a pod without an answer", `looks(${behind}, { 0 => nil })`, ""],
-    ["writes none as follower", `looks(${behind}, ${behind}, own: [2, 4, 9, 9, 4])`, ""],
+  testRuby(scripts, ["empty_record"], prelude, [
+    [
+      "writes an empty record if a lagging follower makes no progress",
+      `looks(${behind}, ${behind})`,
+      call,
+    ],
+    [
+      "writes no empty record if all followers are up to date",
+      `looks(*[{ 0 => [2, 4, 9, 9, 4] }] * 2)`,
+      "",
+    ],
+    [
+      "writes no empty record while followers make progress",
+      `looks(${behind}, { 0 => [2, 4, 8, 8, 4] })`,
+      "",
+    ],
+    ["writes no empty record for an unresponsive follower", `looks(${behind}, { 0 => nil })`, ""],
+    [
+      "writes no empty record after becoming a follower",
+      `looks(${behind}, ${behind}, own: [2, 4, 9, 9, 4])`,
+      "",
+    ],
   ]);
 });
 
-describe("A follower", () => {
-  // Two minutes. The others' states come with the indexes of their last records, the pod's own with what it has accepted.
-  const setting = `
+describe("A Raft follower", () => {
+  // Simulates two minutes. Other replicas are [state, last log index]; `own` is [state, last accepted index].
+  const prelude = `
     def watched(*others, own: [2, 7])
       others = others.each_with_index.to_h { |(state, last), place| [place, state && Status.new(state, 4, last, 9, 4)] }
       members = Struct.new(:statuses, :needed).new(others, 1)
@@ -52,9 +68,9 @@ describe("A follower", () => {
   const accepting = (last: string): string =>
     `watched([3, 99], [2, 99], own: [2, ->(look) { ${last} }])`;
 
-  testRuby(scripts, ["replication"], setting, [
+  testRuby(scripts, ["replication"], prelude, [
     [
-      "joins the zone again if it is sent no record for a minute",
+      "rejoins the zone if it receives no records for a minute",
       "watched([3, 99], [2, 99])",
       /^raft: this pod is sent no log record after 7: .*\nends after 80 s\nnot ready$/,
     ],
@@ -76,19 +92,23 @@ describe("A follower", () => {
       "watched([3, 5007], [nil, 0])",
       "goes on\nnot ready",
     ],
-    ["stays if it is needed for a majority", "watched([3, 99], [nil, 0])", "goes on\nnot ready"],
     [
-      "isn't ready when its oned doesn't answer, and has to prove itself again",
+      "keeps running if it is needed for quorum",
+      "watched([3, 99], [nil, 0])",
+      "goes on\nnot ready",
+    ],
+    [
+      "isn't ready while its oned doesn't respond, and must catch up again",
       "watched([3, 7], [2, 7], own: [->(look) { look < 13 ? 2 : nil }, 7])",
       "forgets\ngoes on\nnot ready",
     ],
-    ["is ready when it leads", "watched([2, 7], [2, 7], own: [3, 7])", "goes on\nready"],
+    ["is ready once it is the leader", "watched([2, 7], [2, 7], own: [3, 7])", "goes on\nready"],
   ]);
 });
 
-describe("The first pod, when `replicas` becomes 1 again", () => {
-  // The others have stopped already, and the ConfigMap doesn't say that this pod has all records.
-  const setting = `
+describe("The first pod during a scale-down to one replica", () => {
+  // The other pods have already stopped, and the ConfigMap doesn't record that this pod's log is complete.
+  const prelude = `
     def stops(before, now)
       before, now = [before, now].map { |status| Status.new(*status, 9, 9) }
       Status.define_singleton_method(:of) { |_| now }
@@ -102,16 +122,16 @@ describe("The first pod, when `replicas` becomes 1 again", () => {
     end`;
   const stops = "raft: this pod stops\n2";
 
-  testRuby(scripts, ["leave"], setting, [
-    ["stops as leader", "stops([3, 4], [3, 4])", stops],
-    ["stops if it led until the others stopped", "stops([3, 4], [1, 4])", stops],
-    ["stays if it never led", "stops([1, 4], [1, 4])", "0"],
-    ["stays if it led in an earlier term", "stops([3, 3], [1, 4])", "0"],
+  testRuby(scripts, ["leave"], prelude, [
+    ["stops if it is the leader", "stops([3, 4], [3, 4])", stops],
+    ["stops if it was the leader until the other pods stopped", "stops([3, 4], [1, 4])", stops],
+    ["keeps running if it was never the leader", "stops([1, 4], [1, 4])", "0"],
+    ["keeps running if it was the leader only in an earlier term", "stops([3, 3], [1, 4])", "0"],
   ]);
 });
 
-describe("A pod that was deleted by force", () => {
-  const setting = `
+describe("A force-deleted pod", () => {
+  const prelude = `
     OWN, OTHER = %w[an-identity another].map { |uid| { 'metadata' => { 'uid' => uid } } }
     def watched(found, *changes)
       cluster = Struct.new(:found, :all) do
@@ -123,13 +143,13 @@ describe("A pod that was deleted by force", () => {
       pod.follow
       puts pod.replaced? ? 'ends' : 'goes on'
     end`;
-  const ends = "raft: this pod was deleted: its oned ends\nends";
+  const exits = "raft: this pod was deleted: its oned ends\nends";
 
-  testRuby(scripts, ["replaced_pod"], setting, [
-    ["ends if there is no pod of its name", "watched(nil)", ends],
-    ["ends if another one has its name", "watched(OTHER)", ends],
-    ["ends as soon as it is deleted", "watched(OWN, ['DELETED', OWN])", ends],
-    ["ends if it has missed the deletion", "watched(OWN, ['MODIFIED', OTHER])", ends],
-    ["goes on while it exists", "watched(OWN, ['MODIFIED', OWN])", "goes on"],
+  testRuby(scripts, ["replaced_pod"], prelude, [
+    ["exits if no pod has its name", "watched(nil)", exits],
+    ["exits if another pod has its name", "watched(OTHER)", exits],
+    ["exits as soon as it sees the deletion", "watched(OWN, ['DELETED', OWN])", exits],
+    ["exits if it missed the deletion event", "watched(OWN, ['MODIFIED', OTHER])", exits],
+    ["keeps running while its Pod object exists", "watched(OWN, ['MODIFIED', OWN])", "goes on"],
   ]);
 });
