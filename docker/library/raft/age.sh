@@ -15,7 +15,7 @@ begun=-$RARELY
 begin_again() {
   [[ -e /run/one/members && ! -e $OLDER ]] && ((SECONDS - begun >= RARELY)) || return
   begun=$SECONDS
-  say "the database has become older than this volume, which knows of later objects: oned starts again with it"
+  say "the database has become older than this volume, which records newer objects: restarting oned"
   echo older >"$UNFIT"
 }
 

@@ -56,10 +56,10 @@ others_are_behind() {
 refuse_older() {
   local each own
   [[ -s $HOME/.one/one_key ]] || return 0
-  own=$(numbers) || stop "the database can't be asked for the numbers of its objects, for the reason above."
+  own=$(numbers) || stop "failed to query the database for its object IDs, for the reason above."
   for each in $(others); do
     run_in "$each" 'if cmp -s - .one/one_key; then cat .opennebula-kubernetes/given 2>/dev/null || true; fi' <"$HOME/.one/one_key" >"$TMPDIR/given" || return
     [[ -z $(later_than "$own" "$TMPDIR/given") ]] ||
-      stop "$(member_name "$each") has a later database than this pod, whose volume may come from a snapshot: give this pod an empty volume to copy that one, or delete .opennebula-kubernetes/given on the volumes of the others to go on with this one."
+      stop "$(member_name "$each") has a newer database than this pod, whose volume may have been restored from a snapshot. To copy the newer database, give this pod an empty volume. To keep this pod's database, delete .opennebula-kubernetes/given on the volumes of the other pods."
   done
 }

@@ -27,7 +27,7 @@ module Raft
                                   resourceVersion: found['metadata']['resourceVersion'])
       each_line("/api/v1/namespaces/#{@namespace}/pods?#{query}", FOLLOWED) do |line|
         kind, pod = JSON.parse(line).values_at('type', 'object')
-        raise Refused, "#{name} can't be watched: #{pod['message']}" if kind == 'ERROR'
+        raise Refused, "failed to watch #{name}: #{pod['message']}" if kind == 'ERROR'
 
         yield kind, pod
       end
@@ -72,7 +72,7 @@ module Raft
                message: message, source: { component: 'opennebula-raft' }, firstTimestamp: now, lastTimestamp: now, count: 1 }
       ask('POST', "/api/v1/namespaces/#{@namespace}/events", said, 'application/json')
     rescue Refused => e
-      warn "raft: the event can't be written: #{e.message}"
+      warn "raft: failed to create the event: #{e.message}"
     end
 
     private

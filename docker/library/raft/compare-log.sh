@@ -11,7 +11,7 @@ asked_since=
 
 # replace_database EPOCH REASON: marks the database on this volume, so that a copy of the leader's replaces it
 replace_database() {
-  say "the database on this volume differs from the zone's: $2"
+  say "the database on this volume has diverged from the zone's: $2"
   write_marker diverged "$1"
 }
 
@@ -45,15 +45,15 @@ copy_longest_log() {
 is_consistent() {
   local own result='' index from='' term committed
   if has_skipped_record; then
-    replace_database "$1" "a record of the log was skipped"
+    replace_database "$1" "a log record was skipped"
     return 1
   fi
-  own=$(open_records) || stop "the log of the database can't be read, for the reason above."
+  own=$(open_records) || stop "failed to read the Raft log, for the reason above."
   ! read -r from _ term committed < <(leader) || read -r result index < <(compare "$own" "$from" "$term") || true
   case $result in
   same) ;;
   cut)
-    say "deleting the log records from $index on: no other pod has them, and no client has an answer to them"
+    say "truncating the log from record $index: no other replica has these records, and they were never acknowledged to a client"
     cut_log "$index" || return
     ;;
   other)

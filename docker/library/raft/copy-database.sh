@@ -27,12 +27,12 @@ copy_from() {
   (umask 077 && mkdir -p "$JOINING")
   if ! run_in "$1" bash -s <<<"$(declare -f "${ASKING[@]}" dump_live copy_database hypervisor_files)"$'\n'"$SEND_DATABASE" |
     tar -xf - -C "$JOINING"; then
-    say "$(member_name "$1") hasn't sent its database, for the reason above; asking again"
+    say "failed to receive the database from $(member_name "$1"), for the reason above; retrying"
     return 1
   fi
   answer=$(damage_of_copy)
   if [[ -n $answer ]]; then
-    say "the copy of $(member_name "$1")'s database is damaged ($answer); asking again"
+    say "the copy of $(member_name "$1")'s database is corrupt ($answer); retrying"
     return 1
   fi
   sync "$JOINING/one.db"
@@ -43,10 +43,10 @@ set_aside() {
   local aside=$HOME/backups/set-aside tables
   tables=$(tables_of_server) || exit
   [[ -n $tables || -s $HOME/one.db ]] || return 0
-  say "the database that was on this volume is kept in $aside"
+  say "saved this volume's previous database in $aside"
   rm -rf "$aside"
   (umask 077 && mkdir -p "$aside")
-  [[ -z $tables ]] || (umask 077 && copy_database "$aside/database.sql") || stop "the database can't be kept, for the reason above."
+  [[ -z $tables ]] || (umask 077 && copy_database "$aside/database.sql") || stop "failed to save the existing database, for the reason above."
   # With a database on a server, this file is from before the change to it.
   [[ ! -e $HOME/one.db ]] || mv -f "$HOME"/one.db* "$aside/"
 }
@@ -57,7 +57,7 @@ use_copy() {
   # An incomplete copy isn't worth keeping.
   [[ $(marker) == copying* ]] || set_aside
   write_marker copying - || return
-  rsync -a --exclude /one.db --exclude /.one/one_endpoint "$JOINING/" "$HOME/" || stop "the copy can't be put in its place, for the reason above."
+  rsync -a --exclude /one.db --exclude /.one/one_endpoint "$JOINING/" "$HOME/" || stop "failed to install the database copy, for the reason above."
   put_copy
   # A new password of serveradmin is in the copy, or will be changed in all databases. An upgrade or a move was that of the former one.
   rm -rf "$JOINING" "$HOME/.opennebula-kubernetes"/{serveradmin.next,upgrading,moved,given} "$IN_USE"

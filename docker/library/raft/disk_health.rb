@@ -30,7 +30,7 @@ module Raft
       found = problem
       return true if found.nil? || followers < @members.needed + 1
 
-      warn "raft: this pod stops leading: #{found}"
+      warn "raft: this replica is giving up leadership: #{found}"
       File.write(FILE, found)
       false
     end
@@ -43,7 +43,7 @@ module Raft
     end
 
     def problem
-      return ("the data volume doesn't answer" if now - @begun > PATIENCE) if @check.alive?
+      return ("the data volume isn't responding" if now - @begun > PATIENCE) if @check.alive?
 
       @check.value
     end
@@ -56,7 +56,7 @@ module Raft
       FileUtils.rm_f(PROBE)
       nil
     rescue SystemCallError => e
-      "the data volume can't be written: #{e.message}"
+      "the data volume isn't writable: #{e.message}"
     end
 
     # All pods use the same database server, so another leader wouldn't help.
@@ -64,7 +64,7 @@ module Raft
       return if Database.on_server?
 
       said, answered = Database.ask('SELECT COUNT(*) FROM pool_control')
-      "the database can't be read: #{said.strip}" unless answered || said.match?(/locked|busy/)
+      "failed to read the database: #{said.strip}" unless answered || said.match?(/locked|busy/)
     end
 
     # Another leader needs a majority without this pod.

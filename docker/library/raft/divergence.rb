@@ -39,7 +39,7 @@ module Raft
       found ? FileUtils.touch(FILE) : FileUtils.rm_f(FILE)
       return true if found.nil? || !replaceable?(status)
 
-      report("the database of this pod differs from the zone's: #{found}. A copy of the leader's replaces it")
+      report("this replica's database has diverged from the zone's: #{found}. Replacing it with a copy of the leader's")
       give_up
       false
     end
@@ -64,13 +64,13 @@ module Raft
       open, applied = records(status)
       # Without an answer, it is unknown how long the record has waited.
       return @open_record = nil if open.nil? || open.negative?
-      return "it has skipped record #{open} of the log" if open < applied
+      return "log record #{open} was skipped" if open < applied
 
       # The wait begins when the record is first seen committed: during a partition, the previous check may be long ago.
       committed = status.follows? && open <= status.commit
       @waits_since = now if open != @open_record || !committed
       @open_record = (open if committed)
-      "record #{open} of the log is committed, and isn't applied" if now - @waits_since > PATIENCE
+      "log record #{open} is committed but not applied" if now - @waits_since > PATIENCE
     end
 
     # Indexes of the oldest record that wasn't applied and of the newest that was. On a volume that hangs, the query never ends.
@@ -98,7 +98,7 @@ module Raft
       others = @members.statuses.values.compact.select(&:takes_part?)
       return true if others.size > @members.needed && (status.leads? || others.any?(&:leads?))
 
-      report("the database of this pod differs from the zone's. It is replaced when the others have a majority without it")
+      report("this replica's database has diverged from the zone's. It will be replaced when the other replicas have quorum without it")
       false
     end
 

@@ -74,11 +74,11 @@ module Raft
       return if leads == @label && (!leads || now - @labelled < REPEAT)
 
       @cluster.label(@members.pod(@members.own), leads)
-      say(leads ? 'this pod leads' : 'this pod does not lead') if leads != @label
+      say(leads ? 'this pod is the leader' : 'this pod is not the leader') if leads != @label
       @label = leads
       @labelled = now
     rescue Cluster::Refused => e
-      say("the label can't be set: #{e.message}") if e.message != @refused
+      say("failed to set the leader label: #{e.message}") if e.message != @refused
       @refused = e.message
     end
 
@@ -90,7 +90,7 @@ module Raft
         @cluster.label(pod, false) if @cluster.labelled?(pod)
       end
     rescue Cluster::Refused => e
-      say("the label of another pod can't be removed: #{e.message}")
+      say("failed to remove the leader label from another pod: #{e.message}")
     end
 
     def say(text)

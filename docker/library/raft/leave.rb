@@ -31,7 +31,7 @@ module Raft
       return unless !shrinking || may_leave?(status)
 
       File.write(HANDED, @epoch.current) if shrinking && !@members.own.zero?
-      warn 'raft: this pod stops'
+      warn 'raft: this pod is stopping'
       File.write("#{FOLDER}/left.new", status&.leads? && !shrinking ? 'as leader' : 'at leisure')
       File.rename("#{FOLDER}/left.new", "#{FOLDER}/left")
     rescue Cluster::Refused => e

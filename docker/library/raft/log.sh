@@ -50,10 +50,10 @@ unapplied() {
 # its statement: a call that was repeated may have written the same row twice.
 apply_log() {
   ask_live "SELECT log_index, sqlcmd FROM logdb WHERE applied = '0' ORDER BY log_index" >"$TMPDIR/log" ||
-    stop "the log of the database can't be read, for the reason above."
+    stop "failed to read the Raft log, for the reason above."
   [[ -s $TMPDIR/log ]] || return 0
-  say "applying the last $(wc -l <"$TMPDIR/log") records of the log"
+  say "applying the last $(wc -l <"$TMPDIR/log") log records"
   ruby "$LIBRARY/raft/apply_log.rb" <"$TMPDIR/log" | run_statements || true
   [[ $(unapplied) == 0 ]] ||
-    stop "the last records of the log can't be applied, for the reason above."
+    stop "failed to apply the last log records, for the reason above."
 }

@@ -12,7 +12,7 @@ tables_of_server() {
   on_server || return 0
   ask_live "SELECT table_name FROM information_schema.tables
     WHERE table_schema = DATABASE() AND table_name <> 'opennebula_kubernetes_cloud'" ||
-    stop_for_now "the tables of the database $(place) can't be listed, for the reason above."
+    stop_for_now "failed to list the tables of database $(place), for the reason above."
 }
 
 # has_database: true if this volume has a database. A database on a server is still there when the volume is lost.
@@ -43,7 +43,7 @@ copy_database() {
 damage_of_copy() {
   local answer
   if on_server; then
-    tail -n 1 "$JOINING/one.db" | grep -a '^-- Dump completed' >/dev/null || echo "its dump has no end"
+    tail -n 1 "$JOINING/one.db" | grep -a '^-- Dump completed' >/dev/null || echo "the dump is truncated"
   else
     answer=$(sqlite3 -bail "$JOINING/one.db" "PRAGMA integrity_check" 2>&1) || true
     [[ $answer == ok ]] || echo "$answer"
@@ -59,7 +59,7 @@ refuse_foreign() {
   [[ $theirs == "$(HOME=$JOINING cloud)" ]] && return
   # After the restore of another cloud's backup, it is this front-end's former one.
   [[ -s $HOME/.one/one_key && $theirs == "$(cloud)" ]] ||
-    stop "the database $(place), which this pod is to have, has another front-end's content: drop it if it isn't needed, or give another name in database.name."
+    stop "database $(place), which is assigned to this pod, contains another front-end's data. Drop it if it isn't needed, or set database.name to another name."
 }
 
 # owned PREFIX: statements that name the owner of tables with this before their names
@@ -72,7 +72,7 @@ owned() {
 put_copy() {
   if on_server; then
     { in_database <<<"$(owned "")" && load_dump "$JOINING/one.db" owned; } ||
-      stop_for_now "the copy can't be put into the database $(place), for the reason above."
+      stop_for_now "failed to load the copy into database $(place), for the reason above."
   else
     # SQLite would apply a journal of the former database to this one.
     rm -f "$HOME"/one.db-{journal,wal,shm}

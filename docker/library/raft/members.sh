@@ -20,7 +20,7 @@ readonly REPLACED=$RAFT_RUN/replaced
 # leave_if_replaced: the new pod can use the data volume only when this process has ended
 leave_if_replaced() {
   [[ ! -e $REPLACED ]] ||
-    stop_for_now "this pod was deleted, and a new one may already wait for its data volume: oned ends here."
+    stop_for_now "this pod was deleted, and its replacement may be waiting for the data volume: stopping oned."
 }
 
 ordinal() {

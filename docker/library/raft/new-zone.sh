@@ -31,13 +31,13 @@ make_zone() {
   fi
   OPENNEBULA_SOLO=yes /usr/local/bin/entrypoint database || exit
   if ! has_database || [[ $(stored_zone 2>/dev/null || true) == "" ]] || [[ -n $(stored_zone | server_steps) ]]; then
-    say "making a zone of $REPLICAS servers"
+    say "creating a zone with $REPLICAS servers"
     while_solo set_servers env
   fi
   # A new database has the password of serveradmin that is asked for.
   [[ -z ${OPENNEBULA_SERVERADMIN_GENERATION:-} || -s $kept/serveradmin ]] ||
     write_secret "$kept/serveradmin" <<<"$OPENNEBULA_SERVERADMIN_GENERATION"
-  write_marker seed "$epoch" || stop "$MARKER can't be written, for the reason above."
+  write_marker seed "$epoch" || stop "failed to write $MARKER, for the reason above."
   record_epoch "$epoch" "${1:-}"
 }
 
@@ -47,7 +47,7 @@ refuse_handed() {
   for each in $(others); do
     found=$(run_in "$each" 'cat .opennebula-kubernetes/raft-handed 2>/dev/null || true' </dev/null) || return 1
     [[ $found != "$1" ]] ||
-      stop "the first pod has no database, and those of the other pods are from before \`replicas\` became 1: restore a backup, or delete $MARKER-handed in each pod to go on with them."
+      stop "the first pod has no database, and the databases of the other pods predate the scale-down of \`replicas\` to 1. Restore a backup, or delete $MARKER-handed in each pod to continue with those databases."
   done
 }
 
@@ -55,17 +55,17 @@ refuse_handed() {
 begin() {
   local role epoch found number
   read -r role epoch < <(marker)
-  found=$(markers_of_others) || { say_once "waiting for the other pods to say what is on their volumes" && return 1; }
+  found=$(markers_of_others) || { say_once "waiting for the other pods to report the state of their volumes" && return 1; }
   if [[ $role == seed ]]; then
     # A start that made the zone was interrupted before it recorded the epoch.
     record_epoch "$epoch"
   elif [[ $role != none && $role != copying ]]; then
     (($(grep -c " $epoch\$" <<<"$found") >= REPLICAS / 2)) ||
-      { say_once "waiting: too few of the other pods' volumes belong to the zone of this one" && return 1; }
+      { say_once "waiting: too few of the other pods' volumes belong to this pod's zone" && return 1; }
     record_epoch "$epoch"
   elif { [[ $role == none ]] && has_database; } || ! grep -qv '^none$' <<<"$found"; then
     # If a copy was being put in the place of this database, one of the two is there, and nobody else has any.
-    ! has_database || refuse_older || { say_once "waiting for the other pods to say how new their databases are" && return 1; }
+    ! has_database || refuse_older || { say_once "waiting for the other pods to report the age of their databases" && return 1; }
     # shellcheck disable=SC2119
     make_zone
   else

@@ -68,7 +68,7 @@ keeps_database() {
     rebuild_zone "$1"
   else
     : >"$STANDBY"
-    say_once "standing by: $(member_name 0) changes the database of all pods when it starts again"
+    say_once "standing by: $(member_name 0) will update the database of all replicas when it restarts"
     sleep 1
   fi
   return 1
@@ -127,7 +127,7 @@ do_without_leader() {
   if [[ $2 == "$1" ]] || wants_restore; then
     rebuild_zone "$1"
   elif found=$(markers_of_others) && ! grep -qv '^none$' <<<"$found"; then
-    stop "the volumes of all pods are new, and this front-end had a database: restore a backup, or run \`destroy\` and \`up\` to begin a new cloud."
+    stop "the volumes of all pods are new, but this front-end had a database. Restore a backup, or run \`destroy\` and \`up\` to start a new cloud."
   else
     refuse_handed "$1" || true
   fi
@@ -137,13 +137,13 @@ do_without_leader() {
 rebuild_zone() {
   local from=
   is_rebuilding "$1" || from=$(newest "$1") || { wants_restore && others_stand_by && from=$(ordinal); } ||
-    { say_once "waiting until enough of the pods stand by for another database" && return; }
+    { say_once "waiting until enough pods are on standby for the new database" && return; }
   if ! is_rebuilding "$1" && [[ $from != "$(ordinal)" ]]; then
     ! copy_from "$from" || use_copy "$1"
     usable=
     return
   fi
-  say "changing the database of all pods"
+  say "updating the database of all replicas"
   must_write "$REBUILDING" <<<"$1"
   { wants_restore && ! unapplied &>/dev/null; } || apply_log
   make_next_zone "$1"

@@ -18,7 +18,7 @@ module Raft
 
     # Nil removes a name. This returns when the ConfigMap has the change.
     def update(changes)
-      @data = @write.call(changes) || raise(Kubernetes::Refused, "the ConfigMap of this zone is gone, so it can't have #{changes.keys.join(' and ')}")
+      @data = @write.call(changes) || raise(Kubernetes::Refused, "the zone's ConfigMap no longer exists: failed to store #{changes.keys.join(' and ')}")
       self
     end
   end

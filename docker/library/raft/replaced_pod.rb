@@ -41,7 +41,7 @@ module Raft
     end
 
     def leave
-      warn 'raft: this pod was deleted: its oned ends'
+      warn 'raft: this pod was deleted: stopping oned'
       FileUtils.mkdir_p(File.dirname(FILE))
       FileUtils.touch(FILE)
     end

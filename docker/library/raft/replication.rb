@@ -39,7 +39,7 @@ module Raft
       note(@proxy.same(leader.term) + FEW >= leader.index) if leader
       @since = now unless status.index == @index && behind?(status, others)
       @index = status.index
-      now - @since < PATIENCE || rejoin("this pod is sent no log record after #{@index}")
+      now - @since < PATIENCE || rejoin("this replica has received no log records after #{@index}")
     end
 
     private
@@ -73,7 +73,7 @@ module Raft
     end
 
     def rejoin(reason)
-      warn "raft: #{reason}: it joins the zone again"
+      warn "raft: #{reason}: rejoining the zone"
       File.write(DiskHealth::FILE, 'behind')
       begin_again(false)
       false

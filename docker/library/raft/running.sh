@@ -25,7 +25,7 @@ join_zone() {
   local error
   wait_for_room "$HOME"
   error=$(write_error "$HOME")
-  [[ -z $error ]] || stop "the data volume can't be written: ${error##*: }"
+  [[ -z $error ]] || stop "the data volume isn't writable: ${error##*: }"
   /bin/bash "$LIBRARY/raft/join-zone"
   rm -f "$UNFIT"
   notice_age
@@ -60,7 +60,7 @@ run_member() {
       pause 0.2
     done
     [[ -z $asked && ! -e $LEFT ]] && ((code > 128 && SECONDS - since >= STEADY)) || exit "$code"
-    say "oned has ended with code $code: it joins the zone again"
+    say "oned exited with code $code: rejoining the zone"
     trap - TERM INT
     join_zone
   done

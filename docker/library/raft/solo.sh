@@ -14,7 +14,7 @@ solo_configuration() {
 
 answers_solo() {
   local state
-  kill -0 "$solo" 2>/dev/null || stop "oned has ended in solo mode, for the reason above."
+  kill -0 "$solo" 2>/dev/null || stop "oned exited in solo mode, for the reason above."
   # shellcheck disable=SC2153
   read -r state _ < <(raft_status "127.0.0.1:$ONED_PORT") && ((state == SOLO))
 }
@@ -26,8 +26,8 @@ while_solo() {
   solo_configuration >"$CONFIGURATION"
   PATH=/usr/lib/one/sh/override:$PATH /usr/bin/oned -f &
   solo=$!
-  wait_for "oned to answer in solo mode" answers_solo
-  "$@" || stop "the zone's servers can't be set, for the reason above."
+  wait_for "oned to respond in solo mode" answers_solo
+  "$@" || stop "failed to set the zone's servers, for the reason above."
   kill -TERM "$solo"
   wait "$solo" || true
   rm -f /run/lock/one/one

@@ -33,6 +33,6 @@ stand_by() {
     sleep 2
   else
     rm -f "$STANDBY"
-    say_once "waiting for $(member_name 0) to make the zone"
+    say_once "waiting for $(member_name 0) to create the zone"
   fi
 }

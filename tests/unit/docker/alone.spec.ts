@@ -105,7 +105,7 @@ describe("The first pod with a volume restored from a snapshot", () => {
   }
 
   it("doesn't make the other replicas copy its older database", async () => {
-    expect(await run("")).to.match(/^\S+ one-1 has a later database than this pod, whose volume/);
+    expect(await run("")).to.match(/^\S+ one-1 has a newer database than this pod, whose volume/);
   });
 
   for (const [title, script] of [
@@ -132,7 +132,7 @@ describe("The first pod with a lost volume", () => {
     [
       "rejects databases that predate the scale-down to one replica",
       "echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed",
-      "has no database, and those of the other pods are from before `replicas` became 1: restore a backup",
+      "has no database, and the databases of the other pods predate the scale-down of `replicas` to 1. Restore a backup",
     ],
     [
       "may restore a backup over databases that predate the scale-down",

@@ -207,7 +207,7 @@ describe("Host enrollment", () => {
       expect(listUpdatedHosts(calls)).to.deep.equal(["kvm1", "kvm2"]);
       expect(states.map(({ version }) => version)).to.deep.equal(["7.4.1", "7.4.0", "7.4.0"]);
       expect(states[2]).to.include({ missed: true });
-      expect(lines).to.include("warning: kvm3: keeps OpenNebula 7.4.0, since kvm2 failed");
+      expect(lines).to.include("warning: kvm3: stays on OpenNebula 7.4.0 because kvm2 failed");
       expect(lines).to.include("failed: kvm2: OpenNebula 7.4.1 can't be installed: E: no space");
     });
 

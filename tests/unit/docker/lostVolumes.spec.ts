@@ -30,7 +30,7 @@ describe("Replicas that have all lost their volumes", () => {
 
   it("report the loss", async () => {
     expect(await run("joins 1; joins 0")).to.match(
-      /^one-0: the volumes of all pods are new, .* restore a backup/,
+      /^one-0: the volumes of all pods are new, .* Restore a backup/,
     );
   });
 
@@ -39,14 +39,14 @@ describe("Replicas that have all lost their volumes", () => {
       for each in 1 2; do echo joined 12ab >/tmp/pod$each/.opennebula-kubernetes/raft; done
       echo 12ab >/tmp/pod2/.opennebula-kubernetes/raft-handed; joins 0`);
     expect(output).to.match(
-      /^one-0: the first pod has no database, and those of the other pods are from before `replicas` became 1/,
+      /^one-0: the first pod has no database, and the databases of the other pods predate the scale-down of `replicas` to 1/,
     );
   });
 
   it("restore a backup: the other pods report ready so that the first pod is replaced and runs the restore", async () => {
     expect(await run("restore=yes; joins 1; rm /run/one/raft/standby; waiting='1 2'; joins 0")).to
       .equal(`one-1: counts as ready
-one-0: changing the database of all pods
+one-0: updating the database of all replicas
 one-0: makes a zone in the place of 12ab`);
   });
 
@@ -68,12 +68,12 @@ one-0: makes a zone in the place of 12ab`);
       use_copy 12ab || true
       (make_zone 12ab || true) || true`);
     expect(output).not.to.match(/replaces|names the zone/);
-    expect(output).to.contain("raft can't be written, for the reason above.");
+    expect(output).to.match(/failed to write \S+raft, for the reason above\./);
   });
 
   it("don't restore while a replica may still be running", async () => {
     expect(await run("restore=yes; waiting=1; joins 0")).to.equal(
-      "one-0: waiting until enough of the pods stand by for another database",
+      "one-0: waiting until enough pods are on standby for the new database",
     );
   });
 });

@@ -91,7 +91,7 @@ describe("The database check at startup", () => {
       for ((i = 0; i < 100; i++)); do [[ -e $OLDER ]] || break; sleep 0.1; done
       numbers_now; ls $OLDER $UNFIT 2>&1 || true`);
     expect(output).to.match(/^older\n\S+older\n3\n4\n[^\n]*\n10003\n10007\n.*<RESTORED_BACKUP>/);
-    expect(output).to.match(/oned starts again with it/);
+    expect(output).to.match(/newer objects: restarting oned/);
   });
 
   it("doesn't mistake the ID of a failed allocation for a rollback", async () => {

@@ -72,7 +72,7 @@ describe("A replica with a diverged database", () => {
     end
     SKIPPED = [[7, 3, 1], [8, 4, 0], [9, 4, 1]]`;
   const exits =
-    /^raft: .*A copy of the leader's replaces it\none-1 DatabaseDiverged\nends\ndiverged 12ab\ndiverged\nunfit/;
+    /^raft: .*Replacing it with a copy of the leader's\none-1 DatabaseDiverged\nends\ndiverged 12ab\ndiverged\nunfit/;
 
   const keepsRunning = "goes on\njoined 12ab";
 
@@ -92,7 +92,7 @@ describe("A replica with a diverged database", () => {
     [
       "keeps running but reports not ready if it is needed for quorum",
       "watched(SKIPPED, 2, 3, nil)",
-      /when the others have a majority.*\none-1 DatabaseDiverged\ngoes on\njoined 12ab\ndiverged/,
+      /when the other replicas have quorum.*\none-1 DatabaseDiverged\ngoes on\njoined 12ab\ndiverged/,
     ],
     [
       "allows time to apply a record that was committed while the checks were delayed",

@@ -43,12 +43,12 @@ describe("VM failover", () => {
       const starting = { ...kvm1, sub: 2 };
       const onOtherHost = { host: "kvm2" };
       expect(await forecast({ 1: kvm1, 2: off, 3: starting, 4: onOtherHost })).to.equal(
-        "if kvm1 dies, 1 of 1 virtual machines start elsewhere",
+        "if kvm1 fails, 1 of 1 virtual machines start elsewhere",
       );
       const large = { ...kvm1, memory: 9000 };
       const optedOut = { ...kvm1, attributes: "<RECOVERY>no</RECOVERY>" };
       expect(await forecast({ 1: kvm1, 2: large, 3: optedOut })).to.equal(
-        "if kvm1 dies, 1 of 3 virtual machines start elsewhere; " +
+        "if kvm1 fails, 1 of 3 virtual machines start elsewhere; " +
           'vm2 needs 9000 MB of memory, which no other host has free; vm3 has RECOVERY = "NO"',
       );
       expect(await forecast({ 1: { ...kvm1, locked: true } })).to.contain(
@@ -66,7 +66,7 @@ describe("VM failover", () => {
 
     it("excludes hosts that are about to be removed", async () => {
       expect(await forecast({ 1: kvm1 }, true, {}, "--without kvm2")).to.equal(
-        "if kvm1 dies, 0 of 1 virtual machines start elsewhere; vm1 has no other available host",
+        "if kvm1 fails, 0 of 1 virtual machines start elsewhere; vm1 has no other available host",
       );
       expect(await forecast({ 1: kvm1 }, true, {}, "--without kvm1")).to.equal(undefined);
     });
@@ -74,14 +74,14 @@ describe("VM failover", () => {
     it("counts no VMs if the fencing device is unusable", async () => {
       const fault = "its fencing device at 192.0.2.9 doesn't respond";
       expect(await forecast({ 1: kvm1 }, true, { fault })).to.equal(
-        `if kvm1 dies, 0 of 1 virtual machines start elsewhere automatically, because ${fault}. ` +
+        `if kvm1 fails, 0 of 1 virtual machines start elsewhere automatically, because ${fault}. ` +
           "After `npx opennebula-kubernetes hypervisors dead kvm1`, 1 of them do",
       );
     });
 
     it("reports VMs with local disks, and assigns capacity by priority", async () => {
       expect(await forecast({ 1: kvm1, 2: kvm1 }, false)).to.equal(
-        "if kvm1 dies, 0 of 2 virtual machines start elsewhere; vm2, vm1: each has its disks on this host only",
+        "if kvm1 fails, 0 of 2 virtual machines start elsewhere; vm2, vm1: each has its disks on this host only",
       );
       const highPriority = "<RECOVERY_PRIORITY>9</RECOVERY_PRIORITY>";
       const large = { ...kvm1, memory: 6000 };

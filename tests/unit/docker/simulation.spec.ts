@@ -128,7 +128,7 @@ describe("The simulated VMs", () => {
     expect(await runVmDriver(messages, "m.all.sort.inspect, m.doubles.size")).to.equal(
       [
         ...["INIT SUCCESS - -", "DEPLOY SUCCESS 7 one-7", "MIGRATE SUCCESS 7 one-7"],
-        "DEPLOY FAILURE 7 machine 7 runs on kvm2 already",
+        "DEPLOY FAILURE 7 VM 7 is already running on kvm2",
         ...["DEPLOY SUCCESS 8 one-8", "SHUTDOWN SUCCESS 8 one-8"],
         ...['[["7", ["kvm2"]], ["8", []]]', "0"],
       ].join("\n"),

@@ -72,7 +72,7 @@ describe("A Raft follower", () => {
     [
       "rejoins the zone if it receives no records for a minute",
       "watched([3, 99], [2, 99])",
-      /^raft: this pod is sent no log record after 7: .*\nends after 80 s\nnot ready$/,
+      /^raft: this replica has received no log records after 7: .*\nends after 80 s\nnot ready$/,
     ],
     ["is ready if it has the leader's records", "watched([3, 7], [2, 7])", "goes on\nready"],
     ["isn't ready while it catches up", accepting("7 + look / 5"), "goes on\nnot ready"],
@@ -120,7 +120,7 @@ describe("The first pod during a scale-down to one replica", () => {
       puts %w[/run/one/raft/left /var/lib/one/.opennebula-kubernetes/raft-complete].count { |file| File.exist?(file) }
       FileUtils.rm_f('/var/lib/one/.opennebula-kubernetes/raft-complete')
     end`;
-  const stops = "raft: this pod stops\n2";
+  const stops = "raft: this pod is stopping\n2";
 
   testRuby(scripts, ["leave"], prelude, [
     ["stops if it is the leader", "stops([3, 4], [3, 4])", stops],
@@ -143,7 +143,7 @@ describe("A force-deleted pod", () => {
       pod.follow
       puts pod.replaced? ? 'ends' : 'goes on'
     end`;
-  const exits = "raft: this pod was deleted: its oned ends\nends";
+  const exits = "raft: this pod was deleted: stopping oned\nends";
 
   testRuby(scripts, ["replaced_pod"], prelude, [
     ["exits if no pod has its name", "watched(nil)", exits],
