@@ -15,7 +15,7 @@ export interface Names {
   /** Files that the file loads directly. */
   readonly loads: Set<string>;
   /** The comment above the first line of code. */
-  readonly head: string;
+  readonly headerComment: string;
 }
 
 const entrypoint = "../entrypoint";
@@ -34,10 +34,10 @@ export async function namesInLibrary(): Promise<ReadonlyMap<string, Names>> {
 }
 
 async function parseSymbols(text: string): Promise<Names> {
-  const [head = ""] = /^(#.*\n)*/.exec(text) ?? [];
+  const [headerComment = ""] = /^(#.*\n)*/.exec(text) ?? [];
   const sets = { functions: new Set<string>(), constants: new Set<string>() };
   const used = { calls: new Set<string>(), reads: new Set<string>() };
-  const symbols = { ...sets, ...used, loads: new Set<string>(), head };
+  const symbols = { ...sets, ...used, loads: new Set<string>(), headerComment };
   const tree = await outputOf("shfmt", ["-ln=bash", "--to-json"], { input: text });
   collect(JSON.parse(tree) as Json, symbols, false);
   return symbols;
@@ -103,5 +103,5 @@ export function unloadedNames(file: string, all: ReadonlyMap<string, Names>): st
   return [
     ...[...fileSymbols.calls].filter((name) => isUnloaded(name, "functions")),
     ...[...fileSymbols.reads].filter((name) => isUnloaded(name, "constants")),
-  ].filter((name) => !new RegExp(`\\b${name}\\b`).test(fileSymbols.head));
+  ].filter((name) => !new RegExp(`\\b${name}\\b`).test(fileSymbols.headerComment));
 }

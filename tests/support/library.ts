@@ -21,9 +21,9 @@ const fastResticDir = join(projectFolder, "tests", "fixtures", "restic");
 
 /** A file of the image. Its text is split at each absolute path that the sandbox relocates. */
 interface ImageFile {
-  readonly place: string;
+  readonly imagePath: string;
   readonly mode: number;
-  readonly texts: readonly string[];
+  readonly segments: readonly string[];
 }
 
 let cachedFiles: readonly ImageFile[] | undefined;
@@ -34,9 +34,9 @@ function readImageFiles(): readonly ImageFile[] {
     ...[...imageScripts()].map(([name, file]) => [join(libraryDir, name), file] as const),
     ...commands.map((name) => [name, join(projectFolder, "docker", basename(name))] as const),
   ].map(([imagePath, file]) => ({
-    place: imagePath,
+    imagePath,
     mode: statSync(file).mode,
-    texts: readFileSync(file, "utf8").split(relocatedPaths),
+    segments: readFileSync(file, "utf8").split(relocatedPaths),
   }));
   return cachedFiles;
 }
@@ -48,10 +48,10 @@ export class Library {
   private copy(): void {
     this.root = temporaryFolder();
     const files = readImageFiles();
-    for (const directory of new Set(files.map(({ place: imagePath }) => dirname(imagePath)))) {
+    for (const directory of new Set(files.map(({ imagePath }) => dirname(imagePath)))) {
       mkdirSync(join(this.root, directory), { recursive: true });
     }
-    for (const { place: imagePath, mode, texts: segments } of files) {
+    for (const { imagePath, mode, segments } of files) {
       writeFileSync(join(this.root, imagePath), segments.join(`${this.root}/`), { mode });
     }
   }

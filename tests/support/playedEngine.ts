@@ -6,7 +6,7 @@ import { at, isObject } from "./wire";
 
 /** A resource in the state. A replacement with the same name has a different ID. */
 export interface Kept {
-  readonly declared: SnapshotResource;
+  readonly resource: SnapshotResource;
   readonly id: string;
 }
 
@@ -28,7 +28,7 @@ export class PlayedEngine {
 
   /** Runs an update that fails at step number `failingStep`, or never if it is 0. Returns the error, if any. */
   up(after: StackSnapshot, failingStep = 0): string | undefined {
-    const resources = [...this.state.values()].map(({ declared }) => declared);
+    const resources = [...this.state.values()].map(({ resource }) => resource);
     const steps = new Map(
       computeSteps({ ...after, resources }, after).flatMap((step) =>
         step.after ? [[step.after.key, step] as const] : [],
@@ -40,10 +40,10 @@ export class PlayedEngine {
       if (count === failingStep) throw new Error(`step ${String(count)} fails: ${description}`);
     };
     try {
-      for (const declared of after.resources) {
-        const step = steps.get(declared.key);
+      for (const resource of after.resources) {
+        const step = steps.get(resource.key);
         if (step) startStep(`${step.operation} ${step.kind} ${step.name}`);
-        this.put(declared, step);
+        this.put(resource, step);
       }
       this.removeRest(after, startStep);
       return undefined;
@@ -62,34 +62,34 @@ export class PlayedEngine {
 
   /** Drops resources that were deleted in the cluster from the state, as `up --refresh` does. */
   refresh(isGone: (entry: SnapshotResource) => boolean): void {
-    for (const [key, { declared }] of this.state) if (isGone(declared)) this.state.delete(key);
+    for (const [key, { resource }] of this.state) if (isGone(resource)) this.state.delete(key);
   }
 
-  private put(declared: SnapshotResource, step: PlanStep | undefined): void {
-    const key = step?.before?.key ?? declared.key;
+  private put(resource: SnapshotResource, step: PlanStep | undefined): void {
+    const key = step?.before?.key ?? resource.key;
     const previous = this.state.get(key);
     const isReplaced = previous !== undefined && step?.operation === "replace";
     if (isReplaced && isDeletedFirst(step)) this.changed.remove(previous);
     const isNew = previous === undefined || isReplaced;
     const next = isNew
-      ? { declared, id: `${declared.name} #${String((this.made += 1))}` }
-      : { declared: applyIgnoreChanges(previous.declared, declared), id: previous.id };
+      ? { resource, id: `${resource.name} #${String((this.made += 1))}` }
+      : { resource: applyIgnoreChanges(previous.resource, resource), id: previous.id };
     if (step) this.changed.put(next, isNew);
     this.state.delete(key);
-    this.state.set(declared.key, next);
+    this.state.set(resource.key, next);
     if (isReplaced && !isDeletedFirst(step)) this.replaced.push(previous);
   }
 
   private removeRest({ resources }: StackSnapshot, startStep: (description: string) => void): void {
-    const declared = new Set(resources.map(({ key }) => key));
-    const removed = [...this.state].filter(([key]) => !declared.has(key)).reverse();
+    const desiredKeys = new Set(resources.map(({ key }) => key));
+    const removed = [...this.state].filter(([key]) => !desiredKeys.has(key)).reverse();
     for (const entry of [...this.replaced]) {
-      startStep(`delete the replaced ${entry.declared.name}`);
+      startStep(`delete the replaced ${entry.resource.name}`);
       this.changed.remove(entry);
       this.replaced.shift();
     }
     for (const [key, entry] of removed) {
-      startStep(`delete ${entry.declared.name}`);
+      startStep(`delete ${entry.resource.name}`);
       this.changed.remove(entry);
       this.state.delete(key);
     }

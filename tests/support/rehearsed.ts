@@ -52,13 +52,13 @@ export function shippedStacks(): RehearsedStack[] {
     .filter((directory) => !existsSync(join(directory, "package.json")))
     .filter((directory) => readProject(directory).language === "nodejs");
   return [
-    ...listStackNames(readProject(projectFolder)).map((stack) => ({
+    ...listStackNames(readProject(projectFolder)).map((stack): RehearsedStack => ({
       title: `stack ${stack}`,
       folder: projectFolder,
       stack,
       program: ownProgram,
     })),
-    ...directories.map((directory) => ({
+    ...directories.map((directory): RehearsedStack => ({
       title: `example ${basename(directory)}`,
       folder: directory,
       stack: "dev",

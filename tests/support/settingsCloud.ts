@@ -27,8 +27,8 @@ const userKeyFingerprint = textAt(
 export class SettingsCloud {
   private readonly data = new KeptData();
   private readonly engine = new PlayedEngine({
-    put: ({ declared }, isNew) => {
-      this.put(declared, isNew);
+    put: ({ resource }, isNew) => {
+      this.put(resource, isNew);
     },
     remove: (entry) => {
       this.remove(entry);
@@ -170,10 +170,10 @@ export class SettingsCloud {
     this.data.at(location);
   }
 
-  private remove({ declared: { name: resource, type, inputs, lifecycle } }: Kept): void {
+  private remove({ resource: { name: resourceName, type, inputs, lifecycle } }: Kept): void {
     const kind = getResourceKind({ type, inputs });
     if (lifecycle?.isRetained === true) return;
-    if (type.endsWith(":SecretPatch")) this.keptPasswords.delete(this.keptIn(resource));
+    if (type.endsWith(":SecretPatch")) this.keptPasswords.delete(this.keptIn(resourceName));
     if (!/^(Namespace|PersistentVolumeClaim)$/.test(kind)) return;
     const [name, namespace] = [
       textAt(inputs, "metadata.name"),
@@ -240,7 +240,7 @@ export class SettingsCloud {
   }
 
   private declared(kind: string, name: string): JsonObject | undefined {
-    const all = [...this.engine.state.values()].map(({ declared }) => declared);
+    const all = [...this.engine.state.values()].map(({ resource }) => resource);
     return all.find((resource) => getResourceKind(resource) === kind && resource.name === name)
       ?.inputs;
   }
@@ -272,8 +272,8 @@ export class SettingsCloud {
   }
 
   private madeAs(name: string): string {
-    const matches = ({ declared }: Kept): boolean =>
-      declared.name === name && /(Password|PrivateKey)$/.test(declared.type);
+    const matches = ({ resource }: Kept): boolean =>
+      resource.name === name && /(Password|PrivateKey)$/.test(resource.type);
     return [...this.engine.state.values()].find(matches)?.id ?? `no ${name}`;
   }
 }
