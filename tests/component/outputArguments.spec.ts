@@ -88,7 +88,7 @@ describe("arguments that are Outputs", () => {
       hypervisors: output([{ name: "kvm1" }]),
       recovery: {},
     });
-    expect(warnings.join()).to.match(/kvm1: without `powerControl`/);
+    expect(warnings.join()).to.match(/kvm1: Without `powerControl`/);
   });
 
   const rejected: [Partial<OpenNebulaArgs>, property: string, blocked: string][] = [

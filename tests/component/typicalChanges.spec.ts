@@ -45,7 +45,7 @@ describe("the plan", () => {
     expect(withoutRestart).to.have.length.above(8);
     for (const { title, args } of withoutRestart) {
       const plan = computePlan(base, await snapshotWith({ ...args, timeZone: "Europe/Berlin" }));
-      expect(texts(plan).join("\n"), title).to.contain("restarts because `timeZone` changes: ");
+      expect(texts(plan).join("\n"), title).to.contain("restarts because `timeZone` changes. ");
     }
   });
 
@@ -59,7 +59,7 @@ describe("the plan", () => {
   it("doesn't attribute a restart to inputs left pending by a failed update", async () => {
     const failed = { ...base, open: { one: ["database.host", "image.reference", "labels.team"] } };
     const plan = computePlan(failed, await snapshotWith({ timeZone: "Europe/Berlin" }));
-    expect(texts(plan).join("\n")).to.contain("restarts because `timeZone` changes: ");
+    expect(texts(plan).join("\n")).to.contain("restarts because `timeZone` changes. ");
   });
 
   it("replaces the credentials Secret and the dependent Jobs for a new password", async () => {
