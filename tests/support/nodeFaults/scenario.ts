@@ -8,6 +8,7 @@ import { kubectl, makeClasses } from "../kubectl";
 import { made } from "../made";
 import { few, forMembers } from "../members";
 import type { Remains } from "../remains";
+import { testImage } from "../testImage";
 import { WorkerNodes } from "../workerNodes";
 import type { Fault, Outage, Strike } from "./faults";
 import { MonitoringTraffic } from "./monitoringTraffic";
@@ -48,6 +49,15 @@ interface Victim extends Replica {
 /** Long enough to tell a slow machine from a blocked front-end. */
 const patienceSeconds = 90;
 
+/** All nodes share a few CPUs, so oned starts no unused drivers, and the others don't yield to the probes. */
+const quickStart = [
+  { file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" },
+  ...["lxc", "qemu"].flatMap((driver) => [
+    { file: "/etc/one/oned.conf", path: `VM_MAD/"${driver}"`, action: "rm" as const },
+    { file: "/etc/one/monitord.conf", path: `IM_MAD/"${driver}"`, action: "rm" as const },
+  ]),
+];
+
 /** Three replicas on three worker nodes, with clients and monitoring traffic, whose nodes can be made to fail. */
 export class Scenario {
   readonly writes: WriteLoad;
@@ -81,7 +91,9 @@ export class Scenario {
     const storage = { ...forMembers.storage, datastores };
     const services = { ...forMembers.services, ...few, onegate: { enabled: false } };
     const lean = { storage, services, tproxy: { enabled: false } };
-    const args = { ...lean, replicas: 3, scheduling: nodes.scheduling, ...declared };
+    const { standin } = await testImage();
+    const settings = [...(standin ? [] : quickStart), ...(declared?.settings ?? [])];
+    const args = { ...lean, replicas: 3, scheduling: nodes.scheduling, ...declared, settings };
     const frontEnd = await FrontEnd.deploy(args, namespace);
     remains.add(() => frontEnd.remove());
     const scenario = new Scenario(frontEnd, nodes);
