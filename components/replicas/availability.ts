@@ -81,23 +81,21 @@ export async function readReplicas(reader: ObjectReader, group: ReplicaGroup): P
 }
 
 /**
- * Returns the name of the pod that should run commands: the leader, or else a pod whose node works. A pod on a failed
- * node keeps its leader label until another pod is elected.
+ * Lists the pods that can run commands: the leader first, then ready pods, then the others whose node isn't known to
+ * have failed. A pod on a failed node keeps its leader label until another pod is elected.
  */
-export function pickCommandPod(
+export function rankCommandPods(
   namespacePods: readonly Pod[],
   group: Pick<ReplicaGroup, "name">,
-): string {
+): { readonly name: string; readonly node: string }[] {
   const pods = selectPods(namespacePods, group);
   const unreachable = listUnreachable(pods);
-  const alive = pods.filter(
-    (pod) => !isAbandoned(pod) && !unreachable.includes(pod.metadata?.name ?? ""),
-  );
-  const best =
-    alive.find((pod) => hasLeaderLabel(pod)) ??
-    alive.find(isReady) ??
-    alive.find((pod) => pod.spec?.nodeName !== undefined);
-  return best?.metadata?.name ?? getPodName(group.name);
+  const getRank = (pod: Pod): number => (hasLeaderLabel(pod) ? 0 : isReady(pod) ? 1 : 2);
+  return pods
+    .filter((pod) => !isAbandoned(pod))
+    .sort((a, b) => getRank(a) - getRank(b))
+    .map(({ metadata, spec }) => ({ name: metadata?.name ?? "", node: spec?.nodeName ?? "" }))
+    .filter(({ name, node }) => node !== "" && !unreachable.includes(name));
 }
 
 /** Describes an unavailable replica and the remedy, or returns undefined for an available one. */

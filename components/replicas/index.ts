@@ -1,5 +1,5 @@
 // High availability: several front-end replicas with a Raft leader.
-export { describeOutage, pickCommandPod, readReplicas, type Replica } from "./availability";
+export { describeOutage, rankCommandPods, readReplicas, type Replica } from "./availability";
 export { describeCriticalDomains, getQuorum } from "./failureDomains";
 export { pausedAnnotation } from "./liveStatefulSet";
 export {

@@ -1,6 +1,7 @@
 import type { LastBackup } from "../../../components/backup";
 import { getPodName } from "../../../components/kubernetes";
 import type { Replica } from "../../../components/replicas";
+import { hasErrorCode } from "../../../components/util";
 import { type HypervisorStatus, readHypervisorStatus } from "../../lib/frontend/hostStatus";
 import { parseBackupResult, type JobStatus, getJobStatus } from "../../lib/frontend/jobResults";
 import { readStatefulSetReplicas } from "../../lib/frontend/replicas";
@@ -117,8 +118,11 @@ async function readFrontEndStatus(
 
 /** Returns the pod that takes commands, unless it is unavailable. A leader responds even while it is unready. */
 async function findReadyPod(api: KubeApi, statefulSet: JsonObject, replicas: readonly Replica[]) {
-  const pod = await findCommandPod(api, statefulSet);
-  const replica = replicas.find(({ name }) => name === pod.name);
+  const pod = await findCommandPod(api, statefulSet).catch((error: unknown) => {
+    if (hasErrorCode(error, "FrontEndUnreachable")) return undefined;
+    throw error;
+  });
+  const replica = replicas.find(({ name }) => name === pod?.name);
   if (replica === undefined) return undefined;
   const isLeader = replicas.length > 1 && replica.isLeader;
   return replica.outage === undefined || isLeader ? pod : undefined;

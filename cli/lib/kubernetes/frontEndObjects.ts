@@ -1,5 +1,7 @@
 import { leaderLabel, getPodName } from "../../../components/kubernetes";
-import { pickCommandPod } from "../../../components/replicas";
+import { rankCommandPods } from "../../../components/replicas";
+import { CodedError } from "../../../components/util";
+import { withTimeoutFallback } from "../util/async";
 import { type JsonObject, getObjects, getString, getValue } from "../util/json";
 import type { ObjectRef, KubeApi } from "./client";
 import { getLabel, getObjectKey, hasLabels, getKind, getName } from "./objectMeta";
@@ -32,15 +34,42 @@ export function getLoadBalancerAddresses(service: JsonObject): string[] {
   );
 }
 
-/** Returns the pod in which to run commands: the leader if there is one, otherwise a pod on a healthy node. */
+const headStartSeconds = 2;
+const probeTimeoutSeconds = 7;
+
+/**
+ * Returns the pod in which to run commands: the leader if it responds, otherwise another replica that does. Without
+ * quorum, a failed node goes unreported for up to 50 seconds, and an exec on that node would hang for 30.
+ *
+ * @throws if no replica responds
+ */
 export async function findCommandPod(
-  api: Pick<KubeApi, "list">,
+  api: Pick<KubeApi, "list" | "exec">,
   statefulSet: JsonObject,
 ): Promise<ObjectRef> {
   const { name, namespace } = getObjectKey(statefulSet);
   const first = { apiVersion: "v1", kind: "Pod", name: getPodName(name), namespace };
   if (Number(getValue(statefulSet, "spec", "replicas") ?? 1) < 2) return first;
-  return { ...first, name: pickCommandPod(await api.list("v1", "Pod", namespace), { name }) };
+  const candidates = rankCommandPods(await api.list("v1", "Pod", namespace), { name });
+  const [best, ...others] = candidates.map((pod) => ({ ...first, name: pod.name }));
+  if (best === undefined) return first;
+  const probe = (pod: ObjectRef) => api.exec(pod, "raft", ["true"]).then(() => pod);
+  const bestProbe = probe(best);
+  // A quick failure, such as a missing permission, is left for the command to report.
+  const settled = Promise.allSettled([bestProbe]);
+  if (await withTimeoutFallback(settled, headStartSeconds, undefined)) return best;
+  const responding = Promise.any([bestProbe, ...others.map(probe)]);
+  const pod = await withTimeoutFallback(
+    responding,
+    probeTimeoutSeconds - headStartSeconds,
+    undefined,
+  );
+  if (pod !== undefined) return pod;
+  const nodes = candidates.map(({ node }) => node).join(", ");
+  throw new CodedError(
+    "FrontEndUnreachable",
+    `Front-end ${name} can't be reached: no replica responded within ${probeTimeoutSeconds} s. Check the nodes ${nodes} and their network.`,
+  );
 }
 
 /** Returns true if the pod is labeled as the leader. A single replica always is. */

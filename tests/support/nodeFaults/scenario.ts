@@ -49,14 +49,8 @@ interface Victim extends Replica {
 /** Long enough to tell a slow machine from a blocked front-end. */
 const patienceSeconds = 90;
 
-/** All nodes share a few CPUs, so oned starts no unused drivers, and the others don't yield to the probes. */
-const quickStart = [
-  { file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" },
-  ...["lxc", "qemu"].flatMap((driver) => [
-    { file: "/etc/one/oned.conf", path: `VM_MAD/"${driver}"`, action: "rm" as const },
-    { file: "/etc/one/monitord.conf", path: `IM_MAD/"${driver}"`, action: "rm" as const },
-  ]),
-];
+/** All nodes share a few CPUs. At their default priority, oned's drivers would miss the 10 s that they have to start. */
+const quickStart = [{ file: "/etc/one/defaultrc", path: "PRIORITY", value: "0" }];
 
 /** Three replicas on three worker nodes, with clients and monitoring traffic, whose nodes can be made to fail. */
 export class Scenario {

@@ -1,5 +1,7 @@
+import { getPodName } from "../../../../components/kubernetes";
 import { buildInlineRubyCommand } from "../../frontend/inlineRubyScript";
 import { findCommandPod } from "../../kubernetes/frontEndObjects";
+import { getName } from "../../kubernetes/objectMeta";
 import { listFrontEndStatefulSets } from "../../pulumi/desiredState";
 import { getErrorMessage } from "../../util/errors";
 import type { PreflightContext } from "../context";
@@ -20,9 +22,10 @@ export interface LdapTestResult {
 /** Tests the LDAP servers from inside each front-end's pod. */
 export async function checkLdap({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
   const findings = listFrontEndStatefulSets(stack).map(async (statefulSet) => {
-    const pod = await findCommandPod(api, statefulSet);
-    const { name } = pod;
+    let name = getPodName(getName(statefulSet) ?? "");
     try {
+      const pod = await findCommandPod(api, statefulSet);
+      ({ name } = pod);
       return parseLdapResults(
         name,
         await api.exec(pod, "oned", buildInlineRubyCommand("library/doctor/login.rb")),

@@ -4,6 +4,7 @@ import { formatAvailability, readAvailability } from "../../../../cli/commands/s
 import { readStackStatus } from "../../../../cli/commands/status/stackStatus";
 import { SchedulingCheck } from "../../../../cli/lib/frontend/jobScheduling";
 import { checkReplicas, readStatefulSetReplicas } from "../../../../cli/lib/frontend/replicas";
+import { findCommandPod } from "../../../../cli/lib/kubernetes/frontEndObjects";
 import { getName } from "../../../../cli/lib/kubernetes/objectMeta";
 import { checkAvailability } from "../../../../cli/lib/preflight/cluster/replicas";
 import { type JsonObject, getObject } from "../../../../cli/lib/util/json";
@@ -141,6 +142,30 @@ describe("CLI commands during a node failure", () => {
     ]);
     expect(warnings).to.have.length(1);
     expect(await check.findFailure(60)).to.contain("0/3 nodes are available");
+  });
+});
+
+describe("findCommandPod before a node failure is reported", () => {
+  const pods = [buildPod(0), buildPod(1, { leads: true }), buildPod(2)];
+  const hang = (): Promise<string> => new Promise(() => undefined);
+  const find = (exec: (pod: { readonly name: string }) => Promise<string>) =>
+    findCommandPod({ list: () => Promise.resolve(pods), exec }, statefulSet);
+
+  it("returns a replica that responds, or fails within 10 s and names the nodes", async function () {
+    this.timeout(20_000);
+    const started = Date.now();
+    // The timeouts don't keep the event loop alive, unlike a real connection.
+    const connection = setInterval(() => undefined, 1000);
+    const [survivor, denied, { message }] = await Promise.all([
+      find(({ name }) => (name === "one-2" ? Promise.resolve("") : hang())),
+      find(() => Promise.reject(new Error("forbidden"))),
+      expectRejection(find(hang), "FrontEndUnreachable"),
+    ]).finally(() => {
+      clearInterval(connection);
+    });
+    expect([survivor.name, denied.name]).to.deep.equal(["one-2", "one-1"]);
+    expect(message).to.contain("n1, n0, n2");
+    expect(Date.now() - started).to.be.below(10_000);
   });
 });
 

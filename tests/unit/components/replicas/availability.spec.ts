@@ -3,7 +3,7 @@ import type { JsonObject } from "../../../../cli/lib/util/json";
 import {
   describeCriticalDomains,
   describeOutage,
-  pickCommandPod,
+  rankCommandPods,
   readReplicas,
 } from "../../../../components/replicas";
 import {
@@ -133,11 +133,11 @@ describe("The availability of a replica", () => {
 });
 
 describe("The pod for commands", () => {
-  const pick = (...pods: PodState[]): string =>
-    pickCommandPod(
+  const pick = (...pods: PodState[]): string | undefined =>
+    rankCommandPods(
       pods.map((pod, ordinal) => buildPod(ordinal, pod)),
       { name: "one" },
-    );
+    )[0]?.name;
 
   it("is the leader, and not a pod that still has the label on a failed node", () => {
     expect(pick({}, {}, leader)).to.equal("one-2");
