@@ -45,10 +45,10 @@ describe("A front-end with a host outside the cluster", () => {
     const { frontEnd } = view;
     const start = Date.now();
     const output = await frontEnd.enrol({ hypervisors: [view.host.declared("kvm1")] });
-    expect(output).to.contain("kvm1: created, it is host 0");
+    expect(output).to.contain("kvm1: created (host ID 0)");
     await expectReports(start);
     const description = await kubectl(["describe", "statefulset", "-n", frontEnd.namespace, "one"]);
-    expect(description).to.match(/Normal +HypervisorCreated .*kvm1: created, it is host 0/);
+    expect(description).to.match(/Normal +HypervisorCreated .*kvm1: created \(host ID 0\)/);
     const configMaps = await kubectl(["get", "configmap", "-n", frontEnd.namespace, "-o", "json"]);
     expect(configMaps).to.match(
       /"hypervisors": "\[\{\\"name\\":\\"kvm1\\",\\"id\\":0,\\"state\\":\\"on\\"/,

@@ -88,7 +88,7 @@ describe("A front-end with a bundled database, accessed from inside the cluster"
       expect(last).to.include({ version: frontEnd.image.version });
       expect(last.snapshot).to.match(/^[0-9a-f]{8}$/);
       const shown = await kubectl(["describe", "statefulset", "-n", frontEnd.namespace, "one"]);
-      expect(shown).to.match(/BackedUp .*backup [0-9a-f]{8} of \d+ bytes is made/);
+      expect(shown).to.match(/BackedUp .*created backup [0-9a-f]{8} \(\d+ bytes\)/);
       const after = await frontEnd.currentPod();
       expect(after.metadata.uid).to.equal(metadata.uid);
       expect(after.status.containerStatuses).to.deep.equal(status.containerStatuses);

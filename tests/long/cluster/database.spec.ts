@@ -13,7 +13,7 @@ const brokenSetting = {
   value: "nonsense",
 };
 const cause =
-  /Liveness probe failed: oneflow is down: it has ended .* with code 1: .*core_auth nonsense/;
+  /Liveness probe failed: oneflow is down: the process exited .* with code 1: .*core_auth nonsense/;
 
 // The tests share one front-end and depend on their order.
 describe("A front-end with a bundled database in another team's namespace", () => {
@@ -52,7 +52,7 @@ describe("A front-end with a bundled database in another team's namespace", () =
 
   it("contains the data migrated from SQLite", async () => {
     expect(await frontEnd.run("oneuser show early")).to.contain("early");
-    expect(await frontEnd.log("oned")).to.match(/user_pool: 3 rows, the same on both sides/);
+    expect(await frontEnd.log("oned")).to.match(/user_pool: verified 3 identical rows/);
     const home = await frontEnd.run("ls /var/lib/one /var/lib/one/backups");
     expect(home)
       .to.match(/before-move-\w+\.db/)

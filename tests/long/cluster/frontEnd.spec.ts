@@ -23,7 +23,7 @@ describe("A deployed front-end", () => {
     );
     expect(failed).to.deep.equal([]);
     const messages = findings.map(({ text }) => text).join("\n");
-    expect(messages).to.contain("accepts the pod, by a dry run");
+    expect(messages).to.contain("accepts the pod (dry run)");
   });
 
   it("shuts down cleanly for a new password, and then rejects the old one", async () => {

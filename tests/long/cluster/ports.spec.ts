@@ -38,7 +38,7 @@ describe("The API port, accessed from outside the cluster", () => {
       await scale(2);
       const second = ["logs", "-n", namespace, `${name}-1`, "-c", "prepare"];
       const isRejected = async (): Promise<boolean> =>
-        (await kubectl(second).catch(() => "")).includes("is a second replica of the front-end");
+        (await kubectl(second).catch(() => "")).includes("is a second replica of a front-end");
       await eventually("the second pod refuses to start", isRejected, 60);
       const slices = ["endpointslices", "-l", `kubernetes.io/service-name=${name}`];
       expect(await read("{..targetRef.name}", "-n", namespace, ...slices)).to.equal(pod);

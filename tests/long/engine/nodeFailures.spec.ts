@@ -316,7 +316,7 @@ describe("Three replicas with network volumes in three zones", function () {
       await deployment.waitForRollout();
       expect(new Set(await deployment.readPods(".spec.nodeName")).size).to.equal(3);
     }
-    expect((await deployment.cli("status")).text).to.match(/^Differences +none/m);
+    expect((await deployment.cli("status")).text).to.match(/^Drift +none/m);
   });
 
   it("reject a restart right after a node has failed, and get a new node in its zone as the manual says", async () => {

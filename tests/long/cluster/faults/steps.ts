@@ -23,8 +23,8 @@ export async function waysOf(
     return (Date.parse(line?.split(" ")[0] ?? "") - since) / 1000;
   };
   return [...wrote].map(([id, time]) => ({
-    proven: after("; its virtual machines start elsewhere"),
-    ordered: after(`: ${id} (`),
+    proven: after("; failing over its VMs"),
+    ordered: after(`: starting ${id} (`),
     wrote: (time - since) / 1000,
   }));
 }

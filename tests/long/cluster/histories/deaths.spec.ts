@@ -81,7 +81,7 @@ describe("VM failover with failing simulated hosts", function () {
     watch = new Program(place, ["entrypoint", "recovery", "watch"]);
     remains.add(watch.end);
     watch.write(JSON.stringify(plan));
-    await watch.prints("watching the hosts");
+    await watch.prints("monitoring the hosts");
     await eventually("each fencing device is matched to its host", hasAllUuids, 180, 1000);
   });
 
