@@ -16,8 +16,8 @@ answers_solo() {
   local state
   kill -0 "$solo" 2>/dev/null || stop "oned exited in solo mode, for the reason above."
   # Starting Ruby twice a second would starve oned's drivers, which have the lowest priority and 10 s to start.
-  # shellcheck disable=SC2153
   port_open 127.0.0.1 "$ONED_PORT" || return 1
+  # shellcheck disable=SC2153
   read -r state _ < <(raft_status "127.0.0.1:$ONED_PORT") && ((state == SOLO))
 }
 
