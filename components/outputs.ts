@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { buildEnrollCommand, buildHostSetupScript, buildPrepareCommand } from "./hypervisors";
 import type { BaseContext, DeployedFrontEnd } from "./phases";
 
-/** Builds the outputs of the component. */
 export function buildOutputs(
   { scope, settings, runtime }: BaseContext,
   frontEnd: DeployedFrontEnd,

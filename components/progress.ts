@@ -13,7 +13,6 @@ export interface JobProgress {
   readonly text: string;
 }
 
-/** Formats a message as a line of the progress file. */
 export function formatProgressLine({ urn, parent, text }: JobProgress): string {
   return `${[urn, parent, text].join("\t")}\n`;
 }

@@ -50,7 +50,6 @@ export function createBackupResult(
   return new k8s.core.v1.ConfigMap(`${scope.name}-backup-result`, { metadata }, scope.opts);
 }
 
-/** Resources that the backup Jobs depend on. */
 interface BackupDependencies extends Pick<FrontEnd, "statefulSet">, ReplicationDependencies {
   readonly network: Network;
   /** Repository passwords, the current one first. */

@@ -60,7 +60,6 @@ export const retainedPasswordsMount = {
   readOnly: true,
 };
 
-/** Builds the volume and the mount for the retained passwords. */
 export function buildRetainedPasswordsVolumes(
   scope: Pick<Scope, "name">,
 ): Required<Pick<JobArgs, "volumes" | "volumeMounts">> {

@@ -31,10 +31,8 @@ export interface RepositorySettings extends Repository {
   readonly volume?: VolumeSettings;
 }
 
-/** Mount path of a repository volume. */
 export const repositoryMountPath = "/repository";
 
-/** Validates a repository and applies its defaults. */
 export function resolveRepository(
   problems: Problems,
   path: string,
@@ -58,7 +56,6 @@ export function listRepositoryServers(
   return (repository && getTargetStore(repository)?.servers) ?? [];
 }
 
-/** Validates a repository password. */
 export const repositoryPasswordRule: Rule<string> = (value) =>
   /^[\x21-\x7e]{12,256}$/.test(value)
     ? undefined
@@ -79,7 +76,6 @@ export interface RepositoryVolume {
   existingClaim?: pulumi.Input<string>;
 }
 
-/** Returns the name of the backup PVC that the component creates. */
 export function getRepositoryClaimName(name: string): string {
   return `${name}-backup`;
 }

@@ -54,7 +54,6 @@ interface RestoreInputs {
 }
 
 const restoreComponent = "restore";
-/** Name of the init container that restores a backup. */
 export const restoreContainerName = "restore";
 
 /** Creates the Job that reads the backup's credentials. Returns them with the init container that restores the data. */

@@ -78,7 +78,6 @@ export const datastores = "datastores";
 const includeRule: Rule<string> = (value) =>
   value === datastores ? undefined : `is not supported. Use "${datastores}", or remove the entry.`;
 
-/** Validates `backup` and applies its defaults. */
 export function resolveBackup(problems: Problems, backup?: Backup): BackupSettings | undefined {
   if (backup === undefined) return undefined;
   return {

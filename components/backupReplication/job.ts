@@ -34,7 +34,6 @@ export function createReplicationResult(
   return new k8s.core.v1.ConfigMap(`${scope.name}-copy-result`, { metadata }, scope.opts);
 }
 
-/** Resources that the replication Jobs depend on. */
 export interface ReplicationDependencies {
   readonly configuration: Configuration;
   readonly network: Pick<Network, "pod">;

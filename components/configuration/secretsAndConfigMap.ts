@@ -34,7 +34,6 @@ export const credentialsMount = {
   readOnly,
 };
 
-/** Mount of the SSH host key. */
 export const hostKeyMount = { name: "host-key", mountPath: "/etc/opennebula/hostkey", readOnly };
 
 /**

@@ -79,7 +79,6 @@ interface SecretInputs {
   readonly backup?: { readonly password?: pulumi.Input<string> };
 }
 
-/** Validates `keyRotation` and applies its defaults. */
 export function resolveKeyRotation(
   problems: Problems,
   rotation: KeyRotation = {},

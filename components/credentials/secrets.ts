@@ -178,7 +178,6 @@ export function createRandomPassword(
   );
 }
 
-/** Generates one password for each generation. */
 export function createRandomPasswords(
   resource: string,
   generations: readonly number[],

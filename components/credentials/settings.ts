@@ -21,7 +21,6 @@ export interface Credentials {
   sshHostKey?: pulumi.Input<string>;
 }
 
-/** Validates `credentials`. */
 export function resolveCredentials(problems: Problems, credentials: Credentials = {}): Credentials {
   return checkFields(problems, "credentials", credentials, {
     oneadminPassword: oneadminPasswordRule,

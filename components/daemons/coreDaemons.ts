@@ -3,7 +3,6 @@ import { buildPortProbes, buildHealthProbe, startupTiming } from "./probes";
 
 // The daemons that can't be disabled, and the TLS proxy.
 
-/** OpenNebula's default monitoring port. */
 export const defaultMonitorPort = 4124;
 
 /** Allows six hours, because the oned container first upgrades the database schema, which must not be interrupted. */

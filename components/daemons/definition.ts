@@ -3,17 +3,14 @@ import type { Endpoints, Services } from "./args";
 
 type Probe = k8s.types.input.core.v1.Probe;
 
-/** The probes of one container. */
 export interface Probes {
   readonly startupProbe?: Probe;
   readonly readinessProbe?: Probe;
   readonly livenessProbe?: Probe;
 }
 
-/** Transport protocol of a port. */
 export type Protocol = "TCP" | "UDP";
 
-/** A port that a daemon listens on. */
 export interface DaemonPort {
   /** Name of the container port; both Services target it by this name. */
   readonly name: string;
@@ -47,7 +44,6 @@ export interface DaemonPort {
 /** Who connects to a port: hypervisors and their VMs, or users and management tools. */
 export type Audience = "hypervisors" | "clients";
 
-/** Scheme of a URL. */
 export type Scheme = "http" | "https";
 
 /**

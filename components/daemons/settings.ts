@@ -4,7 +4,6 @@ import type { Daemon } from "./definition";
 import { type DaemonName, daemons } from "./registry";
 import { checkResources } from "./resources";
 
-/** The inputs of a daemon, with defaults applied. */
 type ResolvedDaemonArgs = WithDefaults<OptionalLoggingRole, "enabled" | "onFailure" | "resources">;
 
 /** Validates the `services` input and applies defaults. */
@@ -18,7 +17,6 @@ export function resolveDaemons(problems: Problems, services: Services = {}): Ser
   return Object.fromEntries(resolved);
 }
 
-/** Returns the definition of a daemon. */
 export function getDaemon(name: DaemonName): Daemon<DaemonName> {
   const daemon = daemons.find((candidate) => candidate.name === name);
   if (daemon === undefined) throw new Error(`Unknown daemon "${name}".`);
@@ -30,7 +28,6 @@ export function getDaemonSettings(services: Services, name: DaemonName): Resolve
   return applyDefaults(getDaemon(name), services);
 }
 
-/** The settings that determine which daemons run. */
 export interface DaemonSettings {
   readonly services: Services;
   readonly tls?: object;

@@ -7,7 +7,6 @@ import {
 import { createSecret, type Scope } from "../kubernetes";
 import { databaseDefaults } from "./settings";
 
-/** OpenNebula's database user. */
 export const databaseUser = "oneadmin";
 
 /** Names of the Secrets with the front-end's database credentials and the server's initialization data. */

@@ -62,7 +62,6 @@ export type ExternalServer =
   | DatabaseConnection
   | (DatabaseAddress & Required<Pick<Database, "username" | "password">>);
 
-/** A database server that the component deploys. */
 export interface BundledServer {
   readonly bundled: BundledDatabaseSettings;
   readonly migrateFrom?: string;
@@ -91,7 +90,6 @@ const sourceRule: Rule<string> = (value) =>
     ? undefined
     : 'is not a supported migration source. Use "sqlite", or omit the property.';
 
-/** Validates `database` and applies its defaults. */
 export function resolveDatabase(
   problems: Problems,
   database: Database | undefined,
@@ -196,7 +194,6 @@ export type BundledDatabaseSettings = WithDefaults<
 /** Default container image of the bundled server. */
 export const defaultMariadbImage = "docker.io/library/mariadb:11.4";
 
-/** Validates `database.bundled` and applies its defaults. */
 export function resolveBundledDatabase(
   problems: Problems,
   bundled: BundledDatabase,

@@ -60,7 +60,6 @@ const zoneRule: Rule<string> = (value) =>
 
 export type FederationSettings = WithDefaults<Federation, "force">;
 
-/** Validates `federation` and applies its defaults. */
 export function resolveFederation(
   problems: Problems,
   federation: Federation | undefined,

@@ -23,7 +23,6 @@ import { type HypervisorSettings, defaultSshPort } from "./settings";
 /** Component label of the enrollment resources. The label keeps the Job's pod out of the Services. */
 export const enrollmentComponent = "enrolment";
 
-/** Front-end resources that enrollment depends on. */
 export interface EnrollmentDependencies extends Pick<FrontEnd, "statefulSet"> {
   readonly network: Network;
   readonly configuration: Configuration;

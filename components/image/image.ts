@@ -79,7 +79,6 @@ export const officialPackages = {
   packageKey: "https://downloads.opennebula.io/repo/repo2.key",
 };
 
-/** Validates `image` and applies its defaults. */
 export function resolveImage(
   problems: Problems,
   { reference: userReference, build, ...pullSettings }: Image = {},

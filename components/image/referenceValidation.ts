@@ -7,7 +7,6 @@ const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
 const digestLengths: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
 
-/** Validates an image reference. */
 export const imageReferenceRule: Rule<string> = (value) => {
   if (/^[a-z]+:\/\//i.test(value)) {
     return `must not have a URL scheme. Use ${JSON.stringify(value.replace(/^.*?:\/\//, ""))}.`;
@@ -74,7 +73,6 @@ function isDigest(text: string): boolean {
   return /^[0-9a-f]+$/.test(hex) && digestLengths[algorithm] === hex.length && !/:.*:/.test(text);
 }
 
-/** Validates an OpenNebula version. */
 export const versionRule: Rule<string> = (value) => {
   const match = /^([0-9]+)\.([0-9]+)(\.[0-9]+)?$/.exec(value);
   if (/^(?:[7-9]|[1-9][0-9])$/.test(value)) {

@@ -47,7 +47,6 @@ const noProxyEntryRule: Rule<string> = (value) => {
     : 'is not a host name, domain, IP address or CIDR range. Use a value such as "mirror.example.net", ".example.net" or "192.0.2.0/24".';
 };
 
-/** Validates `internetProxy`. */
 export function resolveInternetProxy(
   problems: Problems,
   proxy: InternetProxy | undefined,

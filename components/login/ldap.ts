@@ -115,7 +115,6 @@ const groupAttributeRule: Rule<string> = (value) =>
 
 const timeoutRule = wholeNumberRule("a timeout", 1, 60, "seconds");
 
-/** Validates an LDAP directory and applies its defaults. */
 export function resolveLdapDirectory(
   problems: Problems,
   path: string,

@@ -104,7 +104,6 @@ const rules = {
   },
 };
 
-/** Validates `login.saml` and applies its defaults. */
 export function resolveSaml(
   problems: Problems,
   saml: Saml,

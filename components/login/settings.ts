@@ -41,7 +41,6 @@ interface LoginContext {
   readonly expose?: { readonly hostNetwork?: boolean };
 }
 
-/** Validates `login` and applies its defaults. */
 export function resolveLogin(
   problems: Problems,
   login: Login | undefined,

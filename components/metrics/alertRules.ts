@@ -9,7 +9,6 @@ import {
 import { quorumAlerts } from "./quorumAlerts";
 import type { AlertSettings } from "./settings";
 
-/** Settings that determine which alerts exist. */
 export interface AlertRuleSettings {
   readonly backup?: BackupSchedules;
   readonly vmBackup?: BackupSchedules;

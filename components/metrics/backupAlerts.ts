@@ -8,7 +8,6 @@ export interface BackupSchedules {
   readonly copy?: { readonly schedule: string };
 }
 
-/** Builds the alerts for front-end backups. */
 export function buildBackupAlerts(
   settings: BackupSchedules | undefined,
   namespace: string,
@@ -37,7 +36,6 @@ export function buildBackupAlerts(
   ];
 }
 
-/** Builds the alerts for VM backups. */
 export function buildVmBackupAlerts(settings: BackupSchedules | undefined, name: string): Alert[] {
   const seconds = settings && getMaxIntervalSeconds(settings.schedule);
   if (seconds === undefined) return [];

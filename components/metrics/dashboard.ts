@@ -14,7 +14,6 @@ interface Panel {
 const width = 12;
 const height = 8;
 
-/** Builds the Grafana dashboard of a front-end. */
 export function buildDashboard(frontEnd: string, isReplicated: boolean): object {
   const panels = [...commonPanels, ...(isReplicated ? [electionsPanel] : [])];
   return {

@@ -20,7 +20,6 @@ export interface ExporterSources {
   readonly copyResult: k8s.core.v1.ConfigMap | undefined;
 }
 
-/** Returns the value of the `front_end` metric label. */
 export function getFrontEndLabel(scope: Pick<Scope, "name" | "namespace">): pulumi.Output<string> {
   return pulumi.interpolate`${scope.namespace}/${scope.name}`;
 }

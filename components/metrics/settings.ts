@@ -80,7 +80,6 @@ export interface Alerts {
 
 export type AlertSettings = Required<Readonly<Alerts>>;
 
-/** Validates `metrics.alerts` and applies defaults. */
 export function resolveAlerts(problems: Problems, alerts: Alerts = {}): AlertSettings {
   const settings = {
     hostSilentSeconds: 300,

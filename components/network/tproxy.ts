@@ -66,7 +66,6 @@ export const onegateServicePort = getPortNumber("onegate");
 /** OneGate URL for VMs that use the proxy. */
 export const proxiedOnegateUrl = `http://${proxyAddress}:${onegateServicePort}`;
 
-/** Validates `tproxy` and applies defaults. */
 export function resolveTransparentProxy(
   problems: Problems,
   args: TransparentProxy = {},

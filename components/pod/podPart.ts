@@ -33,7 +33,6 @@ export interface PodPart {
 
 /** Checks that run before, during and after a restart of the pods. */
 export interface RolloutGuard {
-  /** Hooks of the StatefulSet. */
   readonly statefulSetHooks: pulumi.ResourceHookBinding;
   /** Hooks of the Job that waits for the pods. */
   readonly startHooks?: pulumi.ResourceHookBinding;

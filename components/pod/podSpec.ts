@@ -171,7 +171,6 @@ function getPartForNeed(need: DaemonNeed, { database, configuration }: PodCore):
 // Makes the image restart a failed daemon inside its container.
 const restartVariable = { name: "OPENNEBULA_ON_FAILURE", value: FailurePolicy.Warn };
 
-/** Builds the container of a daemon. */
 export function buildDaemonContainer(
   daemon: Daemon<DaemonName>,
   runtime: Runtime,

@@ -51,7 +51,6 @@ export function buildSshClientVolumes({
   ];
 }
 
-/** Mounts for the volumes of an SSH client Job. */
 export const sshClientMounts: readonly k8s.types.input.core.v1.VolumeMount[] = [
   runMount,
   tmpMount,

@@ -14,7 +14,6 @@ const minApiVersions: Readonly<Record<string, number>> = {
   "vmBackup.timeoutSeconds": 2,
 };
 
-/** Path of the file in the image that holds its API version. */
 export const imageApiVersionFile = "/usr/local/lib/opennebula-kubernetes/interface";
 
 const versionLine = /^interface (\d+)$/m;

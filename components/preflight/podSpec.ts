@@ -37,7 +37,6 @@ interface RepositoryOwner {
   };
 }
 
-/** Builds the spec of the preflight pod. */
 export function buildPreflightPodSpec(
   scope: Scope,
   runtime: Runtime,
@@ -70,7 +69,6 @@ function listSharedVolumes(
   return [buildClaimVolume("datastores", `${name}${claimSuffix.datastores}`)];
 }
 
-/** Builds one container for each image. */
 function buildContainers(
   runtime: Runtime,
   settings: PreflightPodSettings,

@@ -1,4 +1,3 @@
-/** State of a terminated container. */
 export interface TerminatedState {
   readonly exitCode: number;
   readonly reason?: string;

@@ -66,7 +66,6 @@ export const remotesContentRule: Rule<string> = (value) => {
     : undefined;
 };
 
-/** Validates `remotes` and applies the defaults. */
 export function resolveRemotes(
   problems: Problems,
   files: readonly RemotesFile[] = [],

@@ -27,7 +27,6 @@ export interface Showback {
 
 export type ShowbackSettings = WithDefaults<Showback, "enabled" | "schedule">;
 
-/** Validates `showback` and applies its defaults. */
 export function resolveShowback(problems: Problems, showback: Showback = {}): ShowbackSettings {
   const settings = { enabled: true, schedule: "0 0 * * *", ...showback };
   const rules = { cpu: costRule, memory: costRule, disk: costRule };

@@ -76,7 +76,6 @@ export function resolvePublicUrl(problems: Problems, args: PublicUrlArgs): Publi
   };
 }
 
-/** Returns the rule for the URL at which browsers open Sunstone. */
 export function createPublicUrlRule({
   ingress,
   tls,

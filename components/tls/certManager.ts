@@ -12,7 +12,6 @@ import { shell } from "../util";
 import { mergeHooks, onFailure } from "../validation";
 import type { CertificateNames } from "./certificateNames";
 
-/** A request for a certificate from a cert-manager issuer. */
 export interface CertificateRequest {
   readonly issuer: IssuerSettings;
   readonly names: CertificateNames;
@@ -20,7 +19,6 @@ export interface CertificateRequest {
   readonly timeoutSeconds: number;
 }
 
-/** Builds the spec of a cert-manager Certificate. */
 export function buildCertificateSpec(secretName: string, { issuer, names }: CertificateRequest) {
   const { name, kind, group, keyAlgorithm = KeyAlgorithm.ECDSA, commonName } = issuer;
   const hasCommonName = commonName !== undefined || keyAlgorithm === KeyAlgorithm.RSA;

@@ -28,3 +28,12 @@ export function getErrorMessage(error: unknown): string {
   const hasMessage = typeof error === "object" && error !== null && "message" in error;
   return String(hasMessage ? error.message : error);
 }
+
+/** Returns the result of `action`, or undefined if it throws. */
+export function tryOrUndefined<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}

@@ -3,7 +3,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-export { CodedError, type ErrorCode, getErrorMessage, GuardError, hasErrorCode } from "./errors";
+export {
+  CodedError,
+  type ErrorCode,
+  getErrorMessage,
+  GuardError,
+  hasErrorCode,
+  tryOrUndefined,
+} from "./errors";
 export { getUserHomeDir } from "./homeDir";
 export * from "./json";
 export { containsUnknowns, isOutput } from "./outputChecks";

@@ -1,4 +1,5 @@
-/** A JSON value. */
+import { tryOrUndefined } from "./errors";
+
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 export interface JsonObject {
   [key: string]: Json;
@@ -10,11 +11,7 @@ export function isObject(value: unknown): value is JsonObject {
 
 /** Parses JSON, or returns undefined if the text is invalid. */
 export function tryParseJson(text: string): Json | undefined {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => JSON.parse(text) as Json);
 }
 
 /** Returns the value if it is an object, and an empty object otherwise. */

@@ -13,7 +13,6 @@ export function compareVersions(left: string, right: string): number {
   return differences.find((difference) => difference !== 0) ?? 0;
 }
 
-/** Returns true if a version is `minimum` or later. */
 export function isAtLeast(version: string, minimum: string): boolean {
   return compareVersions(version, minimum) >= 0;
 }

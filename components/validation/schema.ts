@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { componentType, packageName, packageRoot } from "../util";
 
-/** Type of a value in a Pulumi schema. */
 export interface TypeSpec {
   readonly description?: string;
   readonly type?: string;
@@ -36,7 +35,6 @@ function loadSchema(): Schema {
   return schema;
 }
 
-/** Returns the schema of the component's inputs. */
 export function getArgsSpec(): ObjectSpec {
   const resource = loadSchema().resources[componentType];
   if (resource === undefined) {
@@ -47,7 +45,6 @@ export function getArgsSpec(): ObjectSpec {
   return { properties: resource.inputProperties, required: resource.requiredInputs ?? [] };
 }
 
-/** Resolves a `$ref` of the schema. */
 export function resolveTypeRef(reference: string): ObjectSpec | undefined {
   return loadSchema().types[reference.replace("#/types/", "")];
 }

@@ -1,7 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { shell } from "../../../components/util";
-import { formatHelp } from "../../lib/args/help";
-import { commandName } from "../../lib/args/parse";
+import { formatHelp, commandName } from "../../lib/args/parse";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
@@ -9,7 +8,7 @@ import { toSingleLine } from "../../lib/terminal/output";
 import { formatMebibytes } from "../../lib/util/text";
 import { backUpFrontEnds, type BackupRun } from "./backupJob";
 
-const declaration = {
+const spec = {
   name: "backup",
   description: "Back up each front-end of the stack now, and wait for the backups to finish.",
   example: "--stack live",
@@ -23,16 +22,16 @@ Exit codes: 0 all backups succeeded, 1 a backup failed or the cluster is unreach
 /** Runs the `backup` command. `pause` is the delay between polls of a Job. */
 export async function runBackup(
   args: readonly string[],
-  tools: CommandContext,
+  context: CommandContext,
   pause: () => Promise<void> = () => setTimeout(1000),
 ): Promise<CommandResult> {
-  const options = await parseStackOptions(declaration, args, tools);
-  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
-  const { stack, cluster } = await openStack(options, tools);
-  tools.log(`Stack "${options.stack}": creating backups in ${cluster.name}.`);
-  const results = await backUpFrontEnds(cluster.api, stack, pause, tools.log);
+  const options = await parseStackOptions(spec, args, context);
+  if (options === undefined) return { text: formatHelp(spec), code: 0 };
+  const { stack, cluster } = await openStack(options, context);
+  context.log(`Stack "${options.stack}": creating backups in ${cluster.name}.`);
+  const results = await backUpFrontEnds(cluster.api, stack, pause, context.log);
   const code = results.every(({ reason }) => reason === undefined) ? 0 : 1;
-  if (options.json) return { text: `${JSON.stringify(results, null, 2)}\n`, code };
+  if (options.json) return { text: formatJson(results), code };
   return { text: formatBackupResults(results), code };
 }
 

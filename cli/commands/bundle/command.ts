@@ -11,21 +11,20 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { option } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
 import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
-import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import type { CommandContext } from "../../lib/pulumi/commandContext";
 import {
   jsonOption,
   type StackOptions,
-  parseStackOptions,
   stackOption,
+  createStackCommand,
 } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
 import { formatMebibytes } from "../../lib/util/text";
 import type { BundleManifest } from "./manifest";
 import { writeBundle } from "./writeBundle";
 
-const declaration = {
+const spec = {
   name: "bundle",
   description: `Write everything that an air-gapped installation needs to a directory: the images, Pulumi with its plugins, and this
 project with its npm packages. See docs/getting-started/air-gapped.md.`,
@@ -38,27 +37,17 @@ project with its npm packages. See docs/getting-started/air-gapped.md.`,
   notes: "Exit codes: 0 if the bundle is complete, 1 if none was written, 2 for invalid options.",
 } as const;
 
-/** Runs the `bundle` command. */
-export async function bundle(
-  args: readonly string[],
-  tools: CommandContext,
-): Promise<CommandResult> {
-  const options = await parseStackOptions(declaration, args, tools);
-  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
-  const out = resolve(
-    tools.execOptions.cwd,
-    options.out ?? join(options.cwd, "bundle", options.stack),
-  );
+export const bundle = createStackCommand(spec, async (options, context) => {
+  const defaultOut = join(options.cwd, "bundle", options.stack);
+  const out = resolve(context.execOptions.cwd, options.out ?? defaultOut);
   checkReplaceable(out);
-  const contents = await writeAtomically(out, options, tools);
-  if (options.json) return { text: `${JSON.stringify({ out, ...contents }, null, 2)}\n`, code: 0 };
+  const contents = await writeAtomically(out, options, context);
+  if (options.json) return { text: formatJson({ out, ...contents }), code: 0 };
   const sizes = readdirSync(out).map((file) => statSync(join(out, file)).size);
   const size = formatMebibytes(sizes.reduce((sum, bytes) => sum + bytes, 0));
-  return {
-    text: `Wrote the bundle to ${out} (${size}). Copy it to the air-gapped site, and run \`bash install\` there.\n`,
-    code: 0,
-  };
-}
+  const next = "Copy it to the air-gapped site, and run `bash install` there.";
+  return { text: `Wrote the bundle to ${out} (${size}). ${next}\n`, code: 0 };
+});
 
 function checkReplaceable(out: string): void {
   if (!hasOtherFiles(out)) return;
@@ -81,31 +70,31 @@ function hasOtherFiles(directory: string): boolean {
 async function writeAtomically(
   out: string,
   options: StackOptions,
-  { pulumi, execOptions: place, evaluate, log }: CommandContext,
+  { pulumi, execOptions: { env }, evaluate, log }: CommandContext,
 ): Promise<BundleManifest> {
   const { cwd: project, stack: stackName } = options;
   const stack = await evaluate(options);
   mkdirSync(dirname(out), { recursive: true });
-  const folder = mkdtempSync(`${out}.partial-`);
-  chmodSync(folder, 0o755);
+  const directory = mkdtempSync(`${out}.partial-`);
+  chmodSync(directory, 0o755);
   const controller = new AbortController();
   const abort = (): void => {
     controller.abort();
   };
   process.once("SIGINT", abort).once("SIGTERM", abort);
   try {
-    const execOptions = { cwd: project, env: place.env };
+    const execOptions = { cwd: project, env };
     const shell = new ProcessRunner(execOptions, controller.signal);
-    const request = { directory: folder, project, stackName, stack };
+    const request = { directory, project, stackName, stack };
     const contents = await writeBundle(request, { pulumi, execOptions }, shell, log);
     controller.signal.throwIfAborted();
     // Check again, because files may have been added in the minutes that packing takes.
     checkReplaceable(out);
     rmSync(out, { recursive: true, force: true });
-    renameSync(folder, out);
+    renameSync(directory, out);
     return contents;
   } catch (error) {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
     throw controller.signal.aborted ? new Error("Interrupted. No bundle was written.") : error;
   } finally {
     process.off("SIGINT", abort).off("SIGTERM", abort);

@@ -3,7 +3,6 @@ import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import type { DesiredState } from "../../lib/pulumi/desiredState";
 import { type JsonObject, getObject, getObjects, getString } from "../../lib/util/json";
 
-/** An image that pods of a stack use. */
 export interface UsedImage {
   /** The reference in the pod specs. */
   readonly reference: string;

@@ -1,6 +1,5 @@
 import type { Plugin } from "./plugins";
 
-/** An image in a bundle. */
 export interface BundledImage {
   /** Name and tag in the target registry, without host and path. */
   readonly name: string;
@@ -28,9 +27,7 @@ export function formatManifest({ stack, platform, plugins, images }: BundleManif
     `stack ${stack}`,
     `platform ${platform}`,
     ...plugins.map(({ name, version }) => `plugin ${name} ${version}`),
-    ...images.map(
-      ({ name, setting, platform: imagePlatform }) => `image ${name} ${setting} ${imagePlatform}`,
-    ),
+    ...images.map((image) => `image ${image.name} ${image.setting} ${image.platform}`),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -45,11 +42,7 @@ export function formatReadme(contents: BundleManifest): string {
       version,
       getPluginArchiveName(name),
     ]),
-    ...images.map(({ name, platform: imagePlatform }) => [
-      `image ${name}`,
-      imagePlatform,
-      getImageArchiveName(name),
-    ]),
+    ...images.map(({ name, platform }) => [`image ${name}`, platform, getImageArchiveName(name)]),
   ];
   return `# OpenNebula front-end for an air-gapped installation
 

@@ -1,10 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { toPulumiError, type ExecOptions, type PulumiCli } from "../../lib/pulumi/cli/runner";
-import { isObject, type Json, type JsonObject, getObject, getString } from "../../lib/util/json";
+import { type Json, type JsonObject, getObject, getString, asObject } from "../../lib/util/json";
 import { findPlugin } from "../../lib/util/pulumiBinaries";
 
-/** A Pulumi provider plugin. */
 export interface Plugin {
   readonly name: string;
   readonly version: string;
@@ -43,6 +42,5 @@ export async function ensurePlugin(
 function readPackage(directory: string): JsonObject {
   const file = join(directory, "package.json");
   if (!existsSync(file)) throw new Error(`${file} doesn't exist. Run npm ci.`);
-  const content = JSON.parse(readFileSync(file, "utf8")) as Json;
-  return isObject(content) ? content : {};
+  return asObject(JSON.parse(readFileSync(file, "utf8")) as Json);
 }

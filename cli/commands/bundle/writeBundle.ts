@@ -66,7 +66,7 @@ export async function writeBundle(
 }
 
 async function saveImage(
-  folder: string,
+  directory: string,
   { reference, name, setting, build, isLocal }: UsedImage,
   shell: ProcessRunner,
   log: (text: string) => void,
@@ -81,7 +81,7 @@ async function saveImage(
   // Tag the image first, because `docker save` drops the name of an image that is referenced by digest.
   const tag = `bundle/${name}`;
   await shell.output("docker", "tag", reference, tag);
-  await shell.save(join(folder, getImageArchiveName(name)), "docker", ["save", tag]);
+  await shell.save(join(directory, getImageArchiveName(name)), "docker", ["save", tag]);
   const format = "{{.Os}}/{{.Architecture}}";
   const platform = await shell.output("docker", "image", "inspect", "--format", format, tag);
   await shell.output("docker", "image", "rm", tag);
@@ -90,7 +90,7 @@ async function saveImage(
 
 /** Archives the Pulumi CLI and the plugins' executables. */
 async function savePulumi(
-  folder: string,
+  directory: string,
   plugins: ReadonlyMap<Plugin, string>,
   shell: ProcessRunner,
 ): Promise<void> {
@@ -100,30 +100,34 @@ async function savePulumi(
     throw new PulumiUnavailableError(`${host} isn't installed next to pulumi`);
   }
   const args = ["-chf-", "-C", dirname(found), "pulumi", host];
-  await shell.save(join(folder, "pulumi.tar.gz"), "tar", args);
+  await shell.save(join(directory, "pulumi.tar.gz"), "tar", args);
   for (const [{ name }, file] of plugins) {
     const args = ["-chf-", "-C", dirname(file), basename(file)];
-    await shell.save(join(folder, getPluginArchiveName(name)), "tar", args);
+    await shell.save(join(directory, getPluginArchiveName(name)), "tar", args);
   }
 }
 
 /** Archives the working copies of tracked files, all stack configuration files, and node_modules. */
-async function saveProject(folder: string, project: string, shell: ProcessRunner): Promise<void> {
+async function saveProject(
+  directory: string,
+  project: string,
+  shell: ProcessRunner,
+): Promise<void> {
   const tracked = await shell.output("git", "ls-files", "-z");
   const stacks = await shell.output("git", "ls-files", "-z", "--others", "Pulumi.*");
   const files = [...tracked.split("\0"), ...stacks.split("\0")].filter(
     (file) => file !== "" && existsSync(join(project, file)),
   );
   const list = [...files, "node_modules"].join("\0");
-  await shell.save(join(folder, "project.tar.gz"), "tar", ["-cf-", "--null", "-T-"], list);
+  await shell.save(join(directory, "project.tar.gz"), "tar", ["-cf-", "--null", "-T-"], list);
 }
 
-async function writeSums(folder: string): Promise<void> {
+async function writeSums(directory: string): Promise<void> {
   const lines: string[] = [];
-  for (const file of readdirSync(folder).sort()) {
+  for (const file of readdirSync(directory).sort()) {
     const hash = createHash("sha256");
-    await pipeline(createReadStream(join(folder, file)), hash);
+    await pipeline(createReadStream(join(directory, file)), hash);
     lines.push(`${hash.digest("hex")}  ${file}\n`);
   }
-  writeFileSync(join(folder, "SHA256SUMS"), lines.join(""));
+  writeFileSync(join(directory, "SHA256SUMS"), lines.join(""));
 }

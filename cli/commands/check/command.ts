@@ -1,5 +1,5 @@
 import { flag, option } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/parse";
 import { parseCheckResult } from "../../lib/frontend/checkFindings";
 import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
 import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/entrypoint";
@@ -14,14 +14,14 @@ import {
   stackOption,
 } from "../../lib/pulumi/stackOptions";
 import { warn } from "../../lib/terminal/output";
-import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompter";
+import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
 import type { JsonObject } from "../../lib/util/json";
 import { repairFindings } from "./repair";
 import { getCheckExitCode, addStackToHints, formatCheckScope, formatCheckResult } from "./report";
 import { runSmokeTest } from "./smokeTest";
 
-const declaration = {
+const spec = {
   name: "check",
   description:
     "Check that OpenNebula is consistent with its hosts: which VMs run where, and which disks exist.",
@@ -40,67 +40,60 @@ const declaration = {
 changes without --repair, which never deletes a disk.
 Exit codes: 0 consistent, 3 inconsistent, 4 critical finding, 1 the check failed, 2 invalid options.`,
 } as const;
-type Options = StackCommandOptions<typeof declaration>;
+type Options = StackCommandOptions<typeof spec>;
 
 interface FrontEndResult {
   readonly frontEnd: string;
-  readonly answer: JsonObject;
+  readonly response: JsonObject;
   readonly code: number;
 }
 
-/** Runs the `check` command. */
 export async function runConsistencyCheck(
   args: readonly string[],
-  tools: CommandContext,
+  context: CommandContext,
   prompter: Prompter = createTerminalPrompter(),
   createRunner: typeof createEntrypointRunner = createEntrypointRunner,
 ): Promise<CommandResult> {
-  const options = await parseStackOptions(declaration, args, tools);
-  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
+  const options = await parseStackOptions(spec, args, context);
+  if (options === undefined) return { text: formatHelp(spec), code: 0 };
   validateOptions(options, prompter);
-  const { stack, cluster } = await openStack(options, tools);
-  tools.log(`Stack "${options.stack}": checking the hosts of ${cluster.name}.`);
+  const { stack, cluster } = await openStack(options, context);
+  context.log(`Stack "${options.stack}": checking the hosts of ${cluster.name}.`);
   const frontEnds = await listFrontEndPods(cluster.api, stack);
   if (frontEnds.length === 0) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
   const log = options.json ? () => undefined : prompter.log;
   const all: FrontEndResult[] = [];
   for (const frontEnd of frontEnds) {
     if (frontEnds.length > 1) log(`${all.length === 0 ? "" : "\n"}Front-end ${frontEnd.name}\n`);
-    await checkReplicas(cluster.api, frontEnd, tools.log);
+    await checkReplicas(cluster.api, frontEnd, context.log);
     const run = createRunner(cluster.api, frontEnd);
     const result = await checkFrontEnd(frontEnd, run, options, { ...prompter, log });
     all.push(options.all ? await addSmokeTest(result, run, options, log) : result);
   }
-  const results = all.map(({ frontEnd, answer }) => ({ frontEnd, ...answer }));
-  const text = options.json ? `${JSON.stringify(results, null, 2)}\n` : "";
+  const results = all.map(({ frontEnd, response }) => ({ frontEnd, ...response }));
+  const text = options.json ? formatJson(results) : "";
   return { text, code: Math.max(...all.map(({ code }) => code)) };
 }
 
-/** Runs the smoke test and adds its outcome to a front-end's result. */
 async function addSmokeTest(
   checked: FrontEndResult,
   run: EntrypointRunner,
   { out, cwd }: Options,
   log: Log,
 ) {
-  const { frontEnd, answer, code } = checked;
+  const { frontEnd, response, code } = checked;
   const outputs = { log, onOutput: warn };
-  const smokeTest = await runSmokeTest(
-    run,
-    frontEnd,
-    parseCheckResult(answer),
-    out ?? cwd,
-    outputs,
-  );
-  const result = { ...answer, proof: smokeTest.answer };
-  return { frontEnd, answer: result, code: Math.max(code, smokeTest.passed ? 0 : 3) };
+  const check = parseCheckResult(response);
+  const smokeTest = await runSmokeTest(run, frontEnd, check, out ?? cwd, outputs);
+  const result = { ...response, proof: smokeTest.response };
+  return { frontEnd, response: result, code: Math.max(code, smokeTest.passed ? 0 : 3) };
 }
 
 function validateOptions(options: Options, { isTerminal }: Prompter): void {
-  const { repair: shouldRepair, yes, json, all, out } = options;
+  const { repair, yes, json, all, out } = options;
   if (out !== undefined && !all) throw new UsageError("MissingOption", "--out requires --all.");
-  if (yes && !shouldRepair) throw new UsageError("MissingOption", "--yes requires --repair.");
-  if (shouldRepair && !yes && (json || !isTerminal)) {
+  if (yes && !repair) throw new UsageError("MissingOption", "--yes requires --repair.");
+  if (repair && !yes && (json || !isTerminal)) {
     const hint = "Add --yes to repair all findings without a prompt.";
     throw new UsageError("ConfirmationRequired", `--repair needs a terminal. ${hint}`);
   }
@@ -109,23 +102,19 @@ function validateOptions(options: Options, { isTerminal }: Prompter): void {
 async function checkFrontEnd(
   { name: frontEnd }: FrontEndPod,
   run: EntrypointRunner,
-  { repair: shouldRepair, yes, stack }: Options,
+  { repair, yes, stack }: Options,
   { log, confirm }: Prompter,
 ): Promise<FrontEndResult> {
-  const answer = await run(["check", "--lock"]);
-  const checkResult = addStackToHints(parseCheckResult(answer), stack);
-  if (!shouldRepair || checkResult.findings.length === 0) {
+  const response = await run(["check", "--lock"]);
+  const checkResult = addStackToHints(parseCheckResult(response), stack);
+  if (!repair || checkResult.findings.length === 0) {
     log(formatCheckResult(checkResult, stack));
-    return { frontEnd, answer, code: getCheckExitCode(checkResult, checkResult.findings) };
+    return { frontEnd, response, code: getCheckExitCode(checkResult, checkResult.findings) };
   }
   log(formatCheckScope(checkResult));
   const confirmRepair = async () => yes || (await confirm("Repair this finding?"));
   const outcome = await repairFindings(run, checkResult, confirmRepair, log);
   const remaining = checkResult.findings.filter(({ id }) => !outcome.repaired.includes(id));
-  const result: JsonObject = { repaired: outcome.repaired, failed: outcome.failed };
-  return {
-    frontEnd,
-    answer: { ...answer, ...result },
-    code: getCheckExitCode(checkResult, remaining),
-  };
+  const code = getCheckExitCode(checkResult, remaining);
+  return { frontEnd, response: { ...response, ...outcome }, code };
 }

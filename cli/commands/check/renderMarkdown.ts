@@ -10,7 +10,6 @@ import {
 
 const icons = { proven: "✅", failed: "❌", impossible: "➖" } as const;
 
-/** Renders the smoke test and the consistency check as a Markdown report. */
 export function renderSmokeTestReport(
   frontEnd: string,
   smokeTest: SmokeTestResult,

@@ -26,9 +26,8 @@ export async function repairFindings(
       log(`\n${formatCheckFinding(finding)}This finding must be resolved manually.\n`);
     } else {
       // Omit the hint, which only recommends this repair.
-      log(
-        `\n${formatCheckFinding({ ...finding, advice: undefined })}${formatRepairSteps(finding)}`,
-      );
+      const message = formatCheckFinding({ ...finding, advice: undefined });
+      log(`\n${message}${formatRepairSteps(finding)}`);
       if (await confirm()) confirmed.push(finding);
     }
   }

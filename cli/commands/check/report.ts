@@ -6,8 +6,8 @@ import {
   severities,
   type Severity,
 } from "../../lib/frontend/checkFindings";
-import { toSingleLine } from "../../lib/terminal/output";
-import { truncateLines } from "../../lib/terminal/truncateLines";
+import { toSingleLine, truncateLines } from "../../lib/terminal/output";
+import { formatCount } from "../../lib/util/text";
 
 /** Maximum number of findings per severity, so that one long list doesn't bury the others. */
 const maxFindings = 50;
@@ -27,7 +27,6 @@ export function addStackToHints(result: CheckResult, stack: string): CheckResult
   return { ...result, findings };
 }
 
-/** Formats a finding and its hint. */
 export function formatCheckFinding({ severity, sentence, advice }: Finding): string {
   const first = `${severity.padEnd(width)}${toSingleLine(sentence)}\n`;
   return advice === undefined ? first : `${first}${indent}${toSingleLine(advice)}\n`;
@@ -51,7 +50,6 @@ export function formatCheckScope({
   return `${sizes}, ${seconds.toFixed(1)} s\n${missing}`;
 }
 
-/** Formats the whole result for the terminal. */
 export function formatCheckResult(result: CheckResult, stack: string): string {
   const { findings, notCompared } = result;
   if (findings.length === 0) {
@@ -67,13 +65,9 @@ export function formatCheckResult(result: CheckResult, stack: string): string {
 
 function formatGroup(findings: readonly Finding[], severity: Severity): string {
   const all = findings.filter((finding) => finding.severity === severity).map(formatCheckFinding);
-  const more = (count: number) =>
+  const formatRest = (count: number) =>
     `${severity.padEnd(width)}and ${count} more (use --json to list all)\n`;
-  return truncateLines(all, maxFindings, more).join("");
-}
-
-function formatCount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+  return truncateLines(all, maxFindings, formatRest).join("");
 }
 
 /** Returns 0 if consistent, 3 if inconsistent, 4 for a critical finding, and 1 if no host could be checked. */

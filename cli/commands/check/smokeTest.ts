@@ -9,7 +9,7 @@ import { parseSmokeTestResult, filterTestCases } from "./smokeTestResult";
 
 /** The raw smoke test result, and whether no test failed. */
 export interface SmokeTestOutcome {
-  readonly answer: JsonObject;
+  readonly response: JsonObject;
   readonly passed: boolean;
 }
 
@@ -21,14 +21,13 @@ export async function runSmokeTest(
   directory: string,
   { log, onOutput }: { log: Log; onOutput: Log },
 ): Promise<SmokeTestOutcome> {
-  const answer = await run(["proof"], onOutput);
-  const result = parseSmokeTestResult(answer);
+  const response = await run(["proof"], onOutput);
+  const result = parseSmokeTestResult(response);
   const file = join(directory, `${frontEnd}-works-${result.time.slice(0, 10)}`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(`${file}.md`, renderSmokeTestReport(frontEnd, result, check));
-  writeFileSync(`${file}.json`, `${JSON.stringify({ frontEnd, ...answer, check }, null, 2)}\n`);
-  log(
-    `\n${summarizeSmokeTest(result, check)}\nThe full report is in ${file}.md and ${file}.json.\n`,
-  );
-  return { answer, passed: filterTestCases(result, "failed").length === 0 };
+  writeFileSync(`${file}.json`, formatJson({ frontEnd, ...response, check }));
+  const summary = summarizeSmokeTest(result, check);
+  log(`\n${summary}\nThe full report is in ${file}.md and ${file}.json.\n`);
+  return { response, passed: filterTestCases(result, "failed").length === 0 };
 }

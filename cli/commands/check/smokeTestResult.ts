@@ -33,7 +33,6 @@ export type SmokeTestResult = ReturnType<typeof parseSmokeTestResult>;
 export type SmokeTestStep = SmokeTestResult["steps"][number];
 export type SmokeTestCase = ReturnType<typeof parseTestCase>;
 
-/** Returns the test cases with the given outcome. */
 export function filterTestCases(
   { steps }: SmokeTestResult,
   state: SmokeTestCase["state"],

@@ -8,22 +8,22 @@ import {
 } from "../../../components/kubeClient";
 import { shell } from "../../../components/util";
 import { flag, imageOption, option } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
-import { commandName, parseCommandArguments } from "../../lib/args/parse";
+import { formatHelp, commandName, parseCommandArguments } from "../../lib/args/parse";
 import { listWorkloadNamespaces } from "../../lib/frontend/foreignWorkloads";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
 import { findDockerProblem } from "../../lib/images/dockerAccess";
 import { KubeApi } from "../../lib/kubernetes/client";
+import type { ExecOptions } from "../../lib/pulumi/cli/runner";
 import { ProcessRunner } from "../../lib/pulumi/cli/subprocess";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { provideFrontEndImage } from "../../lib/simulation/frontEndImage";
+import { withHeartbeat } from "../../lib/util/async";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
-import { withHeartbeat } from "../../lib/util/heartbeat";
 import { formatList } from "../../lib/util/text";
 import { DemoFrontEnd, namespace } from "./frontEnd";
 import { isCreated, DemoClusterStore, checkNotBeingCreated, getDeleteArgs } from "./localCluster";
 
-const declaration = {
+const spec = {
   name: "demo",
   description: `Run OpenNebula with 100 simulated hosts and several hundred VMs, in the namespace ${namespace} of the current cluster.
 Without a cluster, the command creates one with kind, k3d or minikube.`,
@@ -43,53 +43,47 @@ Without a cluster, the command creates one with kind, k3d or minikube.`,
 /** Long enough to pull the image over a slow connection. */
 const startTimeoutSeconds = 900;
 
-/** Runs the `demo` command. */
-export async function demo(args: readonly string[], tools: CommandContext): Promise<CommandResult> {
-  const flags = parseCommandArguments(declaration, args, tools.execOptions.env);
-  if (flags.help) return { text: formatHelp(declaration), code: 0 };
-  const clusters = new DemoClusterStore(tools.execOptions.env);
-  if (flags.delete) return { text: await deleteDemo(flags.context, clusters, tools), code: 0 };
+export async function demo(args: readonly string[], cli: CommandContext): Promise<CommandResult> {
+  const flags = parseCommandArguments(spec, args, cli.execOptions.env);
+  if (flags.help) return { text: formatHelp(spec), code: 0 };
+  const clusters = new DemoClusterStore(cli.execOptions.env);
+  if (flags.delete) return { text: await deleteDemo(flags.context, clusters, cli), code: 0 };
   const { image, registry, opennebula } = flags;
   const version = opennebula ?? "7.4";
   const problem = versionRule(version);
   if (problem !== undefined) {
     throw new UsageError("InvalidVersion", `--opennebula: "${version}" ${problem}`);
   }
-  const login = await ensureCluster(flags.context, clusters, tools);
-  const frontEnd = await connect(login, tools);
+  const login = await ensureCluster(flags.context, clusters, cli);
+  const frontEnd = await connect(login, cli);
   await frontEnd.checkSameRelease({ version: opennebula, image });
   const password = await frontEnd.deploy(version, async () => {
     if (image !== undefined) return { image: { reference: image } };
     // Without permission to list nodes, try to deliver the image anyway.
     const nodes = await frontEnd.api.list("v1", "Node").catch(() => []);
-    const { reference: _, ...args } = await provideFrontEndImage(
-      version,
-      { login, nodes, registry },
-      tools,
-    );
+    const target = { login, nodes, registry };
+    const { reference: _, ...args } = await provideFrontEndImage(version, target, cli);
     return args;
   });
   const startedAt = Date.now();
   const pod = await frontEnd.waitUntilStarted(startTimeoutSeconds);
   const sunstone = await forwardSunstone(frontEnd.api, pod);
-  tools.log(
+  cli.log(
     `\n${formatSunstoneLogin(sunstone.address, password)}\n` +
       `Ready after ${Math.round((Date.now() - startedAt) / 1000)} s. Press Ctrl+C to close the port-forward to Sunstone. Run this command again to reopen it.`,
   );
   frontEnd.populate().then(
     ({ hosts, vms }) => {
-      tools.log(`Created ${hosts} simulated hosts and ${vms} VMs.`);
+      cli.log(`Created ${hosts} simulated hosts and ${vms} VMs.`);
     },
     (error: unknown) => {
-      tools.log(getErrorMessage(error));
+      cli.log(getErrorMessage(error));
     },
   );
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);
   sunstone.close();
-  return {
-    text: `\nThe demo keeps running. Delete it with ${commandName} demo --delete.\n`,
-    code: 0,
-  };
+  const text = `\nThe demo keeps running. Delete it with ${commandName} demo --delete.\n`;
+  return { text, code: 0 };
 }
 
 /** Returns the user's cluster, or creates a local one if there is none. */
@@ -129,11 +123,8 @@ async function ensureCluster(
 }
 
 /** Adds the state of Docker to the error. Docker isn't checked first, because kind and minikube can also run without it. */
-async function explainClusterFailure(
-  error: unknown,
-  place: CommandContext["execOptions"],
-): Promise<never> {
-  const problem = await findDockerProblem(new ProcessRunner(place), place.env);
+async function explainClusterFailure(error: unknown, execOptions: ExecOptions): Promise<never> {
+  const problem = await findDockerProblem(new ProcessRunner(execOptions), execOptions.env);
   if (problem === undefined) throw error;
   throw new Error(`${getErrorMessage(error)}\n${problem}`, { cause: error });
 }
@@ -159,11 +150,11 @@ async function connect(
 async function deleteDemo(
   context: string | undefined,
   clusters: DemoClusterStore,
-  tools: CommandContext,
+  cli: CommandContext,
 ): Promise<string> {
   const { existing } = clusters;
   if (context !== undefined || existing === undefined) {
-    const frontEnd = await connect(resolveKubeContext({ context }, tools.execOptions), tools);
+    const frontEnd = await connect(resolveKubeContext({ context }, cli.execOptions), cli);
     return (await frontEnd.remove(300))
       ? "Deleted the demo.\n"
       : "There is no demo in this cluster.\n";
@@ -171,11 +162,8 @@ async function deleteDemo(
   checkNotBeingCreated(existing);
   if (isCreated(existing) && (await clusters.exists(existing))) {
     const command = shell`${[existing.tool, ...getDeleteArgs(existing)]}`;
-    const frontEnd = await connect(
-      resolveKubeContext(existing, tools.execOptions),
-      tools,
-      `delete it with ${command}`,
-    );
+    const login = resolveKubeContext(existing, cli.execOptions);
+    const frontEnd = await connect(login, cli, `delete it with ${command}`);
     const others = await listWorkloadNamespaces(frontEnd.api, namespace);
     if (others.length > 0) {
       await frontEnd.remove(300);

@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { shell } from "../../../components/util";
 import { commandName } from "../../lib/args/parse";
 import { readAdminPassword } from "../../lib/frontend/adminPassword";
@@ -9,6 +8,7 @@ import { getDeployedRelease } from "../../lib/kubernetes/frontEndObjects";
 import { diagnosePod } from "../../lib/kubernetes/podStatus";
 import type { ImageArgs } from "../../lib/simulation/frontEndImage";
 import { generateSshKeys, renderEphemeralSimulation } from "../../lib/simulation/manifests";
+import { pollUntil } from "../../lib/util/async";
 import { UsageError } from "../../lib/util/errors";
 import { type JsonObject, getObjects, getString, getValue } from "../../lib/util/json";
 import { formatShortList } from "../../lib/util/text";
@@ -18,14 +18,9 @@ export const namespace = "opennebula-demo";
 const name = "opennebula";
 const label = "opennebula-kubernetes/demo";
 const pod: ObjectRef = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };
-const namespaceRef: ObjectRef = {
-  apiVersion: "v1",
-  kind: "Namespace",
-  name: namespace,
-};
+const namespaceRef: ObjectRef = { apiVersion: "v1", kind: "Namespace", name: namespace };
 const script = "/usr/local/lib/opennebula-kubernetes/simulation/cloud.rb";
 
-/** The demo's front-end in a cluster. */
 export class DemoFrontEnd {
   constructor(
     readonly api: KubeApi,
@@ -33,11 +28,11 @@ export class DemoFrontEnd {
   ) {}
 
   /** Rejects a version or image that differs from the deployed demo's. */
-  async checkSameRelease(wanted: ReturnType<typeof getDeployedRelease>): Promise<void> {
+  async checkSameRelease(requested: ReturnType<typeof getDeployedRelease>): Promise<void> {
     const found = await this.findStatefulSet();
     const deployed = getDeployedRelease(found);
     const differs = (["version", "image"] as const).some(
-      (key) => wanted[key] !== undefined && wanted[key] !== deployed[key],
+      (key) => requested[key] !== undefined && requested[key] !== deployed[key],
     );
     if (found === undefined || !differs) return;
     throw new UsageError(
@@ -67,18 +62,18 @@ export class DemoFrontEnd {
 
   /** Waits until oned and Sunstone have started, and prints what delays them. */
   async waitUntilStarted(seconds: number): Promise<ObjectRef> {
-    const deadline = Date.now() + seconds * 1000;
     // The kubelet alternates between two messages for one failure, so print each only once.
     const printed = new Set([""]);
-    while (Date.now() < deadline) {
+    const isStarted = await pollUntil(seconds, 500, async () => {
       // A busy API server may time out. The next poll retries.
       const found = await this.api.find(pod).catch(() => undefined);
-      if (hasStarted(found, "oned") && hasStarted(found, "fireedge")) return pod;
+      if (hasStarted(found, "oned") && hasStarted(found, "fireedge")) return true;
       const reason = describeWaitReason(found);
       if (!printed.has(reason)) this.log(reason);
       printed.add(reason);
-      await sleep(500);
-    }
+      return false;
+    });
+    if (isStarted) return pod;
     const command = shell`kubectl describe pod -n ${namespace} ${pod.name}`;
     throw new Error(`Sunstone didn't start within ${seconds} s. Run ${command} to see why.`);
   }
@@ -86,8 +81,8 @@ export class DemoFrontEnd {
   /** Creates the simulated hosts, VMs and related objects, and returns the host and VM counts. */
   async populate(): Promise<{ readonly hosts: string; readonly vms: string }> {
     const output = await this.api.output(pod, "oned", ["ruby", script]);
-    const [hosts = "", machines = ""] = output.trim().split(" ");
-    return { hosts, vms: machines };
+    const [hosts = "", vms = ""] = output.trim().split(" ");
+    return { hosts, vms };
   }
 
   /** Rejects the deletion if the namespace has other workloads. */
@@ -105,11 +100,8 @@ export class DemoFrontEnd {
     if (!(await this.namespaceExists())) return false;
     await this.checkNoOtherWorkloads();
     await this.api.remove(namespaceRef);
-    const deadline = Date.now() + seconds * 1000;
-    while (Date.now() < deadline) {
-      if ((await this.api.find(namespaceRef)) === undefined) return true;
-      await sleep(500);
-    }
+    const isDeleted = async () => (await this.api.find(namespaceRef)) === undefined;
+    if (await pollUntil(seconds, 500, isDeleted)) return true;
     throw new Error(`The namespace ${namespace} is still terminating after ${seconds} s.`);
   }
 

@@ -12,7 +12,7 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { LocalClusterTool } from "../../lib/images/loadIntoCluster";
-import { UsageError } from "../../lib/util/errors";
+import { UsageError, tryOrUndefined } from "../../lib/util/errors";
 import { findExecutable } from "../../lib/util/pulumiBinaries";
 import { clusterTools, clusterToolCommands } from "./clusterTools";
 
@@ -33,8 +33,8 @@ export class DemoClusterStore {
   get existing(): DemoCluster | undefined {
     const names = existsSync(this.directory) ? readdirSync(this.directory) : [];
     const found = names.flatMap((file) => {
-      const [, maker, suffix = ""] = /^demo-([a-z0-9]+?)(-[0-9a-f]{8})?\.yaml$/.exec(file) ?? [];
-      const tool = clusterTools.find((candidate) => candidate === maker);
+      const [, name, suffix = ""] = /^demo-([a-z0-9]+?)(-[0-9a-f]{8})?\.yaml$/.exec(file) ?? [];
+      const tool = clusterTools.find((candidate) => candidate === name);
       return tool === undefined ? [] : [this.describeCluster(tool, suffix)];
     });
     return found[0];
@@ -45,14 +45,14 @@ export class DemoClusterStore {
     return clusterTools.find((candidate) => findExecutable(candidate) !== undefined);
   }
 
-  async create(maker: LocalClusterTool): Promise<DemoCluster> {
-    const cluster = this.describeCluster(maker, `-${randomBytes(4).toString("hex")}`);
+  async create(tool: LocalClusterTool): Promise<DemoCluster> {
+    const cluster = this.describeCluster(tool, `-${randomBytes(4).toString("hex")}`);
     mkdirSync(this.directory, { recursive: true, mode: 0o700 });
     // Written first, so that the next run can clean up after a kill.
     writeFileSync(cluster.kubeconfig, "", { mode: 0o600 });
     writeFileSync(getPidFile(cluster), String(process.pid));
     try {
-      await this.run(cluster, clusterToolCommands[maker].create(cluster.name));
+      await this.run(cluster, clusterToolCommands[tool].create(cluster.name));
     } catch (error) {
       await this.remove(cluster).catch(() => undefined);
       throw error;
@@ -79,9 +79,9 @@ export class DemoClusterStore {
     return join(XDG_CONFIG_HOME || join(HOME ?? homedir(), ".config"), "opennebula-kubernetes");
   }
 
-  private describeCluster(maker: LocalClusterTool, suffix: string): DemoCluster {
-    const kubeconfig = join(this.directory, `demo-${maker}${suffix}.yaml`);
-    return { tool: maker, name: `opennebula-demo${suffix}`, kubeconfig };
+  private describeCluster(tool: LocalClusterTool, suffix: string): DemoCluster {
+    const kubeconfig = join(this.directory, `demo-${tool}${suffix}.yaml`);
+    return { tool, name: `opennebula-demo${suffix}`, kubeconfig };
   }
 
   // All three tools write the new context to the file in KUBECONFIG.
@@ -97,8 +97,8 @@ export class DemoClusterStore {
   }
 }
 
-function describeMissingTool(maker: LocalClusterTool): string {
-  return `The demo's cluster was created with ${maker}, which is no longer on PATH. Install it again, or choose another cluster with --context.`;
+function describeMissingTool(tool: LocalClusterTool): string {
+  return `The demo's cluster was created with ${tool}, which is no longer on PATH. Install it again, or choose another cluster with --context.`;
 }
 
 /** Returns the file with the PID of the process that is creating the cluster. */
@@ -111,19 +111,12 @@ export function checkNotBeingCreated(cluster: DemoCluster): void {
   const pidFile = getPidFile(cluster);
   // Ignore an old file, because PIDs are reused after a reboot.
   const isRecent = existsSync(pidFile) && Date.now() - statSync(pidFile).mtimeMs < 900_000;
-  if (isRecent && isRunning(Number(readFileSync(pidFile, "utf8")))) {
+  const pid = isRecent ? Number(readFileSync(pidFile, "utf8")) : undefined;
+  if (pid !== undefined && tryOrUndefined(() => process.kill(pid, 0))) {
     throw new UsageError(
       "DemoInProgress",
       "Another `demo` is creating its cluster. Try again when it has finished.",
     );
-  }
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
   }
 }
 

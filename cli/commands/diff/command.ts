@@ -1,8 +1,7 @@
 import { appendFileSync } from "node:fs";
 import * as path from "node:path";
 import { flag, cwdOption, option, programOption } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
-import { commandName, parseCommandArguments } from "../../lib/args/parse";
+import { formatHelp, commandName, parseCommandArguments } from "../../lib/args/parse";
 import { type StackPlan, type PlanVerdict, getVerdict } from "../../lib/plan/plan";
 import { renderPlanMarkdown } from "../../lib/plan/render/markdown";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
@@ -13,7 +12,7 @@ import { getGitHubThread, getGitLabThread, postComment } from "./pullRequestComm
 import { renderPlanJson } from "./renderJson";
 import { renderPlanText } from "./renderText";
 
-const declaration = {
+const spec = {
   name: "diff",
   description: `Show how a change to a Pulumi program affects its OpenNebula front-ends. Needs no Pulumi engine,
 cluster or credentials.`,
@@ -66,7 +65,6 @@ interface DiffOptions extends CompareOptions {
   readonly failOn: keyof typeof failingVerdicts;
 }
 
-/** Runs the `diff` command. */
 export async function diff(
   args: readonly string[],
   { execOptions: { env }, log }: Pick<CommandContext, "execOptions" | "log">,
@@ -74,7 +72,7 @@ export async function diff(
 ): Promise<CommandResult> {
   try {
     const options = parseOptions(args, env);
-    if (options === undefined) return { text: formatHelp(declaration), code: 0 };
+    if (options === undefined) return { text: formatHelp(spec), code: 0 };
     if (options.head === undefined && isDirty(options.cwd)) {
       log("Including uncommitted changes from the working tree.");
     }
@@ -93,9 +91,8 @@ export async function diff(
     return { text: formats[options.format](plans), code };
   } catch (error) {
     // Every failure exits with 2.
-    throw error instanceof UsageError
-      ? error
-      : new UsageError("DiffFailed", getErrorMessage(error));
+    if (error instanceof UsageError) throw error;
+    throw new UsageError("DiffFailed", getErrorMessage(error));
   }
 }
 
@@ -110,7 +107,7 @@ async function publishPlan(
   const summary = env["GITHUB_STEP_SUMMARY"] ?? "";
   try {
     const thread = platforms[platform](env);
-    const text = renderPlanMarkdown(plans, thread.room, scope);
+    const text = renderPlanMarkdown(plans, thread.limit, scope);
     const isNewest = await postComment(thread, text);
     if (!isNewest) log("Skipping the comment, because the pull request has a newer commit.");
     if (text === fullPlan) return;
@@ -128,16 +125,9 @@ function getCommentScope({ cwd, stacks, program = "" }: DiffOptions): string {
 }
 
 function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): DiffOptions | undefined {
-  const {
-    help,
-    base,
-    stack,
-    comment,
-    program,
-    cwd = ".",
-    ...values
-  } = parseCommandArguments(declaration, args, env);
-  if (help) return undefined;
+  const values = parseCommandArguments(spec, args, env);
+  if (values.help) return undefined;
+  const { base, stack, comment, program, cwd = "." } = values;
   if (base === undefined) {
     throw new UsageError("MissingOption", "--base is required, for example --base main.");
   }

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { packageName } from "../../../components/util";
 import { listStackNames, readRawStackConfig } from "../../lib/evaluate/config/stackConfig";
 import { evaluateProgram } from "../../lib/evaluate/evaluate";
 import { type StackSnapshot, createSnapshot } from "../../lib/plan/compare/snapshot";
 import { type StackPlan, computePlan } from "../../lib/plan/plan";
-import { UsageError, getErrorMessage } from "../../lib/util/errors";
+import { UsageError, getErrorMessage, tryOrUndefined } from "../../lib/util/errors";
 import { limits } from "../../lib/util/inputLimits";
 import { tryParseJson, getString } from "../../lib/util/json";
 import { readProject } from "../../lib/yaml/projectFile";
@@ -90,15 +90,11 @@ async function computePlans(
       const message = `--stack ${stack}: Pulumi.${stack}.yaml exists in neither revision. Available stacks: ${headStacks.join(", ") || "none"}.`;
       throw new UsageError("StackNotFound", message);
     }
-    const load = async (
-      cwd: string | undefined,
-      ref: string,
-      names: string[],
-    ): Promise<StackSnapshot> => {
+    const load = async (cwd: string | undefined, ref: string, names: string[]) => {
       const hasStack = cwd !== undefined && (all.length === 0 || names.includes(stack));
       if (!hasStack) return { project: "", stack, resources: [], encrypted: {} };
-      const work = () => evaluateSnapshot(cwd, stack, key, program);
-      return withErrorContext(`Failed to evaluate stack ${stack} at ${ref}`, work);
+      const evaluate = () => evaluateSnapshot(cwd, stack, key, program);
+      return withErrorContext(`Failed to evaluate stack ${stack} at ${ref}`, evaluate);
     };
     const snapshots = [load(before, base, baseStacks), load(after, head, headStacks)] as const;
     plans.push(computePlan(...(await Promise.all(snapshots))));
@@ -124,22 +120,15 @@ export async function evaluateSnapshot(
 ): Promise<StackSnapshot> {
   const config = readRawStackConfig(readProject(cwd), stack);
   const programPath = program === undefined ? undefined : resolve(cwd, program);
-  const snapshot = createSnapshot(
-    await evaluateProgram({ cwd, stack, program: programPath, key }),
-    config,
-    key,
-  );
-  return { ...snapshot, release: readPackageVersion(cwd) };
+  const evaluation = await evaluateProgram({ cwd, stack, program: programPath, key });
+  return { ...createSnapshot(evaluation, config, key), release: readPackageVersion(cwd) };
 }
 
 /** Returns the installed version of this package; undefined in a git clone of the package, and for other languages. */
 function readPackageVersion(directory: string): string | undefined {
-  try {
-    const file = createRequire(join(directory, "index.js")).resolve(`${packageName}/package.json`);
-    return getString(tryParseJson(readFileSync(file, "utf8")), "version");
-  } catch {
-    return undefined;
-  }
+  const require = createRequire(resolve(directory, "index.js"));
+  const file = tryOrUndefined(() => require.resolve(`${packageName}/package.json`));
+  return file && getString(tryParseJson(readFileSync(file, "utf8")), "version");
 }
 
 /** Adds the Pulumi preview and the live checks to a plan, if the options request them. */

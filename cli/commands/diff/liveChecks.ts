@@ -5,6 +5,7 @@ import { parseCheckResult } from "../../lib/frontend/checkFindings";
 import type { PlanStep } from "../../lib/plan/compare/step";
 import type { StackPlan } from "../../lib/plan/plan";
 import { tryParseJson, getObject, getObjects, getString } from "../../lib/util/json";
+import { capitalize } from "../../lib/util/text";
 
 /** Runs another command of this CLI on a stack. Returns its stdout, and the last line of its stderr. */
 export type CommandRunner = (
@@ -67,8 +68,7 @@ export async function forecastFailover(
   const current = await forecast();
   const predicted = await forecast("--without", removed.join());
   const changed = predicted.filter((line) => !current.includes(line));
-  const capitalized = changed.map((text) => text.charAt(0).toUpperCase() + text.slice(1));
-  return changed.length === 0 ? {} : { outlook: capitalized };
+  return changed.length === 0 ? {} : { outlook: changed.map(capitalize) };
 }
 
 // Changing these inputs can break or prolong the front-end's start.
@@ -79,10 +79,8 @@ export async function testUpgradeOnClone(
   plan: StackPlan,
   run: CommandRunner,
 ): Promise<Pick<StackPlan, "twin">> {
-  const paths = findExistingFrontEnds(plan).flatMap(({ changes }) =>
-    changes.map(({ path }) => path),
-  );
-  if (!paths.some((path) => testedInputs.test(path))) return {};
+  const changes = findExistingFrontEnds(plan).flatMap((step) => step.changes);
+  if (!changes.some(({ path }) => testedInputs.test(path))) return {};
   const { text, reason } = await run("twin");
   return { twin: text || `The upgrade couldn't be tested on a clone: ${reason}` };
 }

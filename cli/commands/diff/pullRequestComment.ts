@@ -9,7 +9,6 @@ import { type Json, getString, getValue } from "../../lib/util/json";
 export interface CommentThread {
   /** The platform's display name. */
   readonly name: string;
-  /** The URL that lists and creates comments. */
   readonly comments: string;
   readonly headers: Readonly<Record<string, string>>;
   /** Returns the URL of one comment. */
@@ -17,15 +16,13 @@ export interface CommentThread {
   readonly editMethod: "PATCH" | "PUT";
   /** The request that returns the token's user. */
   readonly user: { readonly url: string; readonly query?: object };
-  readonly room: CommentLimit;
+  readonly limit: CommentLimit;
   /** The compared commit, and the URL and JSON path at which the platform reports the latest commit. */
   readonly head: { readonly commit: string; readonly url: string; readonly key: string[] };
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** Returns the pull request that the current GitHub Actions workflow runs for. */
-export function getGitHubThread(env: Environment): CommentThread {
+export function getGitHubThread(env: NodeJS.ProcessEnv): CommentThread {
   const api = env["GITHUB_API_URL"] ?? "";
   const repository = env["GITHUB_REPOSITORY"] ?? "";
   const { number, commit } = readPullRequest(env["GITHUB_EVENT_PATH"]);
@@ -36,21 +33,21 @@ export function getGitHubThread(env: Environment): CommentThread {
   const run = `${env["GITHUB_SERVER_URL"] ?? ""}/${repository}/actions/runs/${env["GITHUB_RUN_ID"] ?? ""}`;
   return {
     name: "GitHub",
-    comments: `${base}/${String(number)}/comments`,
-    comment: (id) => `${base}/comments/${String(id)}`,
+    comments: `${base}/${number}/comments`,
+    comment: (id) => `${base}/comments/${id}`,
     editMethod: "PATCH",
     headers: {
       accept: "application/vnd.github+json",
       authorization: `Bearer ${requireVariable(env, "GITHUB_TOKEN")}`,
     },
     user: graphql === "" ? { url: `${api}/user` } : { url: graphql, query },
-    room: { bytes: 65_000, rest: `[the job summary](${run})` },
+    limit: { bytes: 65_000, rest: `[the job summary](${run})` },
     head: { commit, url: `${api}/repos/${repository}/pulls/${number}`, key: ["head", "sha"] },
   };
 }
 
 /** Returns the merge request that the current GitLab pipeline runs for. */
-export function getGitLabThread(env: Environment): CommentThread {
+export function getGitLabThread(env: NodeJS.ProcessEnv): CommentThread {
   // A fork's pipeline runs in the fork, but the merge request belongs to the upstream project.
   const project = env["CI_MERGE_REQUEST_PROJECT_ID"] || requireVariable(env, "CI_PROJECT_ID");
   const number = requireVariable(env, "CI_MERGE_REQUEST_IID");
@@ -62,16 +59,16 @@ export function getGitLabThread(env: Environment): CommentThread {
   return {
     name: "GitLab",
     comments: notes,
-    comment: (id) => `${notes}/${String(id)}`,
+    comment: (id) => `${notes}/${id}`,
     editMethod: "PUT",
     headers: { "private-token": requireVariable(env, "GITLAB_TOKEN") },
     user: { url: `${api}/user` },
-    room: { bytes: 900_000, rest: `[the job log](${env["CI_JOB_URL"] ?? ""})` },
+    limit: { bytes: 900_000, rest: `[the job log](${env["CI_JOB_URL"] ?? ""})` },
     head: { commit, url: mergeRequest, key: ["sha"] },
   };
 }
 
-function requireVariable(env: Environment, name: string): string {
+function requireVariable(env: NodeJS.ProcessEnv, name: string): string {
   const value = env[name] ?? "";
   if (value !== "") return value;
   throw new UsageError("MissingEnvironmentVariable", `Can't post the comment: ${name} isn't set.`);
@@ -128,7 +125,7 @@ async function findExistingComment(
 ): Promise<Comment | undefined> {
   let self: string | undefined;
   for (let page = 1; ; page++) {
-    const url = `${thread.comments}?per_page=100&page=${String(page)}`;
+    const url = `${thread.comments}?per_page=100&page=${page}`;
     const comments = (await sendRequest(thread, "GET", url)) as Comment[];
     for (const comment of comments.filter(({ body }) => body.startsWith(marker))) {
       // Other users can also post the marker, and could edit such a comment later.
@@ -193,6 +190,6 @@ async function sendRequest(
   const hint = isForbidden
     ? "Grant the token permission to write comments."
     : `Response: ${(await response.text()).slice(0, 200)}`;
-  const status = `${String(response.status)} ${response.statusText}`;
+  const status = `${response.status} ${response.statusText}`;
   throw new UsageError("CommentRejected", `${name} rejected the comment with ${status}. ${hint}`);
 }

@@ -11,7 +11,7 @@ export function renderPlanJson(plans: readonly StackPlan[]): string {
     outlook: plan.outlook,
     dangers: plan.dangers,
   }));
-  return `${JSON.stringify({ verdict: getVerdict(plans), stacks }, null, 2)}\n`;
+  return formatJson({ verdict: getVerdict(plans), stacks });
 }
 
 function serializePreview(engine: EnginePreview): object {

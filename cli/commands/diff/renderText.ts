@@ -8,7 +8,6 @@ import {
 } from "../../lib/plan/render/text";
 import { toSingleLine } from "../../lib/terminal/output";
 
-/** Renders the plans for a terminal. */
 export function renderPlanText(plans: readonly StackPlan[]): string {
   const texts = plans.map((plan) => [
     formatPlan(plan),

@@ -1,11 +1,9 @@
 import { flag } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
 import { getPreflightExitCode, formatPreflightFindings } from "../../lib/preflight/result";
-import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
-import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
+import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/stackOptions";
 import { runPreflightChecks } from "./runChecks";
 
-const declaration = {
+const spec = {
   name: "doctor",
   description:
     "Check the prerequisites of `up`, and report what is missing and how to fix it. Changes nothing.",
@@ -18,16 +16,8 @@ const declaration = {
   notes: "Exit codes: 0 no check failed, 1 a check failed, 2 invalid options.",
 } as const;
 
-/** Runs the `doctor` command. */
-export async function doctor(
-  args: readonly string[],
-  context: CommandContext,
-): Promise<CommandResult> {
-  const options = await parseStackOptions(declaration, args, context);
-  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
+export const doctor = createStackCommand(spec, async (options, context) => {
   const findings = await runPreflightChecks(options, context);
-  const text = options.json
-    ? `${JSON.stringify(findings, null, 2)}\n`
-    : formatPreflightFindings(findings);
+  const text = options.json ? formatJson(findings) : formatPreflightFindings(findings);
   return { text, code: getPreflightExitCode(findings) };
-}
+});

@@ -39,27 +39,18 @@ const subcommands = {
   },
 } as const;
 
-/** Hints for subcommands that users may expect here, but that are covered elsewhere. */
-const hints: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(
-    ["add", "create", "delete", "enrol", "enroll", "remove"].map((name) => [
-      name,
-      "edit `hypervisors` in the stack configuration file, then run up",
-    ]),
-  ),
-  ...Object.fromEntries(
-    ["get", "list", "ls", "show", "status"].map((name) => [name, "run status to list the hosts"]),
-  ),
-};
+const editHint = "edit `hypervisors` in the stack configuration file, then run up";
 
-/** Specification of the `hypervisors` command. */
 export const hypervisorsSpec = {
   name: "hypervisors",
   description: "Drain, patch and resume KVM hosts.",
   example: "drain kvm1 kvm2",
   argumentsHelp: formatSubcommandNames(subcommands),
   subcommands,
-  hints,
+  hints: {
+    [editHint]: ["add", "create", "delete", "enrol", "enroll", "remove"],
+    "run status to list the hosts": ["get", "list", "ls", "show", "status"],
+  },
   options: {
     all: flag("select all hosts of the stack"),
     without: option("HOSTS", "exclude these hosts from the forecast, such as kvm1,kvm2"),

@@ -30,25 +30,23 @@ interface FrontEndResult {
 /** Runs the `hypervisors` command. Prints progress as it arrives, unless `--json` is given. */
 export async function runHypervisors(
   args: readonly string[],
-  tools: CommandContext,
+  context: CommandContext,
   log: (text: string) => void = print,
   pause: () => Promise<void> = () => setTimeout(2000),
 ): Promise<CommandResult> {
-  const line = parseStackArguments(hypervisorsSpec, args, tools.execOptions.env);
+  const line = parseStackArguments(hypervisorsSpec, args, context.execOptions.env);
   if (line.help || line.positionals.length === 0) {
     return { text: formatGroupHelp(hypervisorsSpec, args), code: 0 };
   }
   const request = parseHypervisorsRequest(line);
-  const options = await resolveStackOptions(line, tools);
-  const { stack, cluster } = await openStack(options, tools);
-  tools.log(`Stack "${options.stack}": managing the hosts of ${cluster.name}.`);
+  const options = await resolveStackOptions(line, context);
+  const { stack, cluster } = await openStack(options, context);
+  context.log(`Stack "${options.stack}": managing the hosts of ${cluster.name}.`);
   const frontEnds = await Promise.all(
     (await listFrontEndPods(cluster.api, stack)).map(async (frontEnd) => {
-      await checkReplicas(cluster.api, frontEnd, tools.log);
-      const hosts = parseHosts(
-        await cluster.api.exec(frontEnd.pod, "oned", buildListHostsCommand()),
-      );
-      return { ...frontEnd, hosts: hosts.map(({ name }) => name) };
+      await checkReplicas(cluster.api, frontEnd, context.log);
+      const output = await cluster.api.exec(frontEnd.pod, "oned", buildListHostsCommand());
+      return { ...frontEnd, hosts: parseHosts(output).map(({ name }) => name) };
     }),
   );
   const results: FrontEndResult[] = [];
@@ -65,10 +63,9 @@ export async function runHypervisors(
     results.push({ frontEnd: frontEnd.name, isDone, output });
   }
   const code = results.every(({ isDone }) => isDone) ? 0 : 1;
-  return { text: options.json ? `${JSON.stringify(results, null, 2)}\n` : "", code };
+  return { text: options.json ? formatJson(results) : "", code };
 }
 
-/** Groups the requested hosts by the front-end that manages them. */
 function groupHosts({ hosts }: HypervisorsRequest, frontEnds: readonly FrontEnd[]) {
   if (hosts.length === 0) return frontEnds.map((frontEnd) => [frontEnd, []] as const);
   const known = frontEnds.flatMap((frontEnd) => frontEnd.hosts);

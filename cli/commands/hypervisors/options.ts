@@ -3,7 +3,6 @@ import type { parseStackArguments } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
 import { hypervisorsSpec } from "./actions";
 
-/** Parsed arguments of the `hypervisors` command. */
 export interface HypervisorsRequest {
   readonly action: keyof typeof hypervisorsSpec.subcommands;
   /** Host names. Empty for all hosts. */

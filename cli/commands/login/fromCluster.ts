@@ -16,9 +16,9 @@ import { sunstoneDisabled, type SunstoneLogin, type StackLogins } from "./fromSt
 /** Reads the logins of a stack's front-ends from the cluster, independently of the Pulumi state. */
 export async function readLoginsFromCluster(
   options: StackOptions,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<StackLogins> {
-  const { stack, cluster } = await openStack(options, tools);
+  const { stack, cluster } = await openStack(options, context);
   const declared = listFrontEndStatefulSets(stack).map(toObjectRef);
   const found = await Promise.all(declared.map((ref) => cluster.api.find(ref)));
   const running = found.filter((statefulSet) => statefulSet !== undefined);

@@ -33,9 +33,9 @@ export const sunstoneDisabled = "is off";
  */
 export async function readLoginsFromState(
   options: StackOptions,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<StackLogins | undefined> {
-  const backend = await findStackBackend(options, tools).catch(() => undefined);
+  const backend = await findStackBackend(options, context).catch(() => undefined);
   const state = await backend?.exportState("--show-secrets").catch(() => undefined);
   const resources = getObjects(state, "deployment", "resources");
   const frontEnds = resources.filter((resource) => resource["type"] === componentType);
@@ -46,7 +46,7 @@ export async function readLoginsFromState(
     logins,
     statefulSets: frontEnds.map(toStatefulSetRef),
     connect: async () =>
-      (await openCluster(options, encryptedProvider, Promise.resolve(backend), tools)).api,
+      (await openCluster(options, encryptedProvider, Promise.resolve(backend), context)).api,
   };
 }
 

@@ -1,7 +1,6 @@
 import * as path from "node:path";
-import { flag, cwdOption, option, programOption } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
-import { parseCommandArguments } from "../../lib/args/parse";
+import { flag, cwdOption, option, programOption, stackOption } from "../../lib/args/commandSpec";
+import { formatHelp, parseCommandArguments } from "../../lib/args/parse";
 import { toStackName } from "../../lib/args/suggestions";
 import { evaluateProgram } from "../../lib/evaluate/evaluate";
 import { preserveClaimTemplates } from "../../lib/evaluate/manifests/claimTemplates";
@@ -10,65 +9,56 @@ import type { CommandResult, CommandContext } from "../../lib/pulumi/commandCont
 import { getSelectedStack, getDefaultStack } from "../../lib/pulumi/selectedStack";
 import { getErrorMessage } from "../../lib/util/errors";
 import { hasEngine } from "../../lib/util/pulumiBinaries";
-import { overview } from "./overview";
-import { document, summary } from "./summary";
+import { formatOverview } from "./overview";
+import { formatEvaluationJson, formatEvaluation } from "./summary";
 
-const declaration = {
+const spec = {
   name: "manifests",
-  description: `Shows what the program would deploy, and writes its Kubernetes objects as plain YAML, one file each. It needs
-neither Pulumi nor a cluster nor Docker.`,
+  description: `Show what the program would deploy, and write each Kubernetes object to a YAML file. Needs no Pulumi
+engine, cluster or Docker.`,
   example: "--stack live",
   options: {
-    stack: {
-      ...option("NAME", "stack whose configuration counts (default: the selected one)"),
-      short: "s",
-    },
-    out: option("DIR", "folder of the manifests (default: rehearsal/<stack> in the project)"),
-    "with-secrets": flag("write the secrets that the stack's configuration holds in the clear"),
+    stack: stackOption,
+    out: option("DIR", "output directory (default: rehearsal/<stack> in the project)"),
+    "with-secrets": flag("write the secrets of the stack configuration in plaintext"),
     json: flag("print one JSON document instead of the summary"),
     program: programOption,
     cwd: cwdOption,
     verbose: flag("list every resource, output and file"),
-    debug: flag("show the trace of an error"),
+    debug: flag("show stack traces of errors"),
   },
 } as const;
 
-/** Runs the verb `manifests`. */
 export async function manifests(
   args: readonly string[],
-  tools: CommandContext,
+  { execOptions, pulumi }: CommandContext,
 ): Promise<CommandResult> {
-  const { execOptions, pulumi } = tools;
-  const { help, json, verbose, debug, ...given } = parseCommandArguments(
-    declaration,
-    args,
-    execOptions.env,
-  );
-  if (help) return { text: formatHelp(declaration), code: 0 };
-  const cwd = path.resolve(execOptions.cwd, given.cwd ?? ".");
+  const options = parseCommandArguments(spec, args, execOptions.env);
+  if (options.help) return { text: formatHelp(spec), code: 0 };
+  const { json, verbose, debug } = options;
+  const cwd = path.resolve(execOptions.cwd, options.cwd ?? ".");
   try {
     // The npm package `pulumi` would download Pulumi only to answer this.
-    const selected = (): Promise<string> | string =>
+    const getStack = (): Promise<string> | string =>
       hasEngine() ? getSelectedStack(pulumi, { ...execOptions, cwd }) : getDefaultStack(cwd);
-    const found = await evaluateProgram({
-      stack: toStackName(given.stack) ?? (await selected()),
+    const evaluation = await evaluateProgram({
+      stack: toStackName(options.stack) ?? (await getStack()),
       cwd,
-      program: given.program,
-      withSecrets: given["with-secrets"],
+      program: options.program,
+      withSecrets: options["with-secrets"],
       traces: debug,
       output: json ? 2 : 1,
     });
-    const folder = path.join(found.projectFolder, "rehearsal", found.stack);
-    const out = path.resolve(given.out ?? folder);
-    const files = preserveClaimTemplates(out, omitEngineOnlyManifests(found.files));
-    const rehearsal = { ...found, files };
-    writeManifestFiles(out, rehearsal.files);
-    // npm takes --verbose for a level of its own log.
-    const isLong = verbose || execOptions.env["npm_config_loglevel"] === "verbose";
-    const text = json ? document : isLong ? summary : overview;
-    return { text: text(rehearsal, out), code: 0 };
+    const defaultOut = path.join(evaluation.projectFolder, "rehearsal", evaluation.stack);
+    const out = path.resolve(options.out ?? defaultOut);
+    const files = preserveClaimTemplates(out, omitEngineOnlyManifests(evaluation.files));
+    writeManifestFiles(out, files);
+    // `npm run` consumes --verbose as its log level.
+    const isVerbose = verbose || execOptions.env["npm_config_loglevel"] === "verbose";
+    const format = json ? formatEvaluationJson : isVerbose ? formatEvaluation : formatOverview;
+    return { text: format({ ...evaluation, files }, out), code: 0 };
   } catch (error) {
-    // The same exit code for wrong settings and for a program that fails.
+    // Invalid settings and a failing program both exit with 1.
     throw new Error(getErrorMessage(error), { cause: error });
   }
 }

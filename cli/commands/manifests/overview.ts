@@ -13,16 +13,16 @@ import {
   getValue,
 } from "../../lib/util/json";
 import { formatList, formatShortList } from "../../lib/util/text";
-import { shownFolder } from "./summary";
+import { formatDirectory } from "./summary";
 
-/** Summary of a rehearsal: what you get, what is missing, and what to type next. */
-export function overview(rehearsal: Evaluation, out: string): string {
-  const { stack, resources, files, warnings } = rehearsal;
+/** Formats the default output of `manifests`: what would be deployed, what is missing, and the next commands. */
+export function formatOverview(evaluation: Evaluation, out: string): string {
+  const { stack, resources, files, warnings } = evaluation;
   const frontEnds = resources.filter(({ type }) => type === componentType);
   const rows: Row[] = [
-    ...frontEnds.flatMap((frontEnd) => frontEndRows(frontEnd, rehearsal)),
-    ...rehearsal.images.map(({ name }): Row => ["Image", `${name}, which \`up\` builds`]),
-    ["Manifests", `${files.length} files in ${shownFolder(out)}`],
+    ...frontEnds.flatMap((frontEnd) => buildFrontEndRows(frontEnd, evaluation)),
+    ...evaluation.images.map(({ name }): Row => ["Image", `${name}, which \`up\` builds`]),
+    ["Manifests", `${files.length} files in ${formatDirectory(out)}`],
   ];
   const width = Math.max(...rows.map(([title]) => title.length)) + 3;
   const option = stack === "dev" ? "" : shell` --stack ${stack}`;
@@ -30,7 +30,7 @@ export function overview(rehearsal: Evaluation, out: string): string {
   return [
     `Stack ${stack} would deploy this. Nothing has changed yet.\n\n`,
     ...rows.map(([title, text]) => `  ${title.padEnd(width)}${text}\n`),
-    ...frontEnds.map(missingLine),
+    ...frontEnds.map(formatMissingFeatures),
     `\nNext:\n  ${commandName} doctor${option}   checks your cluster\n`,
     `  ${commandName} up${option}       deploys; manifests --verbose lists every resource, output and file\n`,
     isConfidential ? "Some files hold secrets: keep them out of version control.\n" : "",
@@ -40,37 +40,40 @@ export function overview(rehearsal: Evaluation, out: string): string {
 
 type Row = readonly [title: string, text: string];
 
-function frontEndRows({ name, inputs, state }: Registration, rehearsal: Evaluation): Row[] {
-  const objects = rehearsal.files.map(({ manifest }) => manifest.shown);
-  const own = objects.find((object) => isFrontEnd(object) && getName(object) === name);
-  const pods = Number(getValue(own, "spec", "replicas") ?? 1);
-  const place = `${name} in namespace ${(own && getNamespace(own)) ?? "default"}`;
+function buildFrontEndRows({ name, inputs, state }: Registration, evaluation: Evaluation): Row[] {
+  const objects = evaluation.files.map(({ manifest }) => manifest.shown);
+  const statefulSet = objects.find((object) => isFrontEnd(object) && getName(object) === name);
+  const pods = Number(getValue(statefulSet, "spec", "replicas") ?? 1);
+  const location = `${name} in namespace ${(statefulSet && getNamespace(statefulSet)) ?? "default"}`;
   const sunstone =
     getString(state, "endpoints", "fireedge") ??
-    getString(rehearsal.outputs, "endpoints", "fireedge");
+    getString(evaluation.outputs, "endpoints", "fireedge");
   const hosts = getObjects(inputs, "hypervisors").map((host) => getString(host, "name") ?? "");
   return [
     [
       "OpenNebula",
-      `${getString(inputs, "version") ?? ""}, ${place}, ${pods === 1 ? "1 pod" : `${pods} pods`}`,
+      `${getString(inputs, "version") ?? ""}, ${location}, ${pods === 1 ? "1 pod" : `${pods} pods`}`,
     ],
-    ...(sunstone === undefined ? [] : [["Sunstone", addressText(sunstone, rehearsal)] as const]),
-    ...volumeRows(objects, own),
+    ...(sunstone === undefined ? [] : [["Sunstone", formatAddress(sunstone, evaluation)] as const]),
+    ...buildVolumeRows(objects, statefulSet),
     ...(hosts.length === 0 ? [] : [["Hypervisors", formatShortList(hosts)] as const]),
   ];
 }
 
-/** An address. If only a deployment knows it, the port and the source of the rest. */
-function addressText(url: string, { placeholders }: Evaluation): string {
+/** Formats a URL. If its host is unknown until deployment, describes the port and the host's origin instead. */
+function formatAddress(url: string, { placeholders }: Evaluation): string {
   const unknown = placeholders.find(({ text }) => url.includes(text));
   return unknown === undefined ? url : `port ${new URL(url).port} of the ${unknown.meaning}`;
 }
 
-function volumeRows(objects: readonly JsonObject[], own: JsonObject | undefined): Row[] {
-  const isOwn = (object: JsonObject): boolean =>
-    own !== undefined && getNamespace(object) === getNamespace(own);
+function buildVolumeRows(
+  objects: readonly JsonObject[],
+  statefulSet: JsonObject | undefined,
+): Row[] {
+  const isInNamespace = (object: JsonObject): boolean =>
+    statefulSet !== undefined && getNamespace(object) === getNamespace(statefulSet);
   const sizes = objects
-    .filter((object) => getKind(object) === "PersistentVolumeClaim" && isOwn(object))
+    .filter((object) => getKind(object) === "PersistentVolumeClaim" && isInNamespace(object))
     .map((claim) => {
       const size = getString(claim, "spec", "resources", "requests", "storage") ?? "";
       return `${getName(claim) ?? ""} (${size})`;
@@ -78,18 +81,18 @@ function volumeRows(objects: readonly JsonObject[], own: JsonObject | undefined)
   return sizes.length === 0 ? [] : [["Volumes", formatShortList(sizes)]];
 }
 
-/** Features that most front-ends need later, and this one lacks. */
-function missingLine({ inputs }: Registration): string {
-  const has = (key: string): boolean => isGiven(inputs[key]);
+/** Lists the features that most front-ends need later and that this front-end lacks. */
+function formatMissingFeatures({ inputs }: Registration): string {
+  const has = (key: string): boolean => isSet(inputs[key]);
   const missing = [
-    has("hypervisors") ? "" : "machines to run on (`hypervisors`)",
+    has("hypervisors") ? "" : "hosts for VMs (`hypervisors`)",
     has("backup") ? "" : "backups (`backup`)",
-    has("expose") || has("ingress") || has("gateway") ? "" : "a way in from outside (`expose`)",
+    has("expose") || has("ingress") || has("gateway") ? "" : "external access (`expose`)",
   ].filter((text) => text !== "");
   return missing.length === 0 ? "" : `\nStill missing: ${formatList(missing)}.\n`;
 }
 
-function isGiven(value: Json | undefined): boolean {
+function isSet(value: Json | undefined): boolean {
   if (Array.isArray(value)) return value.length > 0;
   return isObject(value) || (value !== undefined && value !== null && value !== "");
 }

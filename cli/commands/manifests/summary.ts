@@ -6,47 +6,35 @@ import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
 import { getKind, getName } from "../../lib/kubernetes/objectMeta";
 import type { Json } from "../../lib/util/json";
 
-/** A rehearsal as text for a terminal. `out` is the folder of the manifests. */
-export function summary(rehearsal: Evaluation, out: string): string {
+/** Formats the output of `manifests --verbose`. `out` is the directory of the manifests. */
+export function formatEvaluation(evaluation: Evaluation, out: string): string {
   const sections = [
-    [`Rehearsal of ${rehearsal.project}, stack ${rehearsal.stack}: nothing is deployed.`],
-    section("Resources", treeLines(resourceTree(rehearsal))),
-    section("Images to build", rehearsal.images.flatMap(imageLines)),
-    section("Stack outputs", outputLines(rehearsal)),
-    section("Known after deployment only", placeholderLines(rehearsal)),
-    section(
-      "Warnings",
-      rehearsal.warnings.flatMap((text) => indented(text)),
-    ),
-    filesSection(rehearsal, out),
+    [`Dry run of ${evaluation.project}, stack ${evaluation.stack}: nothing is deployed.`],
+    formatSection("Resources", formatTree(buildResourceTree(evaluation))),
+    formatSection("Images to build", evaluation.images.flatMap(formatImage)),
+    formatSection("Stack outputs", formatOutputs(evaluation)),
+    formatSection("Known after deployment only", formatPlaceholders(evaluation)),
+    formatSection("Warnings", evaluation.warnings.flatMap(formatBullet)),
+    formatFiles(evaluation, out),
   ];
-  return `${sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join("\n"))
-    .join("\n\n")}\n`;
+  const blocks = sections.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
+  return `${blocks.join("\n\n")}\n`;
 }
 
-/** A rehearsal as JSON. It contains no secrets, even if the manifests do. */
-export function document(rehearsal: Evaluation, out: string): string {
-  const content = {
-    project: rehearsal.project,
-    stack: rehearsal.stack,
-    resources: resourceTree(rehearsal),
-    images: rehearsal.images,
-    outputs: rehearsal.outputs,
-    placeholders: rehearsal.placeholders,
-    warnings: rehearsal.warnings,
-    out,
-    manifests: rehearsal.files.map(({ file, manifest }) => ({ file, manifest: manifest.shown })),
-  };
-  return `${JSON.stringify(content, undefined, 2)}\n`;
+/** Formats the output of `manifests --json`, which contains no secrets even if the manifests do. */
+export function formatEvaluationJson(evaluation: Evaluation, out: string): string {
+  const { project, stack, images, outputs, placeholders, warnings, files } = evaluation;
+  const resources = buildResourceTree(evaluation);
+  const manifests = files.map(({ file, manifest }) => ({ file, manifest: manifest.shown }));
+  const content = { project, stack, resources, images, outputs, placeholders, warnings };
+  return formatJson({ ...content, out, manifests });
 }
 
-function section(title: string, lines: readonly string[]): string[] {
+function formatSection(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`${title}:`, ...lines];
 }
 
-function imageLines(image: ImageBuild): string[] {
+function formatImage(image: ImageBuild): string[] {
   const { name, context, dockerfile, platform, registry, args, push } = image;
   const details = [
     `context ${context}`,
@@ -60,27 +48,27 @@ function imageLines(image: ImageBuild): string[] {
   return [`  ${name}`, ...details.flatMap((text) => (text ? [`    ${text}`] : []))];
 }
 
-function outputLines(rehearsal: Evaluation): string[] {
-  return Object.entries(rehearsal.outputs)
+function formatOutputs(evaluation: Evaluation): string[] {
+  return Object.entries(evaluation.outputs)
     .filter(([, value]) => !isEmpty(value))
-    .flatMap(([key, value]) => outputLine(key, value, "  "));
+    .flatMap(([key, value]) => formatOutput(key, value, "  "));
 }
 
 function isEmpty(value: Json): boolean {
   return value === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
 }
 
-function outputLine(key: string, value: Json, indent: string): string[] {
+function formatOutput(key: string, value: Json, indent: string): string[] {
   if (typeof value !== "object" || value === null || Object.keys(value).length === 0) {
     return [`${indent}${key}: ${typeof value === "string" ? value : JSON.stringify(value)}`];
   }
   return [
     `${indent}${key}:`,
-    ...Object.entries(value).flatMap(([name, item]) => outputLine(name, item, `${indent}  `)),
+    ...Object.entries(value).flatMap(([name, item]) => formatOutput(name, item, `${indent}  `)),
   ];
 }
 
-function placeholderLines({ placeholders, files }: Evaluation): string[] {
+function formatPlaceholders({ placeholders, files }: Evaluation): string[] {
   const incomplete = files.filter(({ manifest }) =>
     JSON.stringify(manifest.content).includes(placeholderPrefix),
   );
@@ -93,18 +81,18 @@ function placeholderLines({ placeholders, files }: Evaluation): string[] {
   ];
 }
 
-/** The folder of the manifests, as people type it. */
-export function shownFolder(out: string): string {
+/** Formats a path relative to the current directory, unless the path is outside that directory. */
+export function formatDirectory(out: string): string {
   const relative = path.relative(process.cwd(), out) || ".";
   return relative.startsWith("..") ? out : relative;
 }
 
-function filesSection({ files }: Evaluation, out: string): string[] {
+function formatFiles({ files }: Evaluation, out: string): string[] {
   const lines = files.map(
     ({ file, manifest }) => `  ${file}${manifest.confidential ? "  (holds secrets)" : ""}`,
   );
   return [
-    `Manifests in ${shownFolder(out)}:`,
+    `Manifests in ${formatDirectory(out)}:`,
     ...lines,
     ...(files.some(({ manifest }) => manifest.confidential)
       ? ["Keep the files that hold secrets out of version control."]
@@ -112,36 +100,35 @@ function filesSection({ files }: Evaluation, out: string): string[] {
   ];
 }
 
-function indented(text: string): string[] {
+function formatBullet(text: string): string[] {
   return text.split("\n").map((line, index) => `${index === 0 ? "  - " : "    "}${line}`);
 }
 
-/** A resource with its children. */
 interface ResourceNode {
   readonly type: string;
   readonly name: string;
-  /** Its Kubernetes object, as kind/name. */
+  /** The Kubernetes object, as kind/name. */
   readonly object: string | undefined;
-  /** Its manifest. */
+  /** File name of the manifest. */
   readonly file: string | undefined;
-  /** The program reads it and doesn't manage it. */
+  /** True if the program only reads the resource. */
   readonly existing: true | undefined;
   readonly children: readonly ResourceNode[];
 }
 
-/** The tree of resources. They are sorted, since the order of registration varies with the loader. */
-function resourceTree(rehearsal: Evaluation): ResourceNode[] {
-  const files = new Map(rehearsal.files.map((file) => [file.urn, file]));
+/** Builds the resource tree. Siblings are sorted, because the order of registration varies with the loader. */
+function buildResourceTree(evaluation: Evaluation): ResourceNode[] {
+  const files = new Map(evaluation.files.map((file) => [file.urn, file]));
   const byParent = new Map<string, Registration[]>();
-  for (const resource of rehearsal.resources) {
+  for (const resource of evaluation.resources) {
     const { parent } = resource;
     byParent.set(parent, [...(byParent.get(parent) ?? []), resource]);
   }
-  const nodes = (parent: string): ResourceNode[] => {
-    const children = (byParent.get(parent) ?? []).map((resource) => node(resource));
-    return children.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+  const buildChildren = (parent: string): ResourceNode[] => {
+    const children = (byParent.get(parent) ?? []).map(buildNode);
+    return children.sort((a, b) => (getSortKey(a) < getSortKey(b) ? -1 : 1));
   };
-  const node = ({ type, name, urn, existing }: Registration): ResourceNode => {
+  const buildNode = ({ type, name, urn, existing }: Registration): ResourceNode => {
     const { file, manifest } = files.get(urn) ?? {};
     return {
       type,
@@ -149,14 +136,13 @@ function resourceTree(rehearsal: Evaluation): ResourceNode[] {
       object: manifest && `${getKind(manifest.shown)}/${getName(manifest.shown) ?? ""}`,
       file,
       existing: existing || undefined,
-      children: nodes(urn),
+      children: buildChildren(urn),
     };
   };
-  return nodes("");
+  return buildChildren("");
 }
 
-/** The tree as lines of text. */
-function treeLines(nodes: readonly ResourceNode[], indent = ""): string[] {
+function formatTree(nodes: readonly ResourceNode[], indent = ""): string[] {
   // Resources that the program only reads aren't deployed.
   const shown = nodes.filter(({ existing, children }) => !existing || children.length > 0);
   return shown.flatMap((node, index) => {
@@ -165,24 +151,24 @@ function treeLines(nodes: readonly ResourceNode[], indent = ""): string[] {
     const branch = isRoot ? "  " : isLast ? "└─ " : "├─ ";
     const below = isRoot ? "" : isLast ? "   " : "│  ";
     return [
-      indent + branch + labelOf(node),
-      ...treeLines(node.children, `${indent}${below}${isRoot ? "  " : ""}`),
+      indent + branch + formatLabel(node),
+      ...formatTree(node.children, `${indent}${below}${isRoot ? "  " : ""}`),
     ];
   });
 }
 
-function labelOf(node: ResourceNode): string {
-  const [kind, name] = node.object?.split("/") ?? [classOf(node.type), node.name];
+function formatLabel(node: ResourceNode): string {
+  const [kind, name] = node.object?.split("/") ?? [formatClass(node.type), node.name];
   const suffix = node.name === name ? "" : ` (${node.name})`;
   return `${kind ?? ""} ${name ?? ""}${suffix}`;
 }
 
-function classOf(type: string): string {
+function formatClass(type: string): string {
   return type.startsWith("pulumi:providers:")
     ? `${getResourceClass(type)} provider`
     : getResourceClass(type);
 }
 
-function sortKey(node: ResourceNode): string {
+function getSortKey(node: ResourceNode): string {
   return `${node.children.length > 0 ? "1" : "0"} ${node.file ?? "00"} ${node.type} ${node.name}`;
 }

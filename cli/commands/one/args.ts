@@ -15,7 +15,7 @@ export function splitArguments(args: readonly string[]) {
   const start = args.findIndex(
     (arg, index) => !arg.startsWith("-") && !optionsWithValue.includes(args[index - 1] ?? ""),
   );
-  const [own, command] =
+  const [options, command] =
     start < 0 ? [args, []] : [args.slice(0, start), expandShorthand(args.slice(start))];
-  return { own: own.filter((arg) => arg !== "--"), command };
+  return { optionArgs: options.filter((arg) => arg !== "--"), command };
 }

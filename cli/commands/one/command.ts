@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { formatHelp } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/parse";
 import { checkReplicas } from "../../lib/frontend/replicas";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
 import { TextSink } from "../../lib/kubernetes/execStreams";
@@ -32,13 +32,12 @@ const spec = {
 const slowWarning =
   'OpenNebula hasn\'t responded for 10 s. See "OpenNebula hangs" in docs/operations/troubleshooting.md.';
 
-/** Runs the `one` command. */
 export async function one(
   args: readonly string[],
   context: CommandContext,
 ): Promise<CommandResult> {
-  const { own, command } = splitArguments(args);
-  const options = await parseStackOptions(spec, own, context);
+  const { optionArgs, command } = splitArguments(args);
+  const options = await parseStackOptions(spec, optionArgs, context);
   if (options === undefined || command.length === 0) return { text: formatHelp(spec), code: 0 };
   const { stack, cluster } = await openStack(options, context);
   const statefulSet = selectFrontEnd(stack, options["front-end"]);

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import {
   resolveKubeContext,
   type KubeContext,
@@ -12,6 +11,7 @@ import { findLocalNode, isLocalAddress } from "../../lib/kubernetes/hostIdentity
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { findStatusCondition } from "../../lib/kubernetes/objectMeta";
 import type { ExecOptions } from "../../lib/pulumi/cli/runner";
+import { pollUntil } from "../../lib/util/async";
 import { getErrorMessage, UsageError } from "../../lib/util/errors";
 import type { JsonObject } from "../../lib/util/json";
 import { k3sKubeconfig } from "./host/k3s";
@@ -58,13 +58,12 @@ export async function waitForCluster(
   execOptions: ExecOptions,
   seconds = 180,
 ): Promise<LocalCluster> {
-  const deadline = Date.now() + seconds * 1000;
-  while (Date.now() < deadline) {
+  const cluster = await pollUntil(seconds, 1000, async () => {
     const found = await findCluster(execOptions).catch(() => undefined);
     const isReady = findStatusCondition(found?.node, "Ready")?.["status"] === "True";
-    if (found && isReady && isLocalAddress(getNodeAddress(found.node))) return found;
-    await sleep(1000);
-  }
+    return found && isReady && isLocalAddress(getNodeAddress(found.node)) ? found : undefined;
+  });
+  if (cluster !== undefined) return cluster;
   throw new Error(
     `k3s has no ready node with this host's address after ${seconds} s. \`journalctl -u k3s\` has the reason.`,
   );

@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
 import { flag, imageOption, option } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
-import { parseCommandArguments } from "../../lib/args/parse";
+import { formatHelp, parseCommandArguments } from "../../lib/args/parse";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { confirm } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
@@ -12,7 +11,7 @@ import { runSteps } from "./steps";
 import { buildSummary } from "./summary";
 import { tearDown } from "./teardown/teardown";
 
-const declaration = {
+const spec = {
   name: "quickstart",
   description: `Turn this host into a small cloud: Kubernetes, OpenNebula, libvirt, and one VM. The command checks the host, prints its plan,
 and prompts before the first change. Run it again to resume. It supports Debian 12 and 13, and Ubuntu 24.04 and 26.04.`,
@@ -37,19 +36,18 @@ and prompts before the first change. Run it again to resume. It supports Debian 
   },
 } as const;
 
-/** Runs the `quickstart` command. */
 export async function quickstart(
   args: readonly string[],
-  commandContext: CommandContext,
+  cli: CommandContext,
 ): Promise<CommandResult> {
-  const flags = parseCommandArguments(declaration, args, commandContext.execOptions.env);
-  if (flags.help) return { text: formatHelp(declaration), code: 0 };
+  const flags = parseCommandArguments(spec, args, cli.execOptions.env);
+  if (flags.help) return { text: formatHelp(spec), code: 0 };
   const { stack, image, registry } = flags;
-  const disk =
-    flags.disk === undefined ? undefined : resolve(commandContext.execOptions.cwd, flags.disk);
-  const host = createHost(commandContext.execOptions);
+  const { execOptions, log } = cli;
+  const disk = flags.disk === undefined ? undefined : resolve(execOptions.cwd, flags.disk);
+  const host = createHost(execOptions);
   const confirmPlan = async (plan: string): Promise<void> => {
-    commandContext.log(plan);
+    log(plan);
     if (flags.yes) return;
     if (!process.stdin.isTTY) {
       throw new UsageError(
@@ -59,13 +57,11 @@ export async function quickstart(
     }
     if (!(await confirm("Continue?"))) throw new UsageError("Canceled", "Nothing was changed.");
   };
-  if (flags.delete) {
-    return { text: await tearDown(stack, host, confirmPlan, commandContext), code: 0 };
-  }
+  if (flags.delete) return { text: await tearDown(stack, host, confirmPlan, cli), code: 0 };
   const options = { stack, disk, image, registry };
-  const plan = await createPlan(options, host, commandContext);
+  const plan = await createPlan(options, host, cli);
   await confirmPlan(plan.text);
-  const context = new QuickstartContext(plan, options, host, commandContext);
+  const context = new QuickstartContext(plan, options, host, cli);
   await runSteps(context);
   return { text: await buildSummary(context), code: 0 };
 }

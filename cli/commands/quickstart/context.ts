@@ -18,7 +18,7 @@ export class QuickstartContext {
     readonly plan: QuickstartPlan,
     readonly options: QuickstartOptions,
     readonly host: Host,
-    readonly tools: CommandContext,
+    readonly cli: CommandContext,
   ) {
     this.localCluster = plan.cluster;
   }
@@ -51,8 +51,8 @@ export class QuickstartContext {
 
   /** Returns the stack's settings. Creates the stack if it doesn't exist. */
   async openSettings(): Promise<StackSettings> {
-    const { options, tools, cluster } = this;
-    this.stackSettings ??= await StackSettings.open(options.stack, cluster, tools);
+    const { options, cli, cluster } = this;
+    this.stackSettings ??= await StackSettings.open(options.stack, cluster, cli);
     return this.stackSettings;
   }
 

@@ -26,9 +26,10 @@ export async function needsImage(
   if (!(imageKey in config)) return true;
   const reference = getString(config, imageKey, "reference");
   if (cluster === undefined || !isLocalBuild(reference)) return false;
-  const info = (key: string): string => getString(cluster.node, "status", "nodeInfo", key) ?? "";
-  if (!info("kubeletVersion").includes("+k3s")) return false;
-  if (info("containerRuntimeVersion").startsWith("docker://")) return false;
+  const getNodeInfo = (key: string): string =>
+    getString(cluster.node, "status", "nodeInfo", key) ?? "";
+  if (!getNodeInfo("kubeletVersion").includes("+k3s")) return false;
+  if (getNodeInfo("containerRuntimeVersion").startsWith("docker://")) return false;
   // The node's status lists only its 50 largest images, and lags behind.
   const names = await host.runAsRoot("k3s", "ctr", "-n", "k8s.io", "images", "list", "--quiet");
   return !names.split("\n").includes(`docker.io/library/${reference}`);
@@ -49,14 +50,14 @@ export async function ensureFrontEndImage(
   { version, current }: { readonly version: string; readonly current: string | undefined },
   to: ImageTarget,
   host: Host,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<string> {
   if (to.registry === undefined && isLocalBuild(current) && (await hasImage(current, host.shell))) {
     const delivery = planDelivery(current, to.login, to.nodes);
     if (delivery !== undefined) {
-      await loadImage(current, delivery, host.shell, tools.log);
+      await loadImage(current, delivery, host.shell, context.log);
       return current;
     }
   }
-  return (await provideFrontEndImage(version, to, tools)).reference;
+  return (await provideFrontEndImage(version, to, context)).reference;
 }

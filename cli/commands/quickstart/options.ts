@@ -1,4 +1,3 @@
-/** Parsed options of `quickstart`. */
 export interface QuickstartOptions {
   readonly stack: string;
   /** Path of the VM's disk image, or undefined to download one from the marketplace. */

@@ -71,9 +71,9 @@ const prefix = "opennebula-kubernetes";
 export async function createPlan(
   options: QuickstartOptions,
   host: Host,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<QuickstartPlan> {
-  const facts = await gatherFacts(options, host, tools);
+  const facts = await gatherFacts(options, host, context);
   const { config, cluster, address } = facts;
   const ssh = await inspectSshServer(host, {
     user: getString(config, `${prefix}:enrolment`, "login", "user") ?? "root",
@@ -89,16 +89,16 @@ export async function createPlan(
   if (problems.length > 0) {
     throw new UsageError(
       "PreflightFailed",
-      `Nothing was changed. Fix this, then try again:\n${formatList(problems)}`,
+      `Nothing was changed. Fix this, then try again:\n${formatBullets(problems)}`,
     );
   }
   // While the managed k3s is down, the cluster ID is unknown, so ownership is checked later.
   if (cluster !== undefined || !facts.hasManagedK3s) {
-    await StackSettings.checkOwnership(options.stack, cluster, tools);
+    await StackSettings.checkOwnership(options.stack, cluster, context);
   }
   const warnings = [...(await listHostWarnings(facts)), ...(await listDownloadWarnings(facts))];
   const text =
-    formatPlan(facts) + (warnings.length > 0 ? `\nWarnings:\n${formatList(warnings)}` : "");
+    formatPlan(facts) + (warnings.length > 0 ? `\nWarnings:\n${formatBullets(warnings)}` : "");
   return { ...facts, text, sshPorts: ssh.ports };
 }
 
@@ -173,9 +173,7 @@ async function checkPlatform({
       ? [`The file system of /var/lib needs ${gigabytes} GiB more free space.`]
       : []),
     ...(cluster === undefined && !hasManagedK3s ? await checkK3sRequirements(host, network) : []),
-    ...(cluster
-      ? await checkCluster(cluster, { isOwnK3s: hasManagedK3s, needsDefaultStorage })
-      : []),
+    ...(cluster ? await checkCluster(cluster, { hasManagedK3s, needsDefaultStorage }) : []),
   ];
 }
 
@@ -249,6 +247,6 @@ function formatPlan({ address, system, driver, cluster, version, user }: Facts):
   ].join("\n  ");
 }
 
-function formatList(messages: readonly string[]): string {
+function formatBullets(messages: readonly string[]): string {
   return messages.map((message) => `  - ${message}`).join("\n");
 }

@@ -45,16 +45,18 @@ export class StackSettings {
   static async open(
     stack: string,
     { api }: Pick<LocalCluster, "api">,
-    tools: Pick<CommandContext, "execOptions" | "pulumi">,
+    context: Pick<CommandContext, "execOptions" | "pulumi">,
   ): Promise<StackSettings> {
-    const { pulumi, execOptions: place } = tools;
-    const found = await findBackend(pulumi, stack, place);
-    const execOptions = found?.execOptions ?? (await createLocalBackend(place, true));
+    const { pulumi, execOptions: base } = tools;
+    const found = await findBackend(pulumi, stack, base);
+    const execOptions = found?.execOptions ?? (await createLocalBackend(base, true));
     if (found?.configuration === undefined) {
       const result = await pulumi.query(["stack", "select", "--create", stack], execOptions);
       if (result.code !== 0) throw toPulumiError(result);
     }
-    const settings = new StackSettings(await openBackend(stack, execOptions, tools));
+    const backend = await findBackend(pulumi, stack, execOptions);
+    if (!backend?.configuration) throw new Error(`The stack "${stack}" doesn't exist.`);
+    const settings = new StackSettings(backend);
     const clusterId = await getClusterId(api);
     await settings.rejectIfForeign(clusterId);
     if (!settings.has(clusterIdKey)) await settings.write({ [clusterIdKey]: clusterId });
@@ -90,9 +92,8 @@ export class StackSettings {
     const backend = await findBackend(pulumi, stack, execOptions);
     if (backend?.configuration === undefined) return undefined;
     const settings = new StackSettings(backend);
-    return getString(settings.values, clusterIdKey) === (await getClusterId(api))
-      ? settings
-      : undefined;
+    const isManaged = getString(settings.values, clusterIdKey) === (await getClusterId(api));
+    return isManaged ? settings : undefined;
   }
 
   get stack(): string {
@@ -185,10 +186,7 @@ export class StackSettings {
 
   /** Writes values by property path. */
   async write(settings: Readonly<Record<string, string>>): Promise<void> {
-    const args = Object.entries(settings).flatMap(([path, value]) => [
-      "--plaintext",
-      `${path}=${value}`,
-    ]);
+    const args = Object.entries(settings).flatMap((entry) => ["--plaintext", entry.join("=")]);
     await this.backend.queryOrThrow(["config", "set-all", "--path", ...args]);
   }
 
@@ -200,12 +198,8 @@ export class StackSettings {
   /** Returns false if the StatefulSet has a different image than the stack configuration file. */
   async isDeployed(api: KubeApi): Promise<boolean> {
     const { name, namespace, reference } = this;
-    const statefulSet = await api.find({
-      apiVersion: "apps/v1",
-      kind: "StatefulSet",
-      name,
-      namespace,
-    });
+    const ref = { apiVersion: "apps/v1", kind: "StatefulSet", name, namespace };
+    const statefulSet = await api.find(ref);
     const [container] = getObjects(statefulSet, "spec", "template", "spec", "containers");
     return reference === undefined || getString(container, "image") === reference;
   }
@@ -226,7 +220,6 @@ export class StackSettings {
     return formatAuthorizedKey(key);
   }
 
-  /** Returns the resources in the stack's state. */
   async listResources(): Promise<JsonObject[]> {
     return getObjects(await this.backend.exportState(), "deployment", "resources");
   }
@@ -303,14 +296,4 @@ export function chooseHypervisorName(name = hostname()): string {
   const isValid =
     /^[a-z\d][\w-]*[a-z\d]$/.test(short) && !/^(\d+|true|false|localhost)$/.test(short);
   return isValid ? short : "kvm1";
-}
-
-async function openBackend(
-  stack: string,
-  execOptions: CommandContext["execOptions"],
-  { pulumi }: Pick<CommandContext, "pulumi">,
-): Promise<Backend> {
-  const backend = await findBackend(pulumi, stack, execOptions);
-  if (backend?.configuration !== undefined) return backend;
-  throw new Error(`The stack "${stack}" doesn't exist.`);
 }

@@ -1,6 +1,5 @@
 import { createReadStream, statSync } from "node:fs";
 import { PassThrough } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
 import { getProxyUrl } from "../../../components/kubeClient";
 import { commandName } from "../../lib/args/parse";
 import { readProxy } from "../../lib/images/buildProxy";
@@ -8,8 +7,8 @@ import { TextSink } from "../../lib/kubernetes/execStreams";
 import { isLocalAddress } from "../../lib/kubernetes/hostIdentity";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
 import { readLocks } from "../../lib/pulumi/state/lock";
+import { withHeartbeat, succeeds, pollUntil } from "../../lib/util/async";
 import { getErrorMessage } from "../../lib/util/errors";
-import { withHeartbeat } from "../../lib/util/heartbeat";
 import { getString } from "../../lib/util/json";
 import { waitForCluster } from "./cluster";
 import type { QuickstartContext } from "./context";
@@ -28,12 +27,11 @@ import { startNetwork } from "./host/libvirtNetwork";
 import { planHypervisorUpdate, refreshNodeAddress } from "./host/nodeAddress";
 import { configureAptProxy, installPackages } from "./host/packages";
 import { ensureUserKeys } from "./host/userKeys";
-import { runSubcommand } from "./runSubcommand";
+import { runSubcommand, waitForLock } from "./runSubcommand";
 import { chooseHypervisorName } from "./settings";
 import { ensureFirstVm } from "./vm/firstVm";
 import { OneClient } from "./vm/oneClient";
 import type { XmlElement } from "./vm/xml";
-import { waitForLock } from "./waitForStackLock";
 
 /** A part of the cloud. After an interruption, only the missing parts are created. */
 interface Step {
@@ -50,18 +48,15 @@ const steps: readonly Step[] = [
     isDone: ({ hasCluster }) => hasCluster,
     run: async (context) => {
       await installK3s(context.host);
-      context.cluster = await waitForCluster(context.tools.execOptions);
+      context.cluster = await waitForCluster(context.cli.execOptions);
     },
   },
   {
     name: "node address",
     isDone: ({ cluster }) => isLocalAddress(getNodeAddress(cluster.node)),
     run: async (context) => {
-      context.cluster = await refreshNodeAddress(
-        context.cluster,
-        context.host,
-        context.tools.execOptions,
-      );
+      const { cluster, host, cli } = context;
+      context.cluster = await refreshNodeAddress(cluster, host, cli.execOptions);
     },
   },
   {
@@ -73,11 +68,11 @@ const steps: readonly Step[] = [
       return !(await needsImage(values, context.cluster, context.host));
     },
     run: async (context) => {
-      const { options, cluster, host, tools, plan } = context;
+      const { options, cluster, host, cli, plan } = context;
       const settings = await context.openSettings();
-      const wanted = { version: plan.version, current: settings.reference };
+      const image = { version: plan.version, current: settings.reference };
       const to = selectRecipient(cluster, options.registry);
-      const reference = options.image ?? (await ensureFrontEndImage(wanted, to, host, tools));
+      const reference = options.image ?? (await ensureFrontEndImage(image, to, host, cli));
       await settings.write({ [`${prefix}:image.reference`]: reference });
     },
   },
@@ -111,7 +106,7 @@ const steps: readonly Step[] = [
     isDone: async (context) => {
       const settings = await context.openSettings();
       // An `up` that was killed leaves a lock, and then something may be missing.
-      if (readLocks(`file://${context.tools.execOptions.cwd}`, context.options.stack).length > 0) {
+      if (readLocks(`file://${context.cli.execOptions.cwd}`, context.options.stack).length > 0) {
         return false;
       }
       if (settings.isPending || !(await settings.isDeployed(context.api))) return false;
@@ -130,10 +125,10 @@ export async function runSteps(context: QuickstartContext): Promise<void> {
     if (await isDone(context)) continue;
     const startedAt = Date.now();
     await withHeartbeat(run(context), (seconds) => {
-      context.tools.log(`  ${name}, ${seconds} s so far`);
+      context.cli.log(`  ${name}, ${seconds} s so far`);
     });
     const seconds = Math.round((Date.now() - startedAt) / 1000);
-    context.tools.log(`  ${name.padEnd(26)}${String(seconds).padStart(4)} s`);
+    context.cli.log(`  ${name.padEnd(26)}${String(seconds).padStart(4)} s`);
   }
 }
 
@@ -163,7 +158,7 @@ async function addHypervisor(context: QuickstartContext): Promise<void> {
 async function planSettings(context: QuickstartContext): Promise<Record<string, string>> {
   const { node } = context.cluster;
   const settings = await context.openSettings();
-  const proxy = readProxy(context.tools.execOptions.env)?.setting;
+  const proxy = readProxy(context.cli.execOptions.env)?.setting;
   const exceptions = (proxy?.except ?? []).map(
     (entry, index) => [`except[${index}]`, entry] as const,
   );
@@ -179,16 +174,13 @@ async function planSettings(context: QuickstartContext): Promise<Record<string, 
 }
 
 async function deploy(context: QuickstartContext): Promise<void> {
-  const { host, tools, options } = context;
+  const { host, cli, options } = context;
   const settings = await context.openSettings();
-  await waitForLock(options.stack, tools, () => settings.unlock());
-  await configureAptProxy(
-    host,
-    settings,
-    (url) => getProxyUrl(url, tools.execOptions.env) !== undefined,
-  );
+  await waitForLock(options.stack, cli, () => settings.unlock());
+  const usesProxyFor = (url: string) => getProxyUrl(url, cli.execOptions.env) !== undefined;
+  await configureAptProxy(host, settings, usesProxyFor);
   const packages = installPackages(host, settings).catch((error: unknown) => {
-    tools.log(
+    cli.log(
       `  The hypervisor's packages aren't installed yet, so \`up\` retries: ${getErrorMessage(error)}`,
     );
   });
@@ -198,8 +190,8 @@ async function deploy(context: QuickstartContext): Promise<void> {
   await packages;
   await settings.clearPending();
   // `up` only warns about a host that it can't reach. The VM would then stay pending, and hide the cause.
-  const one = new OneClient(context.api, await context.getPodRef());
-  if (await one.poll(120, async () => isMonitored(await findHypervisor(context)) || undefined)) {
+  const client = new OneClient(context.api, await context.getPodRef());
+  if (await client.poll(120, async () => isMonitored(await findHypervisor(context)) || undefined)) {
     return;
   }
   const reason = (await findHypervisor(context))?.text("TEMPLATE/ERROR") || "no error is recorded";
@@ -219,11 +211,8 @@ function isMonitored(host: XmlElement | undefined): boolean {
 }
 
 async function startVm(context: QuickstartContext): Promise<void> {
-  const {
-    host,
-    plan,
-    options: { disk },
-  } = context;
+  const { host, plan } = context;
+  const { disk } = context.options;
   const settings = await context.openSettings();
   const network = await startNetwork(host, settings.network, (chosen) =>
     settings.writeNetwork(chosen),
@@ -231,8 +220,8 @@ async function startVm(context: QuickstartContext): Promise<void> {
   await allowForwarding(host, network.bridge);
   const { publicKeys } = await ensureUserKeys(host, plan.user);
   const upload = disk === undefined ? undefined : (path: string) => uploadFile(context, disk, path);
-  const one = new OneClient(context.api, await context.getPodRef());
-  context.vm = await ensureFirstVm(one, { ...plan, network, publicKeys, upload });
+  const client = new OneClient(context.api, await context.getPodRef());
+  context.vm = await ensureFirstVm(client, { ...plan, network, publicKeys, upload });
 }
 
 async function uploadFile(
@@ -246,11 +235,8 @@ async function uploadFile(
   const size = String(statSync(source).size);
   const script = 'head -c "$1" >"$2" && [[ $(stat -c %s "$2") == "$1" ]]';
   const command = ["bash", "-c", script, "bash", size, target];
-  const code = await context.api.run(await context.getPodRef(), "oned", command, {
-    stdin,
-    stdout,
-    stderr,
-  });
+  const pod = await context.getPodRef();
+  const code = await context.api.run(pod, "oned", command, { stdin, stdout, stderr });
   if (code === 0) return;
   const reason = stderr.text.trim() || "the copy is incomplete";
   throw new Error(`${source} can't be copied to the front-end (${reason}). Run this again.`);
@@ -259,20 +245,12 @@ async function uploadFile(
 // A user-supplied disk image may have no SSH server, so a ping is enough for it.
 async function isGuestUp({ host, vm }: QuickstartContext): Promise<boolean> {
   if (await host.answersSsh(vm.address, 22)) return true;
-  if (vm.isAppliance) return false;
-  return host.shell.output("ping", "-c", "1", "-W", "1", vm.address).then(
-    () => true,
-    () => false,
-  );
+  return !vm.isAppliance && succeeds(host.shell.output("ping", "-c", "1", "-W", "1", vm.address));
 }
 
 async function waitForGuest(context: QuickstartContext): Promise<void> {
   const seconds = context.plan.driver === "kvm" ? 180 : 900;
-  const deadline = Date.now() + seconds * 1000;
-  while (Date.now() < deadline) {
-    if (await isGuestUp(context)) return;
-    await sleep(1000);
-  }
+  if (await pollUntil(seconds, 1000, () => isGuestUp(context))) return;
   throw new Error(
     `The VM runs, but doesn't answer at ${context.vm.address} after ${seconds} s. Its console in Sunstone shows why.`,
   );

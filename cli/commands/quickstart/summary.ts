@@ -4,6 +4,7 @@ import { commandName } from "../../lib/args/parse";
 import { readAdminPassword } from "../../lib/frontend/adminPassword";
 import { formatSunstoneLogin } from "../../lib/frontend/sunstonePortForward";
 import { getNodeAddress } from "../../lib/kubernetes/nodeAddresses";
+import { succeeds } from "../../lib/util/async";
 import { getString } from "../../lib/util/json";
 import type { QuickstartContext } from "./context";
 import { readUserKeys } from "./host/userKeys";
@@ -36,15 +37,14 @@ export async function buildSummary(context: QuickstartContext): Promise<string> 
   const access = formatAccess({
     vm,
     // ssh-keygen also finds hashed entries, and fails if there is no entry.
-    isAddressKnown: await host.shell.output("ssh-keygen", "-F", vm.address, "-f", knownHosts).then(
-      () => true,
-      () => false,
+    isAddressKnown: await succeeds(
+      host.shell.output("ssh-keygen", "-F", vm.address, "-f", knownHosts),
     ),
     identityFile: readUserKeys(plan.user).identityFile,
     user: plan.user.name,
     hostAddress: getNodeAddress(context.cluster.node) ?? "",
     sshPort: plan.sshPorts[0] ?? 22,
-    connection: context.tools.execOptions.env["SSH_CONNECTION"],
+    connection: context.cli.execOptions.env["SSH_CONNECTION"],
     serviceAddress: getString(service, "spec", "clusterIP") ?? "",
     password: await readAdminPassword(api, statefulSet ?? {}),
   });
@@ -96,11 +96,8 @@ function locateHost(access: Access): { login: string; port: number; note: string
       " (this host is behind NAT: replace PUBLIC_ADDRESS with the address that you use for SSH)";
     return { login: `${access.user}@PUBLIC_ADDRESS`, port, note };
   }
-  return {
-    login,
-    port,
-    note: ` (behind NAT, replace ${address} with the address that you use for SSH)`,
-  };
+  const note = ` (behind NAT, replace ${address} with the address that you use for SSH)`;
+  return { login, port, note };
 }
 
 function isPrivate(address: string): boolean {

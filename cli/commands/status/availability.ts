@@ -64,12 +64,8 @@ async function readWrites(
     return { writable: false, writeError: `there is no leader; ${quorum}` };
   }
   // Older images don't write this file.
-  const text = await withTimeoutFallback(
-    api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]),
-    5,
-    "",
-  );
-  const status = tryParseJson(text);
+  const output = api.exec(leader, "oned", ["cat", "/run/one/raft/status.json"]);
+  const status = tryParseJson(await withTimeoutFallback(output, 5, ""));
   const writable = getValue(status, "writable");
   if (typeof writable !== "boolean") return unknownWrites;
   const reason = getString(status, "message") ?? `the leader ${leader.name} can't commit`;

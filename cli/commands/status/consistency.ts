@@ -5,7 +5,7 @@ import {
   parseCheckResult,
 } from "../../lib/frontend/checkFindings";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { truncateLines } from "../../lib/terminal/truncateLines";
+import { truncateLines } from "../../lib/terminal/output";
 import { isObject, tryParseJson, getString } from "../../lib/util/json";
 import { formatShortList } from "../../lib/util/text";
 import { formatTimeAgo } from "../../lib/util/time";

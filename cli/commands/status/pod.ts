@@ -6,7 +6,6 @@ import { getContainerStatuses, diagnosePod } from "../../lib/kubernetes/podStatu
 import { withTimeoutFallback } from "../../lib/util/async";
 import { type JsonObject, getString } from "../../lib/util/json";
 
-/** The status of a front-end's pod. */
 export interface PodStatus {
   readonly name: string;
   /** "ready", or the reason why the pod isn't ready. */
@@ -38,11 +37,8 @@ export async function readPodStatus(
     const state = `not ready: ${outage.reason}`;
     return { ...status, state, ...(isReplicated && { leads: false }) };
   }
-  const volumeUsedPercent = await withTimeoutFallback(
-    readVolumeUsage(api, ref),
-    isUnreachable ? 2 : 5,
-    undefined,
-  );
+  const usage = readVolumeUsage(api, ref);
+  const volumeUsedPercent = await withTimeoutFallback(usage, isUnreachable ? 2 : 5, undefined);
   const held = `holds the rollout until ${holdsRolloutFor.join(" and ")} is available`;
   return {
     ...status,

@@ -2,7 +2,6 @@ import { getLoadBalancerAddresses } from "../../lib/kubernetes/frontEndObjects";
 import { getName } from "../../lib/kubernetes/objectMeta";
 import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../lib/util/json";
 
-/** Addresses and ports of a Service. */
 export interface ServiceStatus {
   readonly name: string;
   readonly type: string;

@@ -1,17 +1,15 @@
 import { entrypoint } from "../../lib/frontend/entrypoint";
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { truncateLines } from "../../lib/terminal/truncateLines";
+import { truncateLines } from "../../lib/terminal/output";
 import { getErrorMessage } from "../../lib/util/errors";
 import { type JsonObject, getObject, getObjects, getString, getValue } from "../../lib/util/json";
 import { formatTimeAgo } from "../../lib/util/time";
 
-/** Backup status of one VM. */
 export interface VmBackupEntry {
   readonly id: number;
   readonly name: string;
   /** Time of the newest backup (ISO 8601, UTC), if any. */
   readonly backup: string | undefined;
-  /** True if the last backup failed. */
   readonly failed: boolean;
   /** Why the VM is excluded from backups, if it is. */
   readonly leftOut: string | undefined;

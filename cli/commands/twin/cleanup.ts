@@ -1,5 +1,6 @@
 import type { ObjectRef, KubeApi } from "../../lib/kubernetes/client";
-import { type JsonObject, getString } from "../../lib/util/json";
+import { succeeds } from "../../lib/util/async";
+import { type JsonObject, getString, getObject } from "../../lib/util/json";
 
 const reclaimPolicy = "persistentVolumeReclaimPolicy";
 
@@ -24,18 +25,11 @@ async function releaseVolume(api: KubeApi, pvc: JsonObject): Promise<string | un
     return undefined;
   }
   // Leave statically provisioned volumes alone: an administrator may want to reuse them.
-  const provisioner = getString(
-    volume,
-    "metadata",
-    "annotations",
-    "pv.kubernetes.io/provisioned-by",
-  );
+  const annotations = getObject(volume, "metadata", "annotations");
+  const provisioner = getString(annotations, "pv.kubernetes.io/provisioned-by");
   const uid = getString(volume, "spec", "claimRef", "uid");
   if (provisioner === undefined || uid !== getString(pvc, "metadata", "uid")) return name;
   const { apiVersion, kind } = ref;
   const patch = { apiVersion, kind, metadata: { name }, spec: { [reclaimPolicy]: "Delete" } };
-  return api.apply(patch).then(
-    () => undefined,
-    () => name,
-  );
+  return (await succeeds(api.apply(patch))) ? undefined : name;
 }

@@ -1,15 +1,14 @@
 import { shell } from "../../../components/util";
 import { flag } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
 import { commandName } from "../../lib/args/parse";
 import { formatSunstoneLogin, forwardSunstone } from "../../lib/frontend/sunstonePortForward";
-import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
+import type { CommandResult } from "../../lib/pulumi/commandContext";
 import { openStack } from "../../lib/pulumi/openStack";
 import {
   jsonOption,
   type StackOptions,
-  parseStackOptions,
   stackOption,
+  createStackCommand,
 } from "../../lib/pulumi/stackOptions";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { writeForecasts } from "../../lib/pulumi/state/stackTags";
@@ -22,7 +21,7 @@ import { type UpgradeTestResult, formatUpgradeTest } from "./report/report";
 import { listUpgradeTargets } from "./upgradeTargets";
 import { testUpgrade, type UpgradeTestOptions } from "./upgradeTest";
 
-const declaration = {
+const spec = {
   name: "twin",
   description: `Test an upgrade before \`up\` applies it, on a clone of the front-end that is restored from the newest backup. Hosts and VMs
 are simulated. The clone has no network access, and the front-end itself isn't modified.`,
@@ -39,30 +38,21 @@ are simulated. The clone has no network access, and the front-end itself isn't m
 
 type Results = Readonly<Record<string, UpgradeTestResult>>;
 
-/** Runs the `twin` command. */
-export async function runTwin(
-  args: readonly string[],
-  tools: CommandContext,
-): Promise<CommandResult> {
-  const options = await parseStackOptions(declaration, args, tools);
-  if (options === undefined) return { text: formatHelp(declaration), code: 0 };
-  const { stack, backend, cluster } = await openStack(options, tools);
+export const runTwin = createStackCommand(spec, async (options, context) => {
+  const { stack, backend, cluster } = await openStack(options, context);
   const { api } = cluster;
   if (options.delete) return { text: await deleteClones(api, stack), code: 0 };
   const targets = await listUpgradeTargets(api, stack);
   // The user may be allowed to create namespaces but not to list them.
   const [other] = await findClones(api, stack).catch(() => []);
   if (other !== undefined) {
-    tools.log(`${other.name} belongs to another run, which was interrupted or is still running.`);
+    context.log(`${other.name} belongs to another run, which was interrupted or is still running.`);
   }
-  const place: Parameters<typeof ensureCloneImages>[2] = {
-    cwd: options.cwd,
-    env: tools.execOptions.env,
-  };
-  await runInterruptible(tools.log, (session) =>
-    ensureCloneImages(stack, targets, place, session, cluster),
+  const execOptions = { ...context.execOptions, cwd: options.cwd };
+  await runInterruptible(context.log, (session) =>
+    ensureCloneImages(stack, targets, execOptions, session, cluster),
   );
-  tools.log(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
+  context.log(`Stack "${options.stack}": creating a clone in ${cluster.name}.`);
   const forecasts: Record<string, UpgradeTestResult> = {};
   const clones: FrontEndClone[] = [];
   for (const target of targets) {
@@ -71,15 +61,15 @@ export async function runTwin(
       keep: options.keep,
       buildReader: (namespace) => buildBackupReader(target, namespace, options, backend),
     };
-    const { forecast, kept } = await runInterruptible(tools.log, (session) =>
+    const { forecast, kept } = await runInterruptible(context.log, (session) =>
       testUpgrade(target, testOptions, session),
     );
     forecasts[target.name] = forecast;
     if (kept !== undefined) clones.push(kept);
   }
   await storeDowntimes(forecasts, backend);
-  return reportResults(forecasts, clones, options, tools.log);
-}
+  return reportResults(forecasts, clones, options, context.log);
+});
 
 async function reportResults(
   forecasts: Results,
@@ -96,7 +86,7 @@ async function reportResults(
     log(`\n${text}`);
     await runInterruptible(log, (session) => forwardPorts(clones, session));
   }
-  if (json) return { text: `${JSON.stringify(forecasts, null, 2)}\n`, code };
+  if (json) return { text: formatJson(forecasts), code };
   const hint = `\nThe clone keeps running. Run ${commandName} twin --delete to remove it.\n`;
   return { text: clones.length > 0 ? hint : text, code };
 }

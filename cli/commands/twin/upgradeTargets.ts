@@ -15,7 +15,6 @@ import { type JsonObject, getObjects, getString } from "../../lib/util/json";
 export interface ImageRelease {
   readonly version: string;
   readonly image: string;
-  /** Names of the image pull Secrets. */
   readonly pullSecrets?: readonly string[];
 }
 
@@ -72,9 +71,6 @@ function toUpgradeTarget(
 function readRelease(statefulSet: JsonObject): ImageRelease {
   const { version = "", image = "" } = getDeployedRelease(statefulSet);
   const secrets = getObjects(statefulSet, "spec", "template", "spec", "imagePullSecrets");
-  return {
-    version,
-    image,
-    pullSecrets: secrets.flatMap((secret) => getString(secret, "name") ?? []),
-  };
+  const pullSecrets = secrets.flatMap((secret) => getString(secret, "name") ?? []);
+  return { version, image, pullSecrets };
 }

@@ -157,7 +157,6 @@ class UpgradeTest {
 
 export interface UpgradeTestOptions {
   readonly api: KubeApi;
-  /** Builds the backup reader for a clone in the given namespace. */
   readonly buildReader: (namespace: string) => Promise<BackupReader>;
   /** Keeps the clone running if the upgrade succeeds. */
   readonly keep: boolean;

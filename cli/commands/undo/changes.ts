@@ -1,5 +1,4 @@
-import { toSingleLine, truncate } from "../../lib/terminal/output";
-import { truncateLines } from "../../lib/terminal/truncateLines";
+import { toSingleLine, truncate, truncateLines } from "../../lib/terminal/output";
 import { type JsonObject, getObjects, getString, getStrings } from "../../lib/util/json";
 
 /** An OpenNebula object that was deleted, changed or created since a point in time. */

@@ -1,7 +1,6 @@
 import { CodedError, shell } from "../../../components/util";
 import { flag, option } from "../../lib/args/commandSpec";
-import { formatHelp } from "../../lib/args/help";
-import { commandName } from "../../lib/args/parse";
+import { formatHelp, commandName } from "../../lib/args/parse";
 import { type FrontEndPod, listFrontEndPods } from "../../lib/frontend/commandPods";
 import { type EntrypointRunner, createEntrypointRunner } from "../../lib/frontend/entrypoint";
 import { checkReplicas } from "../../lib/frontend/replicas";
@@ -16,7 +15,7 @@ import {
   resolveStackOptions,
 } from "../../lib/pulumi/stackOptions";
 import { toSingleLine } from "../../lib/terminal/output";
-import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompter";
+import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
 import { type JsonObject, getString, getStrings } from "../../lib/util/json";
 import {
@@ -28,7 +27,7 @@ import {
 } from "./changes";
 import { allDeleted, type UndoRequest, parseUndoRequest } from "./options";
 
-const declaration = {
+const spec = {
   name: "undo",
   description:
     "List objects that were deleted or changed in OpenNebula, and restore them without downtime.",
@@ -51,26 +50,25 @@ images and ACL rules, as of any minute in the last four weeks. A restored object
   },
   notes: "Exit codes: 0 success, 1 failure or an object can't be restored, 2 invalid options.",
 } as const;
-type Options = StackCommandOptions<typeof declaration>;
+type Options = StackCommandOptions<typeof spec>;
 
-/** Runs the `undo` command. */
 export async function runUndo(
   args: readonly string[],
-  tools: CommandContext,
+  context: CommandContext,
   prompter: Prompter = createTerminalPrompter(),
   createRunner: typeof createEntrypointRunner = createEntrypointRunner,
 ): Promise<CommandResult> {
-  const line = parseStackArguments(declaration, args, tools.execOptions.env);
-  if (line.help) return { text: formatHelp(declaration), code: 0 };
+  const line = parseStackArguments(spec, args, context.execOptions.env);
+  if (line.help) return { text: formatHelp(spec), code: 0 };
   const request = parseUndoRequest(line);
-  const options = await resolveStackOptions(line, tools);
+  const options = await resolveStackOptions(line, context);
   const { object } = request;
   if (object !== undefined && !options.yes && (options.json || !prompter.isTerminal)) {
     throw new UsageError("ConfirmationRequired", "Can't ask for confirmation here. Add --yes.");
   }
-  const { stack, cluster } = await openStack(options, tools);
+  const { stack, cluster } = await openStack(options, context);
   const frontEnd = selectFrontEnd(await listFrontEndPods(cluster.api, stack), options);
-  await checkReplicas(cluster.api, frontEnd, tools.log);
+  await checkReplicas(cluster.api, frontEnd, context.log);
   const run = wrapRunner(createRunner(cluster.api, frontEnd), frontEnd.name);
   return object === undefined
     ? await listChanges(run, request, options)
@@ -109,16 +107,14 @@ async function listChanges(
   { json, stack }: Options,
 ): Promise<CommandResult> {
   const response = await run(["list", ...toSinceArgs(request)]);
-  if (json) return { text: `${JSON.stringify(response, null, 2)}\n`, code: 0 };
+  if (json) return { text: formatJson(response), code: 0 };
   const changes = parseObjectChanges(response, "changes");
   const since = formatSince(Number(response["since"]), request);
   if (changes.length === 0) {
     return { text: `Nothing was deleted or changed since ${since}.\n`, code: 0 };
   }
-  return {
-    text: `Since ${since}:\n\n${formatObjectChanges(changes)}${formatHint(changes, stack)}`,
-    code: 0,
-  };
+  const text = `Since ${since}:\n\n${formatObjectChanges(changes)}${formatHint(changes, stack)}`;
+  return { text, code: 0 };
 }
 
 const secondsPerDay = 86_400;
@@ -160,7 +156,7 @@ async function restore(
   const args = steps.map((step) => `${step.kind}/${step.id}`);
   const result = await run(["back", String(Number(plan["since"])), ...args]);
   return {
-    text: json ? `${JSON.stringify(result, null, 2)}\n` : formatResult(steps, result),
+    text: json ? formatJson(result) : formatResult(steps, result),
     code: blocked.length > 0 || getStrings(result, "problems").length > 0 ? 1 : 0,
   };
 }

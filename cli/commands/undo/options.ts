@@ -1,6 +1,5 @@
 import { UsageError } from "../../lib/util/errors";
 
-/** Parsed arguments of the `undo` command. */
 export interface UndoRequest {
   /** The object to restore. If undefined, the changes are only listed. */
   readonly object: { readonly kind: string; readonly name: string } | undefined;
@@ -12,10 +11,7 @@ export interface UndoRequest {
 export const allDeleted = "all";
 
 export function parseUndoRequest(
-  {
-    positionals,
-    since,
-  }: { readonly positionals: readonly string[]; readonly since?: string | undefined },
+  { positionals, since }: { readonly positionals: readonly string[]; readonly since?: string },
   now = new Date(),
 ): UndoRequest {
   const [kind, ...rest] = positionals;

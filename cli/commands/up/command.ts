@@ -1,5 +1,4 @@
-import { formatHelp } from "../../lib/args/help";
-import { hasHelpFlag } from "../../lib/args/parse";
+import { formatHelp, hasHelpFlag } from "../../lib/args/parse";
 import { withPrefetch } from "../../lib/pulumi/cli/prefetch";
 import type { CommandHandler } from "../../lib/pulumi/commandContext";
 import { getOperationSpec, parseUpOptions, type UpOptions } from "./options";
@@ -10,12 +9,12 @@ export const refresh = createHandler("refresh");
 export const destroy = createHandler("destroy");
 
 function createHandler(command: UpOptions["command"]): CommandHandler {
-  return async (args, tools) => {
+  return async (args, context) => {
     if (hasHelpFlag(args)) return { text: formatHelp(getOperationSpec(command)), code: 0 };
-    const request = parseUpOptions(command, args, tools.execOptions.env);
-    const pulumi = withPrefetch(tools.pulumi, tools.execOptions, listFirstQueries(request));
+    const request = parseUpOptions(command, args, context.execOptions.env);
+    const pulumi = withPrefetch(context.pulumi, context.execOptions, listFirstQueries(request));
     const { runOperation } = await import("./runOperation.js");
-    return runOperation(request, { ...tools, pulumi });
+    return runOperation(request, { ...context, pulumi });
   };
 }
 

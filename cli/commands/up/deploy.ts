@@ -41,17 +41,12 @@ export async function runUp(upContext: UpContext, context: CommandContext): Prom
   if (upOptions.display === "native" || upOptions.skipsPreview) {
     return deployWithoutPlan(upContext, context);
   }
-  const {
-    code,
-    plan,
-    execOptions,
-    desired: previewedState,
-  } = await previewUpdate(upContext, context);
+  const { code, plan, execOptions, ...preview } = await previewUpdate(upContext, context);
   if (code !== 0) return { text: "", code };
   context.log(formatUpdatePlan(plan));
   if (!isUpdateNeeded(upContext, plan)) return { text: "", code: 0 };
   await checkDeletions(upContext, plan);
-  const desired = previewedState ?? (await upContext.getDesiredState());
+  const desired = preview.desired ?? (await upContext.getDesiredState());
   await printWarnings(upContext, desired, context.log);
   const showFields = (): void => {
     context.log(formatResourceDiffs(plan).join("\n"));
@@ -137,11 +132,8 @@ async function checkDeletionsWithoutPlan(
   if (components.length === 0) return;
   // Compare URNs: a front-end that moved to another parent keeps its name.
   const registrations = (await upContext.getDesiredState())?.registrations ?? [];
-  if (
-    components.every(({ urn }) => registrations.some((registration) => registration.urn === urn))
-  ) {
-    return;
-  }
+  const urns = new Set<unknown>(registrations.map(({ urn }) => urn));
+  if (components.every(({ urn }) => urns.has(urn))) return;
   const upOptions = { ...upContext.upOptions, display: "summary" } as const;
   const quietContext = { ...context, log: () => undefined };
   const { code, plan } = await previewUpdate({ ...upContext, upOptions }, quietContext);

@@ -27,10 +27,7 @@ export class LazyDesiredState {
   private evaluate(): Promise<DesiredState> {
     const { execOptions, evaluate } = this.context;
     const defaults = { program: undefined, json: false, requiredEngine: undefined, quiet: true };
-    return (this.evaluation ??= evaluate({
-      stack: this.stack,
-      cwd: execOptions.cwd,
-      ...defaults,
-    }));
+    this.evaluation ??= evaluate({ stack: this.stack, cwd: execOptions.cwd, ...defaults });
+    return this.evaluation;
   }
 }

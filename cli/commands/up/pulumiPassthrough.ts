@@ -1,5 +1,5 @@
 import { buildCommand, commandName } from "../../lib/args/commander";
-import { formatHelp } from "../../lib/args/help";
+import { formatHelp } from "../../lib/args/parse";
 import { checkNewStack } from "../../lib/evaluate/config/stackConfig";
 import { findValue, parseCommandLine } from "../../lib/pulumi/cli/flags";
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
@@ -20,7 +20,6 @@ const spec = {
   notes: `All arguments are forwarded. To list Pulumi's commands, run \`${commandName} pulumi --help\`.`,
 };
 
-/** Runs the `pulumi` command. */
 export async function runPulumiPassthrough(
   args: readonly string[],
   { execOptions, pulumi, log }: CommandContext,

@@ -41,12 +41,10 @@ export async function runOperation(
   void loadClientNode();
   const stack = upOptions.stack ?? (await getSelectedStack(pulumi, execOptions));
   // The provider runs in the program's directory, where a relative KUBECONFIG would resolve differently.
-  const absolute = {
-    ...execOptions,
-    env: withAbsoluteKubeconfig(execOptions.env, execOptions.cwd),
-  };
+  const env = withAbsoluteKubeconfig(execOptions.env, execOptions.cwd);
+  const absolute = { ...execOptions, env };
   if (isUpOrPreview(upOptions)) checkStackFile(execOptions.cwd, stack);
-  const reset = { stack, base: absolute, upOptions: upOptions };
+  const reset = { stack, base: absolute, upOptions };
   const unlocked = upOptions.newPassphrase ? await resetPassphrase(reset, context) : absolute;
   const existing = await findBackend(pulumi, stack, unlocked);
   if (existing === undefined && !isUpOrPreview(upOptions)) throw new Error(loginHint);
@@ -153,10 +151,8 @@ async function runOnTarget(
 /** Translates `--new-cloud` into the option by which the component accepts the loss of its data volume. */
 function acceptNewCloud(upOptions: UpOptions): UpOptions {
   if (!upOptions.isNewCloud) return upOptions;
-  return {
-    ...upOptions,
-    options: [...upOptions.options, `--replace=**::${getVolumeRecordName("*")}`],
-  };
+  const replace = `--replace=**::${getVolumeRecordName("*")}`;
+  return { ...upOptions, options: [...upOptions.options, replace] };
 }
 
 /** Adds --refresh. Otherwise the preview would again list the changes that an interrupted command already made. */
@@ -191,11 +187,8 @@ async function runRefreshOrDestroy(
   const isDestroy = command === "destroy" && !upOptions.isPreview;
   const deleted = isDestroy ? listDestroyTargets(upOptions, stateResources) : [];
   const { get: getDesiredState } = new LazyDesiredState(stack, context);
-  const rejection = await findUnintendedLoss(
-    cluster?.api,
-    { stateResources, getDesiredState },
-    deleted,
-  );
+  const stackState = { stateResources, getDesiredState };
+  const rejection = await findUnintendedLoss(cluster?.api, stackState, deleted);
   if (rejection !== undefined) throw new UsageError("UnintendedDataLoss", rejection);
   const instructions = await scheduleMonitoringStop(cluster?.api, deleted);
   const code = await pulumi.run([command, "--stack", stack, ...pulumiArgs], execOptions);

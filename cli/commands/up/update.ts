@@ -2,7 +2,7 @@ import { type Downtime, monitorDowntime } from "../../lib/frontend/downtimeMonit
 import type { CommandResult, CommandContext } from "../../lib/pulumi/commandContext";
 import { addPlanTotals, recordRestarts, takeForecasts } from "../../lib/pulumi/state/stackTags";
 import { withTimeoutFallback } from "../../lib/util/async";
-import { formatDuration } from "../../lib/util/duration";
+import { formatDuration } from "../../lib/util/time";
 import { readProject } from "../../lib/yaml/projectFile";
 import type { UpContext } from "./context";
 import type { UpdatePlan } from "./plan/plan";
@@ -18,7 +18,8 @@ import {
 } from "./report/summary";
 import { trackPendingChanges } from "./stack/pendingChanges";
 
-const clusterTimeoutSeconds = 5;
+/** Awaits an optional measurement, for which a slow cluster must not hold up the update. */
+const awaitBriefly = <T>(promise: Promise<T>) => withTimeoutFallback(promise, 5, undefined);
 
 /** Runs the update and returns its summary. `plan` is the plan that was shown beforehand, if any. */
 export async function runUpdate(
@@ -29,12 +30,7 @@ export async function runUpdate(
   const { upOptions, backend, stateResources, printed, cluster } = upContext;
   const startTime = performance.now();
   const stopWatching =
-    cluster &&
-    (await withTimeoutFallback(
-      monitorDowntime(cluster.api, stateResources),
-      clusterTimeoutSeconds,
-      undefined,
-    ));
+    cluster && (await awaitBriefly(monitorDowntime(cluster.api, stateResources)));
   const events = new EngineEventCollector();
   const run = {
     args: ["up", "--stack", backend.stack, ...getUpdateArgs(upOptions.options)],
@@ -42,25 +38,18 @@ export async function runUpdate(
     display: upOptions.display === "details" ? "details" : "summary",
     heading: "Updating",
     isUpdate: true,
-    printed: printed,
+    printed,
     api: cluster?.api,
   } as const;
   const { code } = await trackPendingChanges(upContext, plan, events, () =>
     runWithProgress(run, events, context),
   );
-  const downtimes =
-    (stopWatching &&
-      (await withTimeoutFallback(stopWatching(), clusterTimeoutSeconds, undefined))) ??
-    [];
+  const downtimes = (stopWatching && (await awaitBriefly(stopWatching()))) ?? [];
   const elapsedMs = performance.now() - startTime;
   if (code !== 0) return { text: `${describeRemainingWork(plan, events, elapsedMs)}\n`, code };
-  const lines = [
-    `Done in ${formatDuration(elapsedMs)}.`,
-    ...(plan === undefined
-      ? []
-      : await reportAccuracy(upContext, plan, events, downtimes, context.log)),
-    ...formatFrontEndSummary(events),
-  ];
+  const accuracy = plan && (await reportAccuracy(upContext, plan, events, downtimes, context.log));
+  const done = `Done in ${formatDuration(elapsedMs)}.`;
+  const lines = [done, ...(accuracy ?? []), ...formatFrontEndSummary(events)];
   return { text: `${lines.join("\n")}\n`, code };
 }
 
@@ -77,9 +66,7 @@ async function reportAccuracy(
     const accuracy = measurePlanAccuracy(name, backend.stack, plan, events, downtimes);
     const forecasts = await takeForecasts(backend);
     const matched = accuracy.planned - accuracy.mismatches.length;
-    if (accuracy.planned > 0) {
-      await addPlanTotals(backend, { planned: accuracy.planned, matched });
-    }
+    if (accuracy.planned > 0) await addPlanTotals(backend, { planned: accuracy.planned, matched });
     await recordRestarts(backend, getPlainRestartTimes(downtimes, plan));
     return [...formatDowntimeReport(downtimes, plan, forecasts), ...formatPlanAccuracy(accuracy)];
   } catch {

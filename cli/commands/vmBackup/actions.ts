@@ -34,30 +34,21 @@ const subcommands = {
   },
 } as const;
 
-/** Hints for subcommands that users may expect here, but that are covered elsewhere. */
-const hints: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(
-    ["backup", "create", "make", "now", "run", "start"].map((name) => [
-      name,
-      "to back up all VMs now, run kubectl -n one create job --from=cronjob/one-vm-backup machines-now",
-    ]),
-  ),
-  ...Object.fromEntries(
-    ["delete", "prune", "remove"].map((name) => [
-      name,
-      "`vmBackup.keepLast` sets the retention; to delete a single backup, run one oneimage delete",
-    ]),
-  ),
-};
+const createHint =
+  "to back up all VMs now, run kubectl -n one create job --from=cronjob/one-vm-backup machines-now";
+const deleteHint =
+  "`vmBackup.keepLast` sets the retention; to delete a single backup, run one oneimage delete";
 
-/** Specification of the `vm-backup` command. */
 export const vmBackupSpec = {
   name: "vm-backup",
   description: "Restore VMs from their backups, or export them to plain libvirt.",
   example: "restore web",
   argumentsHelp: formatSubcommandNames(subcommands),
   subcommands,
-  hints,
+  hints: {
+    [createHint]: ["backup", "create", "make", "now", "run", "start"],
+    [deleteHint]: ["delete", "prune", "remove"],
+  },
   options: {
     "in-place": flag("overwrite the disks of the existing VM"),
     disk: option("ID", "restore only this disk"),

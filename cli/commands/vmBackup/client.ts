@@ -38,13 +38,8 @@ export class VmBackupClient {
     const [newest] = sortNewestFirst(secrets.filter((secret) => hasLabels(secret, selector)));
     const settings = getString(newest, "data", "settings.json");
     // A version of the repository from before a password rotation only opens with a previous password.
-    const ref = {
-      apiVersion: "v1",
-      kind: "Secret",
-      name: getRetainedPasswordsName({ name }),
-      namespace,
-    };
-    const passwords = getObject(await this.api.find(ref), "data");
+    const ref = { apiVersion: "v1", kind: "Secret", name: getRetainedPasswordsName({ name }) };
+    const passwords = getObject(await this.api.find({ ...ref, namespace }), "data");
     if (settings === undefined) {
       throw new UsageError(
         "BackupCopyNotConfigured",

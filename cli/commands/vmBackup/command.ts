@@ -14,23 +14,22 @@ import { exportVm } from "./export";
 import { parseVmBackupRequest } from "./options";
 import { restoreFile } from "./restoreFile";
 
-/** Runs the `vm-backup` command. */
 export async function runVmBackup(
   args: readonly string[],
-  tools: CommandContext,
+  context: CommandContext,
   { output, errors }: OutputStreams = {
     output: createSafeOutput(process.stdout),
     errors: createSafeOutput(process.stderr),
   },
   pause: () => Promise<void> = () => setTimeout(5000),
 ): Promise<CommandResult> {
-  const line = parseStackArguments(vmBackupSpec, args, tools.execOptions.env);
+  const line = parseStackArguments(vmBackupSpec, args, context.execOptions.env);
   if (line.help || line.positionals.length === 0) {
     return { text: formatGroupHelp(vmBackupSpec, args), code: 0 };
   }
   const { action, args: remoteArgs } = parseVmBackupRequest(line);
-  const options = await resolveStackOptions(line, tools);
-  const { stack, cluster } = await openStack(options, tools);
+  const options = await resolveStackOptions(line, context);
+  const { stack, cluster } = await openStack(options, context);
   const [frontEnd, second] = await listFrontEndPods(cluster.api, stack);
   if (frontEnd === undefined) throw new UsageError("NoFrontEnd", "The stack has no front-end.");
   if (second !== undefined) {
@@ -41,7 +40,7 @@ export async function runVmBackup(
       `Stack ${options.stack} has several front-ends. Run the command in one of them: ${command}`,
     );
   }
-  await checkReplicas(cluster.api, frontEnd, tools.log);
+  await checkReplicas(cluster.api, frontEnd, context.log);
   const client = new VmBackupClient(cluster.api, frontEnd);
   if (remoteArgs.some((arg) => /^--(from-copy|as-of)\b/.test(arg))) {
     await client.useSecondaryRepository();

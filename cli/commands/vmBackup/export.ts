@@ -20,7 +20,6 @@ interface Disk {
   readonly whole: boolean;
 }
 
-/** Description of a VM backup, as printed by `vm-backup export`. */
 interface ExportedVm {
   readonly name: string;
   /** Time of the backup, in epoch seconds. */

@@ -9,7 +9,6 @@ type Line = Pick<
   "positionals" | (typeof forwardedOptions)[number]
 >;
 
-/** Parsed arguments of the `vm-backup` command. */
 export interface VmBackupRequest {
   readonly action: Action;
   /** Arguments for the `vm-backup` entrypoint command. */

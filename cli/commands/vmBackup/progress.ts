@@ -1,3 +1,4 @@
+import { withHeartbeat } from "../../lib/util/async";
 import { formatMebibytes } from "../../lib/util/text";
 
 /** Total and received bytes of one disk. */
@@ -21,15 +22,11 @@ export class DownloadProgress {
   }
 
   /** Prints progress until `task` settles. */
-  async track<Result>(task: Promise<Result>): Promise<Result> {
-    const timer = setInterval(() => {
+  track<Result>(task: Promise<Result>): Promise<Result> {
+    const report = (): void => {
       this.onOutput(this.format(performance.now()));
-    }, intervalSeconds * 1000);
-    try {
-      return await task;
-    } finally {
-      clearInterval(timer);
-    }
+    };
+    return withHeartbeat(task, report, intervalSeconds);
   }
 
   /** Formats the progress at `now`, in milliseconds. */

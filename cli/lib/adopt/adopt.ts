@@ -7,6 +7,7 @@ import { getName } from "../kubernetes/objectMeta";
 import type { CommandContext } from "../pulumi/commandContext";
 import { listFrontEndStatefulSets, type DesiredState } from "../pulumi/desiredState";
 import type { Backend } from "../pulumi/state/backend";
+import { listStateFrontEnds } from "../pulumi/state/checkpoint";
 import { confirm } from "../terminal/prompt";
 import { UsageError } from "../util/errors";
 import { asObject, type JsonObject, getObject, getObjects } from "../util/json";
@@ -40,7 +41,6 @@ export interface AdoptionContext extends AdoptionOptions {
   /** Returns the program's error message, or undefined if the program succeeds. */
   readonly getProgramError: () => Promise<string | undefined>;
   readonly configured: ProviderSettings;
-  /** Resources in the stack's state. */
   readonly stateResources: readonly JsonObject[];
   /** The state has pending operations whose result is unknown. */
   readonly isUncertain?: boolean;
@@ -74,35 +74,24 @@ async function adoptFrontEnds(
     if (!isNewCloud) await checkDatabaseExists(api, stateResources, program);
     return false;
   }
-  const getDesiredState = await context.getDesiredState();
-  if (getDesiredState === undefined) return false;
-  const untracked = await findUntrackedFrontEnds(
-    api,
-    getDesiredState,
-    isStale ? [] : stateResources,
-  );
+  const desired = await context.getDesiredState();
+  if (desired === undefined) return false;
+  const untracked = await findUntrackedFrontEnds(api, desired, isStale ? [] : stateResources);
   if (untracked.length === 0) {
-    const known = [
-      ...stateResources,
-      ...findObjectsMissingFromState(getDesiredState, stateResources),
-    ];
+    const known = [...stateResources, ...findObjectsMissingFromState(desired, stateResources)];
     if (!isNewCloud) await checkDatabaseExists(api, known, program);
-    await checkNamespaceOwnership(api, getDesiredState, stateResources);
+    await checkNamespaceOwnership(api, desired, stateResources);
     return false;
   }
-  const found = await reconstructState(api, getDesiredState);
-  if (
-    !isStale &&
-    untracked.every((statefulSet) => isFromInterruptedUpdate(statefulSet, stateResources))
-  ) {
+  const found = await reconstructState(api, desired);
+  if (!isStale && untracked.every((live) => isFromInterruptedUpdate(live, stateResources))) {
     log(
       "The last `up` was interrupted. The objects that it created have been imported into the state.",
     );
   } else {
     const known = new Set(stateResources.map(({ urn }) => urn));
     const missing = found.missing.filter(({ urn }) => !known.has(urn));
-    const fault = isStale ? "older than its front-end" : "new or lost";
-    await confirmAdoption(context, untracked, { ...found, missing, fault }, log);
+    await confirmAdoption(context, untracked, { ...found, missing, isStale }, log);
   }
   const state = await context.backend.exportState();
   const current = getObjects(state, "deployment", "resources");
@@ -115,7 +104,7 @@ async function adoptFrontEnds(
 async function confirmAdoption(
   { api, backend, isPreview, isApproved }: AdoptionContext,
   untracked: readonly JsonObject[],
-  found: ReconstructedState & { readonly fault: string },
+  found: ReconstructedState & { readonly isStale: boolean },
   log: CommandContext["log"],
 ): Promise<void> {
   for (const statefulSet of untracked) {
@@ -126,7 +115,7 @@ async function confirmAdoption(
     await Promise.all(untracked.map((statefulSet) => describeLiveFrontEnd(api, statefulSet))),
   );
   const lines = [
-    `The state of stack "${backend.stack}" is ${found.fault}, but this front-end is running: ${names}.`,
+    `The state of stack "${backend.stack}" is ${found.isStale ? "older than its front-end" : "new or lost"}, but this front-end is running: ${names}.`,
     "`up` can adopt it. Users, passwords, keys, hypervisors and backups are preserved.",
     ...describeAdoptionEffects(found),
     "If another workstation or backend still has its state, use that state instead. Two states undo each other's changes.",
@@ -167,9 +156,7 @@ function isFromInterruptedUpdate(
 
 /** Returns true if the state has at least one front-end, and a StatefulSet for each. */
 function tracksAllFrontEnds(stateResources: readonly JsonObject[]): boolean {
-  const statefulSets = stateResources.filter((resource) =>
-    isFrontEnd(getObject(resource, "inputs")),
-  );
+  const statefulSets = listStateFrontEnds(stateResources);
   const components = stateResources.filter(({ type }) => type === componentType);
   return statefulSets.length > 0 && statefulSets.length >= components.length;
 }
@@ -180,14 +167,10 @@ async function findUntrackedFrontEnds(
   stack: DesiredState,
   stateResources: readonly JsonObject[],
 ): Promise<JsonObject[]> {
-  const known = new Set(
-    stateResources
-      .filter((resource) => isFrontEnd(getObject(resource, "inputs")))
-      .map(({ id }) => id),
+  const recorded = stateResources.filter((resource) => isFrontEnd(getObject(resource, "inputs")));
+  const untracked = listFrontEndStatefulSets(stack).filter(
+    (object) => !recorded.some(({ id }) => id === getProviderObjectId(object)),
   );
-  const getDesiredState = listFrontEndStatefulSets(stack).filter(
-    (object) => !known.has(getProviderObjectId(object)),
-  );
-  const live = await Promise.all(getDesiredState.map((object) => api.find(toObjectRef(object))));
+  const live = await Promise.all(untracked.map((object) => api.find(toObjectRef(object))));
   return live.filter((object) => object !== undefined);
 }

@@ -88,14 +88,14 @@ function buildResourceState(resource: Registration, objects: Objects): object | 
  * checked, because a database can't be downgraded.
  */
 function buildComponentState({ type, name, inputs }: Registration, objects: Objects): JsonObject {
-  const given = asObject(toStateSecrets(inputs));
+  const stateInputs = asObject(toStateSecrets(inputs));
   const statefulSet = [...objects.values()].find(
     (object) => isFrontEnd(object) && getName(object) === name,
   );
-  if (type !== componentType) return { inputs: given, outputs: {} };
+  if (type !== componentType) return { inputs: stateInputs, outputs: {} };
   const { version, image } = getDeployedRelease(statefulSet);
   return {
-    inputs: { ...given, ...(version && { version }) },
+    inputs: { ...stateInputs, ...(version && { version }) },
     outputs: { ...(image && { imageReference: image }) },
   };
 }

@@ -2,10 +2,10 @@ import { type JsonObject, getObjects, getString } from "../util/json";
 
 /** The `managedFields` entries of an object itself, without those of subresources such as `status`. The newest is first. */
 function listEntries(live: JsonObject): JsonObject[] {
-  const time = (entry: JsonObject): string => getString(entry, "time") ?? "";
+  const getTime = (entry: JsonObject): string => getString(entry, "time") ?? "";
   return getObjects(live, "metadata", "managedFields")
     .filter((entry) => entry["subresource"] === undefined)
-    .sort((a, b) => time(b).localeCompare(time(a)));
+    .sort((a, b) => getTime(b).localeCompare(getTime(a)));
 }
 
 function isPulumiApply(entry: JsonObject): boolean {

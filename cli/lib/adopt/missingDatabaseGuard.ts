@@ -3,7 +3,13 @@ import { componentType, shell } from "../../../components/util";
 import { commandName } from "../args/parse";
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
 import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndObjects";
-import { getKind, getName, getNamespace, sortNewestFirst } from "../kubernetes/objectMeta";
+import {
+  getKind,
+  getName,
+  getNamespace,
+  sortNewestFirst,
+  getObjectKey,
+} from "../kubernetes/objectMeta";
 import { describeTerminatingPvc } from "../kubernetes/terminatingPvc";
 import { UsageError } from "../util/errors";
 import { type JsonObject, getObject, getString, getValue } from "../util/json";
@@ -29,16 +35,13 @@ export async function checkDatabaseExists(
 ): Promise<void> {
   const inputs = recorded.map((object) => getObject(object, "inputs"));
   for (const statefulSet of inputs.filter(isFrontEnd)) {
-    const [name, namespace] = [getName(statefulSet) ?? "", getNamespace(statefulSet) ?? "default"];
-    const ordinals = Array.from({
-      length: Number(getValue(statefulSet, "spec", "replicas") ?? 1) || 1,
-    });
-    const names = ordinals.map((_, ordinal) => getDataClaimName(name, ordinal));
+    const { name, namespace } = getObjectKey(statefulSet);
+    const length = Number(getValue(statefulSet, "spec", "replicas") ?? 1) || 1;
+    const names = Array.from({ length }, (_, ordinal) => getDataClaimName(name, ordinal));
     const pvcs = inputs.filter((object) => isFrontEndPvc(object, name, namespace));
     const isData = (object: JsonObject): boolean => names.includes(getName(object) ?? "");
-    const found = (await Promise.all(pvcs.map((claim) => api.find(toObjectRef(claim))))).filter(
-      (claim) => claim !== undefined,
-    );
+    const live = await Promise.all(pvcs.map((claim) => api.find(toObjectRef(claim))));
+    const found = live.filter((claim) => claim !== undefined);
     // With several replicas, one intact PVC is enough to keep the database.
     const data = found.filter(isData);
     const hasIntactReplica = data.some((claim) => describeTerminatingPvc(claim) === undefined);
@@ -52,11 +55,8 @@ export async function checkDatabaseExists(
     const volume = await findRetainedVolume(api, name, namespace);
     // Once `claimRef.uid` is cleared, the next PVC binds to the volume and its data.
     if (volume !== undefined && !isReserved(volume)) continue;
-    const fault = await program.fault();
-    throw new UsageError(
-      "DatabaseLost",
-      await formatMessage(api, name, namespace, { volume, fault }),
-    );
+    const message = await formatMessage(api, name, namespace, volume, await program.fault());
+    throw new UsageError("DatabaseLost", message);
   }
 }
 
@@ -78,15 +78,16 @@ async function formatMessage(
   api: Cluster,
   name: string,
   namespace: string,
-  { volume, fault }: { volume: JsonObject | undefined; fault: string | undefined },
+  volume: JsonObject | undefined,
+  programError: string | undefined,
 ): Promise<string> {
   const reference = { apiVersion: "v1", kind: "Namespace", name: namespace };
   const namespaceExists = (await api.find(reference)) !== undefined;
   const subject = namespaceExists
     ? `PersistentVolumeClaim ${getDataClaimName(name)}`
     : `Namespace ${namespace}`;
-  if (fault !== undefined) {
-    return `${subject} is gone, and with it the database of ${name}. The program fails, so it is unknown whether it restores a backup. Fix this first: ${fault}`;
+  if (programError !== undefined) {
+    return `${subject} is gone, and with it the database of ${name}. The program fails, so it is unknown whether it restores a backup. Fix this first: ${programError}`;
   }
   const retry = `${commandName} up --refresh`;
   const patch = '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}';

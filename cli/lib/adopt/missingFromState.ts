@@ -1,8 +1,9 @@
 import { componentType } from "../../../components/util";
-import { getInstanceName, isFrontEnd } from "../kubernetes/frontEndObjects";
+import { getInstanceName } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";
 import type { DesiredState } from "../pulumi/desiredState";
-import { type JsonObject, getObject, getString } from "../util/json";
+import { listStateFrontEnds } from "../pulumi/state/checkpoint";
+import { type JsonObject, getString } from "../util/json";
 
 /**
  * Returns the declared objects, in state format, of previously deployed front-ends whose StatefulSet is no longer in
@@ -12,7 +13,7 @@ export function findObjectsMissingFromState(
   { resources }: DesiredState,
   recorded: readonly JsonObject[],
 ): JsonObject[] {
-  const statefulSets = recorded.map((resource) => getObject(resource, "inputs")).filter(isFrontEnd);
+  const statefulSets = listStateFrontEnds(recorded);
   const names = recorded
     // Outputs are recorded last, so they show that the first `up` completed.
     .filter(

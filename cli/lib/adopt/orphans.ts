@@ -3,7 +3,7 @@ import { componentType } from "../../../components/util";
 import { type Registration, buildResourceUrn } from "../evaluate/resources/resource";
 import { toObjectRef } from "../kubernetes/client";
 import { getInstanceName } from "../kubernetes/frontEndObjects";
-import { getKind, getName, getNamespace } from "../kubernetes/objectMeta";
+import { getKind, getName, getObjectKey } from "../kubernetes/objectMeta";
 import type { JsonObject } from "../util/json";
 import { findPulumiEntry } from "./fieldManagers";
 import { buildObjectState, toProviderReference } from "./providerState";
@@ -49,17 +49,10 @@ function buildOrphanState(
     (resource) => resource.type === componentType && resource.name === getInstanceName(object),
   );
   if (sameKind === undefined || owner === undefined) return undefined;
-  const { type, provider } = sameKind;
+  const { type } = sameKind;
   const [stack = "", project = ""] = owner.urn.replace("urn:pulumi:", "").split("::");
   const urn = buildResourceUrn({ type, name, parent: owner.urn }, stack, project);
-  const metadata = { name: getName(object) ?? "", namespace: getNamespace(object) ?? "default" };
-  const state = buildObjectState({ apiVersion, kind, metadata }, object);
-  return {
-    urn,
-    type,
-    custom: true,
-    parent: owner.urn,
-    provider: toProviderReference(provider),
-    ...state,
-  };
+  const state = buildObjectState({ apiVersion, kind, metadata: getObjectKey(object) }, object);
+  const provider = toProviderReference(sameKind.provider);
+  return { urn, type, custom: true, parent: owner.urn, provider, ...state };
 }

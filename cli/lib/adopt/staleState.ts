@@ -1,6 +1,6 @@
 import { toObjectRef, type KubeApi } from "../kubernetes/client";
-import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getName } from "../kubernetes/objectMeta";
+import { listStateFrontEnds } from "../pulumi/state/checkpoint";
 import { type JsonObject, getObject, getString } from "../util/json";
 
 /**
@@ -12,18 +12,13 @@ export async function isStateStale(
   api: Pick<KubeApi, "find">,
   recorded: readonly JsonObject[],
 ): Promise<boolean> {
-  const statefulSets = recorded.map((resource) => getObject(resource, "inputs")).filter(isFrontEnd);
-  const found = statefulSets.map(async (statefulSet) => {
+  const names = recorded.map((resource) => getString(resource, "id")?.split("/").at(-1));
+  const found = listStateFrontEnds(recorded).map(async (statefulSet) => {
     const live = await api.find(toObjectRef(statefulSet));
     const podTemplate = JSON.stringify(getObject(live, "spec", "template"));
     const [used] =
       new RegExp(`"${getName(statefulSet) ?? ""}-credentials-[0-9a-f]{8}"`).exec(podTemplate) ?? [];
-    return (
-      used !== undefined &&
-      !recorded.some(
-        (resource) => used === `"${getString(resource, "id")?.split("/").at(-1) ?? ""}"`,
-      )
-    );
+    return used !== undefined && !names.includes(used.slice(1, -1));
   });
   return (await Promise.all(found)).includes(true);
 }

@@ -4,7 +4,7 @@ import { findCommandPod, getDeployedRelease } from "../kubernetes/frontEndObject
 import { getName, getNamespace } from "../kubernetes/objectMeta";
 import { withTimeoutFallback } from "../util/async";
 import { type JsonObject, getString } from "../util/json";
-import { formatList, formatShortList } from "../util/text";
+import { formatList, formatShortList, formatCount } from "../util/text";
 import { formatTimeAgo } from "../util/time";
 import type { ReconstructedState } from "./buildState";
 import { findPulumiEntry } from "./fieldManagers";
@@ -33,11 +33,7 @@ async function countHostsAndVms(api: KubeApi, live: JsonObject): Promise<string[
   const lines = await api.exec(pod, "oned", ["bash", "-c", script]);
   const [hosts, vms] = lines.trim().split(/\s+/);
   if (hosts === undefined || vms === undefined) return [];
-  return [formatCount(hosts, "hypervisor"), formatCount(vms, "VM")];
-}
-
-function formatCount(number: string, noun: string): string {
-  return `${number} ${noun}${number === "1" ? "" : "s"}`;
+  return [formatCount(Number(hosts), "hypervisor"), formatCount(Number(vms), "VM")];
 }
 
 // grep exits with 1 if nothing matches.
@@ -48,24 +44,16 @@ export function describeAdoptionEffects({ missing, orphanCount }: ReconstructedS
   const isRegenerated = ({ type }: Registration): boolean => /^(random|tls):/.test(type);
   const isForeign = ({ type }: Registration): boolean =>
     !/^(random|tls|kubernetes|docker|docker-build):/.test(type);
-  const titles = (resources: readonly Registration[]): string[] =>
+  const listTitles = (resources: readonly Registration[]): string[] =>
     resources.map(({ type, name }) => `${getResourceClass(type)} ${name}`);
-  const regenerated = titles(missing.filter(isRegenerated));
+  const regenerated = listTitles(missing.filter(isRegenerated));
   const hasCa = missing.some(({ type }) => getResourceClass(type) === "SelfSignedCert");
-  const foreign = titles(missing.filter(isForeign));
+  const foreign = listTitles(missing.filter(isForeign));
   return [
-    ...(orphanCount === 0
-      ? []
-      : [`\`up\` deletes ${orphanCount} objects that the program no longer declares.`]),
-    ...(regenerated.length === 0
-      ? []
-      : [
-          `Only the lost state had ${formatList(regenerated)}, so \`up\` regenerates them.${hasCa ? " Clients must trust the new CA (output caCertificate)." : ""}`,
-        ]),
-    ...(foreign.length === 0
-      ? []
-      : [
-          `These resources aren't in this cluster and will be created again unless you import them first: ${formatShortList(foreign)}.`,
-        ]),
-  ];
+    orphanCount > 0 && `\`up\` deletes ${orphanCount} objects that the program no longer declares.`,
+    regenerated.length > 0 &&
+      `Only the lost state had ${formatList(regenerated)}, so \`up\` regenerates them.${hasCa ? " Clients must trust the new CA (output caCertificate)." : ""}`,
+    foreign.length > 0 &&
+      `These resources aren't in this cluster and will be created again unless you import them first: ${formatShortList(foreign)}.`,
+  ].filter((effect) => effect !== false);
 }

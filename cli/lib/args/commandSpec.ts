@@ -1,4 +1,3 @@
-/** Declares a command-line option. */
 export interface OptionSpec {
   readonly type: "boolean" | "string";
   /** Single-letter alias, without the hyphen. */

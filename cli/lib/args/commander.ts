@@ -1,5 +1,5 @@
-import { Command, CommanderError, Option as CommanderOption } from "commander";
 import { UsageError } from "../util/errors";
+import { capitalize } from "../util/text";
 import type { OptionSpec, OptionSpecs } from "./commandSpec";
 
 /** The CLI invocation shown in help and messages. It works both in a clone and in a user's project. */
@@ -65,8 +65,4 @@ export function resolveSubcommand(command: Command, name: string, hint?: string)
   }
   parseArguments(command, ["--", name], () => hint);
   return resolved;
-}
-
-function capitalize(text: string): Capitalize<string> {
-  return (text.charAt(0).toUpperCase() + text.slice(1)) as Capitalize<string>;
 }

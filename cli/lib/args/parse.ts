@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import { UsageError } from "../util/errors";
-import { buildCommand, parseArguments } from "./commander";
+import { buildCommand, commandName, unwrap, parseArguments } from "./commander";
 import type { CommandSpec, OptionSpecs, OptionValues } from "./commandSpec";
 import { restoreNpmOptions } from "./npmConfig";
 import { findArgumentHint, findOptionHint } from "./suggestions";
@@ -96,4 +96,21 @@ export function checkHyphens(args: readonly string[], names: readonly string[]):
       throw new UsageError("UnknownOption", `Unknown option '-${name}'. Did you mean --${name}?`);
     }
   }
+}
+
+export function formatHelp(
+  spec: CommandSpec,
+  command = buildCommand(spec.name, spec.options),
+): string {
+  const syntax = spec.usage ?? (spec.argumentsHelp === undefined ? "" : "[arguments]");
+  const sections = [
+    command
+      .usage(`[options] ${syntax}`.trimEnd())
+      .description(unwrap(spec.description))
+      .helpInformation(),
+    spec.argumentsHelp,
+    `Example: ${commandName} ${spec.name} ${spec.example}`,
+    spec.notes,
+  ];
+  return sections.flatMap((text) => (text === undefined ? [] : `${text.trimEnd()}\n`)).join("\n");
 }

@@ -3,7 +3,7 @@ import { shell } from "../../../components/util";
 import { UsageError } from "../util/errors";
 import { buildCommand, resolveSubcommand, unwrap } from "./commander";
 import type { CommandSpec, OptionSpecs } from "./commandSpec";
-import { formatHelp } from "./help";
+import { formatHelp } from "./parse";
 
 /** Declares a second-level command, such as `drain` in `hypervisors drain`. */
 export interface SubcommandSpec {
@@ -18,14 +18,12 @@ export interface SubcommandSpec {
   readonly synonyms?: readonly string[];
 }
 
-/** Declares a command that has subcommands. */
 export interface CommandGroupSpec<Name extends string = string> extends CommandSpec {
   readonly subcommands: Readonly<Record<Name, SubcommandSpec>>;
-  /** Hints for subcommands that users expect but that don't exist, by name. */
-  readonly hints?: Readonly<Record<string, string>>;
+  /** Hints, each with the subcommands that users expect but that don't exist. */
+  readonly hints?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Formats the subcommand names for the usage line. */
 export function formatSubcommandNames(subcommands: CommandGroupSpec["subcommands"]): string {
   return `<${Object.keys(subcommands).join("|")}>`;
 }
@@ -63,7 +61,7 @@ export function selectSubcommand<Name extends string>(
   const misplaced = names.find((name) => rest.includes(name));
   const synonym = names.find((name) => spec.subcommands[name].synonyms?.includes(first));
   const suggestion = misplaced === undefined ? synonym : shell`${spec.name} ${misplaced} ${first}`;
-  const alternative = new Map(Object.entries(spec.hints ?? {})).get(first);
+  const alternative = Object.entries(spec.hints ?? {}).find(([, all]) => all.includes(first))?.[0];
   const hint =
     suggestion === undefined
       ? alternative && `Hint: ${alternative}.`

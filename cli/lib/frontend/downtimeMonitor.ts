@@ -1,9 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import type { KubeApi } from "../kubernetes/client";
-import { getInstanceName, isFrontEnd, isLeaderPod } from "../kubernetes/frontEndObjects";
+import { getInstanceName, isLeaderPod } from "../kubernetes/frontEndObjects";
 import { getObjectKey, isTerminating, getName } from "../kubernetes/objectMeta";
 import { isReady } from "../kubernetes/podStatus";
-import { type JsonObject, getObject, getString } from "../util/json";
+import { listStateFrontEnds } from "../pulumi/state/checkpoint";
+import { type JsonObject, getString } from "../util/json";
 
 /** The effect of an update on a front-end's availability. */
 export interface Downtime {
@@ -24,10 +25,7 @@ export async function monitorDowntime(
   resources: readonly JsonObject[],
 ): Promise<() => Promise<Downtime[]>> {
   const controller = new AbortController();
-  const statefulSets = resources
-    .map((resource) => getObject(resource, "inputs"))
-    .filter(isFrontEnd);
-  const started = statefulSets.map(async (statefulSet) => {
+  const started = listStateFrontEnds(resources).map(async (statefulSet) => {
     const { name, namespace } = getObjectKey(statefulSet);
     const readPods = () => listReplicaPods(api, name, namespace);
     const pods = await readPods();
@@ -69,11 +67,7 @@ function isServing(pods: readonly JsonObject[]): boolean {
   return serving.some((pod) => isReady(pod) && isLeaderPod(pod));
 }
 
-async function listReplicaPods(
-  api: KubeApi,
-  name: string,
-  namespace: string,
-): Promise<JsonObject[]> {
+export async function listReplicaPods(api: Pick<KubeApi, "list">, name: string, namespace: string) {
   const pods = await api.list("v1", "Pod", namespace);
   const replicaName = new RegExp(`^${name}-\\d+$`);
   return pods.filter(

@@ -40,20 +40,14 @@ export async function readHypervisorStatus(
 ): Promise<HypervisorStatus> {
   let outdated = "the pod isn't ready";
   try {
-    if (pod) {
-      return {
-        hosts: parseHosts(await api.exec(pod, "oned", buildListHostsCommand())),
-        outdated: undefined,
-      };
-    }
+    const output = pod && (await api.exec(pod, "oned", buildListHostsCommand()));
+    if (output !== undefined) return { hosts: parseHosts(output), outdated: undefined };
   } catch (error) {
     outdated = getErrorMessage(error);
   }
   const hypervisors = getString(enrollment, "data", "hypervisors");
-  return {
-    hosts: hypervisors === undefined ? [] : parseHypervisorStates({ hypervisors }),
-    outdated,
-  };
+  const hosts = hypervisors === undefined ? [] : parseHypervisorStates({ hypervisors });
+  return { hosts, outdated };
 }
 
 export function parseHosts(output: string): HostStatus[] {

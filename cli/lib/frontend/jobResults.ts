@@ -15,13 +15,8 @@ export function getJobStatus(job: JsonObject): JobStatus {
   const complete = conditions.find(({ type }) => type === "Complete");
   const failed = conditions.find(({ type }) => type === "Failed");
   const changed = getString(complete ?? failed, "lastTransitionTime");
-  if (complete) {
-    return {
-      state: "done",
-      time: getString(status, "completionTime") ?? changed,
-      reason: undefined,
-    };
-  }
+  const completed = getString(status, "completionTime") ?? changed;
+  if (complete) return { state: "done", time: completed, reason: undefined };
   if (!failed) return { state: "running", time: getString(status, "startTime"), reason: undefined };
   const reason = getString(failed, "message") ?? getString(failed, "reason");
   return { state: "failed", time: changed, reason };

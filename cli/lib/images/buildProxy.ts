@@ -1,6 +1,5 @@
 import { Address4 } from "ip-address";
 
-/** The HTTP proxy of the user's shell. */
 export interface ShellProxy {
   /** The proxy as the `internetProxy` input. Undefined if containers can't use it. */
   readonly setting?: { readonly url: string; readonly except: readonly string[] };
@@ -39,8 +38,8 @@ export function normalizeProxyVariables(
     return value === undefined ? [] : [[name, addScheme(value)]];
   });
   if (proxies.length === 0) return {};
-  const given = readVariable(env, "no_proxy");
-  const noProxy = given === "*" ? given : [given ?? [], direct].flat().join(",");
+  const current = readVariable(env, "no_proxy");
+  const noProxy = current === "*" ? current : [current ?? [], direct].flat().join(",");
   const variables: [string, string][] = [...proxies, ["no_proxy", noProxy]];
   return Object.fromEntries(
     variables.flatMap(([name, value]) => [name, name.toUpperCase()].map((key) => [key, value])),

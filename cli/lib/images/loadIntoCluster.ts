@@ -6,8 +6,8 @@ import { findLocalNode } from "../kubernetes/hostIdentity";
 import { getName } from "../kubernetes/objectMeta";
 import type { ProcessRunner } from "../pulumi/cli/subprocess";
 import type { CommandContext } from "../pulumi/commandContext";
+import { withHeartbeat, succeeds } from "../util/async";
 import { getErrorMessage } from "../util/errors";
-import { withHeartbeat } from "../util/heartbeat";
 import { type JsonObject, getObjects, getString, getStrings } from "../util/json";
 import { findExecutable } from "../util/pulumiBinaries";
 import { buildImage } from "./build";
@@ -45,10 +45,11 @@ export function planDelivery(
   if (local?.tool === "k3d") return planK3dDelivery(image, local.cluster, nodes);
   if (local !== undefined) return { load: loaders[local.tool](image, local.cluster), pin: [] };
   if (nodes.length !== 1) return undefined;
-  const info = (key: string): string => getString(nodes[0], "status", "nodeInfo", key) ?? "";
+  const getNodeInfo = (key: string): string => getString(nodes[0], "status", "nodeInfo", key) ?? "";
   // Rancher Desktop and `k3s --docker` run pods on the engine that builds.
-  if (info("containerRuntimeVersion").startsWith("docker://")) return { load: [], pin: [] };
-  const isLocalK3s = info("kubeletVersion").includes("+k3s") && findLocalNode(nodes) !== undefined;
+  if (getNodeInfo("containerRuntimeVersion").startsWith("docker://")) return { load: [], pin: [] };
+  const isLocalK3s =
+    getNodeInfo("kubeletVersion").includes("+k3s") && findLocalNode(nodes) !== undefined;
   return isLocalK3s ? planK3sDelivery(image) : undefined;
 }
 
@@ -188,8 +189,5 @@ function nodeHasImage(node: JsonObject, name: string): boolean {
 
 /** Returns true if the local Docker engine has the image. */
 export function hasImage(name: string, runner: Pick<ProcessRunner, "output">): Promise<boolean> {
-  return runner.output("docker", "image", "inspect", "--format", "{{.Id}}", name).then(
-    () => true,
-    () => false,
-  );
+  return succeeds(runner.output("docker", "image", "inspect", "--format", "{{.Id}}", name));
 }

@@ -4,7 +4,6 @@ import { readJsonResponse } from "../util/inputLimits";
 import { type JsonObject, getString } from "../util/json";
 import type { RegistryCredentials } from "./dockerCredentials";
 
-/** A parsed image reference. */
 export interface ImageReference {
   readonly host: string;
   readonly path: string;

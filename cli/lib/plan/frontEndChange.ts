@@ -5,7 +5,6 @@ import { isWithinField } from "./compare/replacement";
 import type { StackSnapshot } from "./compare/snapshot";
 import type { PlanStep } from "./compare/step";
 
-/** The changes to one front-end. */
 export interface FrontEndChange {
   readonly name: string;
   /** Whether the front-end exists before and after the update. */

@@ -5,7 +5,6 @@ import type { StackSnapshot } from "./compare/snapshot";
 import type { PlanStep } from "./compare/step";
 import { groupByFrontEnd, type FrontEndChange } from "./frontEndChange";
 import { mergeRestartItems, type PlanRule, type PlanItem, createItem, sortItems } from "./planItem";
-import { addressRule } from "./rules/addresses";
 import {
   imageBuildRule,
   placeholderRule,
@@ -23,7 +22,7 @@ import {
   describeProtected,
   describeRejections,
 } from "./rules/lifecycle";
-import { networkRule } from "./rules/network";
+import { addressRule, networkRule } from "./rules/network";
 import { recoveryRule } from "./rules/recovery";
 import { describeRenames, describeRetention } from "./rules/renames";
 import { restartRule, versionRule } from "./rules/restart";
@@ -89,7 +88,6 @@ const updateRules: readonly PlanRule[] = [
   featuresRule,
 ];
 
-/** Computes the plan for changing a stack from one snapshot to another. */
 export function computePlan(before: StackSnapshot, after: StackSnapshot): StackPlan {
   const steps = computeSteps(before, after);
   return {

@@ -50,7 +50,6 @@ export interface Explanation {
   readonly inputs?: readonly string[];
 }
 
-/** One entry of a plan. */
 export interface PlanItem extends Explanation {
   readonly code: PlanItemCode;
   readonly category: Category;

@@ -7,7 +7,6 @@ import { getErrorMessage } from "../util/errors";
 import { isObject, getObject, getString, getValue } from "../util/json";
 import { pass, fail, type PreflightFinding } from "./result";
 
-/** The result of the Docker check. */
 export interface DockerCheck {
   readonly finding: PreflightFinding;
   /** The registries that Docker accesses without TLS. */
@@ -68,10 +67,8 @@ async function findEngine(env: NodeJS.ProcessEnv) {
 async function getContextHost(env: NodeJS.ProcessEnv): Promise<string | undefined> {
   try {
     await queryDocker(env, "version", "{{json .Server}}");
-    return getString(
-      await queryDocker(env, "context inspect", "{{json .Endpoints.docker}}"),
-      "Host",
-    );
+    const endpoint = await queryDocker(env, "context inspect", "{{json .Endpoints.docker}}");
+    return getString(endpoint, "Host");
   } catch {
     return undefined;
   }

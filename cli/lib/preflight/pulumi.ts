@@ -22,7 +22,6 @@ export async function checkPulumiCli(
   }
 }
 
-/** Checks that Pulumi is logged in to a state backend. */
 export async function checkStateBackend(
   backend: Promise<Backend | undefined>,
 ): Promise<PreflightFinding> {

@@ -27,7 +27,6 @@ export function checkPushAccess(
   );
 }
 
-/** Checks that an image exists in its registry. */
 export async function checkImageExists(
   image: string,
   env: NodeJS.ProcessEnv = process.env,

@@ -1,6 +1,5 @@
 import { toSingleLine } from "../terminal/output";
 
-/** The result of one preflight check. */
 export interface PreflightFinding {
   readonly verdict: "ok" | "warning" | "fails";
   /** The result and, unless the verdict is "ok", how to fix it. */

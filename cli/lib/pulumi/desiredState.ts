@@ -60,15 +60,8 @@ export function toDesiredState(evaluation: Evaluation): DesiredState {
     resources: resources.map(({ type, name, urn, existing, lifecycle }) => {
       const object = objects.get(urn);
       const isUnnamed = object !== undefined && isAutoName(getName(object) ?? "", name);
-      return {
-        type,
-        name,
-        existing,
-        object,
-        isUnnamed,
-        ignored: lifecycle?.ignoreChanges ?? [],
-        urn,
-      };
+      const ignored = lifecycle?.ignoreChanges ?? [];
+      return { type, name, existing, object, isUnnamed, ignored, urn };
     }),
     images,
     frontEnds: Object.fromEntries(

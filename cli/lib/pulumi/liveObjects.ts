@@ -13,7 +13,6 @@ export interface ObjectPair {
   readonly live: JsonObject | undefined;
 }
 
-/** A stack's objects in the cluster. */
 export interface LiveStack {
   readonly pairs: readonly ObjectPair[];
   /** Objects that have the labels of one of the stack's front-ends but aren't in the program. */
@@ -42,10 +41,8 @@ export async function readLiveStack(
   const found = managed.map((resource) => {
     const { object, isUnnamed } = resource;
     const candidates = isUnnamed ? (lists.get(getListKey(toObjectRef(object))) ?? []) : [];
-    return {
-      resource,
-      live: named.get(resource) ?? findAutoNamed(resource, candidates, referrers),
-    };
+    const live = named.get(resource) ?? findAutoNamed(resource, candidates, referrers);
+    return { resource, live };
   });
   const names = found.flatMap(({ resource, live }) =>
     live && resource.isUnnamed

@@ -15,7 +15,6 @@ import type { DesiredState } from "./desiredState";
 import type { StackOptions } from "./stackOptions";
 import { type Backend, readProviderSettings, findBackend } from "./state/backend";
 
-/** A connection to a reachable cluster. */
 export interface ClusterConnection {
   readonly api: KubeApi;
   readonly login: KubeContext;

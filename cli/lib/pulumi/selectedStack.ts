@@ -12,24 +12,12 @@ export async function getSelectedStack(
   execOptions: ExecOptions,
 ): Promise<string> {
   for (const candidate of listBackendCandidates(execOptions)) {
-    const name = await querySelectedStack(pulumi, candidate);
-    if (name !== undefined) return name;
+    // If Pulumi isn't installed, no stack is selected.
+    const result = await pulumi.query(["stack", "--show-name"], candidate).catch(() => undefined);
+    // If the npm package `pulumi` downloads Pulumi, the output of the download comes first.
+    if (result?.code === 0) return result.stdout.trim().split("\n").at(-1) ?? "";
   }
   return getDefaultStack(execOptions.cwd);
-}
-
-async function querySelectedStack(
-  pulumi: PulumiCli,
-  execOptions: ExecOptions,
-): Promise<string | undefined> {
-  try {
-    const { code, stdout } = await pulumi.query(["stack", "--show-name"], execOptions);
-    // If the npm package `pulumi` downloads Pulumi, the output of the download comes first.
-    return code === 0 ? stdout.trim().split("\n").at(-1) : undefined;
-  } catch {
-    // If Pulumi isn't installed, no stack is selected.
-    return undefined;
-  }
 }
 
 /** Returns the project's only stack, or "dev" if it has none or several. */

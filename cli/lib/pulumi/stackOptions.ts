@@ -8,11 +8,16 @@ import {
   stackOption,
   type OptionValues,
 } from "../args/commandSpec";
-import { type ParsedArguments, parseCommandArguments, type ParsingSpec } from "../args/parse";
+import {
+  type ParsedArguments,
+  parseCommandArguments,
+  type ParsingSpec,
+  formatHelp,
+} from "../args/parse";
 import { toStackName } from "../args/suggestions";
 import { UsageError } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
-import type { ExecOptions, PulumiCli } from "./cli/runner";
+import type { CommandContext, CommandResult, CommandHandler } from "./commandContext";
 import { getSelectedStack } from "./selectedStack";
 
 /** The options that all commands that read a stack share. */
@@ -30,10 +35,7 @@ export interface StackOptions {
   readonly quiet?: boolean | undefined;
 }
 
-interface PulumiContext {
-  readonly execOptions: ExecOptions;
-  readonly pulumi: PulumiCli;
-}
+type PulumiContext = Pick<CommandContext, "execOptions" | "pulumi">;
 
 export { stackOption };
 export const jsonOption = flag("print JSON");
@@ -45,12 +47,25 @@ const commonOptions = {
   program: { type: "string" },
 } as const;
 
-/** The resolved options of a command that reads a stack. */
 export type StackCommandOptions<Spec extends CommandSpec> = StackArguments<Spec["options"]> &
   StackOptions;
 
 type StackArguments<Specs extends OptionSpecs> = ParsedArguments<Specs> &
   OptionValues<typeof commonOptions>;
+
+/** Creates the handler of a command that reads a stack. The handler prints the help, or calls `run`. */
+export function createStackCommand<const Specs extends OptionSpecs>(
+  spec: CommandSpec<Specs>,
+  run: (
+    options: StackOptions & StackArguments<Specs>,
+    context: CommandContext,
+  ) => Promise<CommandResult>,
+): CommandHandler {
+  return async (args, context) => {
+    const options = await parseStackOptions(spec, args, context);
+    return options ? run(options, context) : { text: formatHelp(spec), code: 0 };
+  };
+}
 
 /** Parses the arguments of a command that reads a stack, and resolves the stack. Returns undefined for --help. */
 export async function parseStackOptions<const Specs extends OptionSpecs>(
@@ -73,7 +88,6 @@ export function parseStackArguments<const Specs extends OptionSpecs>(
   return parseCommandArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
 }
 
-/** Resolves the paths and the stack name in parsed arguments. */
 export async function resolveStackOptions<const Specs extends OptionSpecs>(
   parsed: StackArguments<Specs>,
   { execOptions, pulumi }: PulumiContext,
@@ -88,12 +102,7 @@ export async function resolveStackOptions<const Specs extends OptionSpecs>(
   const stack =
     toStackName(parsed.stack) ?? (await getSelectedStack(pulumi, { ...execOptions, cwd }));
   const json = "json" in parsed && parsed.json === true;
-  const resolved: StackOptions = {
-    cwd,
-    program: resolvePath(parsed.program),
-    stack,
-    requiredEngine,
-    json,
-  };
+  const program = resolvePath(parsed.program);
+  const resolved: StackOptions = { cwd, program, stack, requiredEngine, json };
   return Object.assign({}, parsed, resolved);
 }

@@ -34,16 +34,16 @@ export interface ImageTarget {
 export async function provideFrontEndImage(
   version: string,
   target: ImageTarget,
-  tools: Pick<CommandContext, "execOptions" | "log">,
+  context: Pick<CommandContext, "execOptions" | "log">,
   evaluate?: ProgramRunner,
 ): Promise<ProvidedImage> {
   const architecture = selectArchitecture(target);
   const published = architecture === "amd64" ? findPublishedImage(version) : undefined;
   if (architecture !== "amd64") {
-    tools.log("The nodes have ARM CPUs. OpenNebula's ARM packages are in beta.");
+    context.log("The nodes have ARM CPUs. OpenNebula's ARM packages are in beta.");
   }
   const build = { platform: `linux/${architecture}` };
-  const reference = published ?? (await buildAndDeliver(version, build, target, tools, evaluate));
+  const reference = published ?? (await buildAndDeliver(version, build, target, context, evaluate));
   return {
     reference,
     image: { reference },
@@ -60,8 +60,8 @@ function buildAndDeliver(
 ): Promise<string> {
   const { registry } = target;
   const build = { platform, ...(registry === undefined ? { skipPush: true } : { registry }) };
-  const provide = async (image: ImageBuild, folder: string): Promise<string> => {
-    const runner = new ProcessRunner({ env, cwd: folder });
+  const provide = async (image: ImageBuild, cwd: string): Promise<string> => {
+    const runner = new ProcessRunner({ env, cwd });
     const delivery = chooseDelivery(image.name, target);
     const problem = await findDockerProblem(runner, env);
     if (problem !== undefined) throw new UsageError("DockerUnavailable", problem);

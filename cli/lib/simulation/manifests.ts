@@ -8,7 +8,7 @@ import type { OpenNebulaArgs } from "../../../index";
 import { type ProgramRunner, evaluateProgram, type Evaluation } from "../evaluate/evaluate";
 import type { ImageBuild } from "../evaluate/resources/imageBuilds";
 import { getKind } from "../kubernetes/objectMeta";
-import { type Json, type JsonObject, getObject, getObjects, getString } from "../util/json";
+import { type JsonObject, getObject, getObjects, getString } from "../util/json";
 
 const project = "opennebula-simulation";
 
@@ -48,7 +48,7 @@ export function renderSimulation(
 /** Calls `use` with a front-end's image build and a temporary project directory, which is deleted afterwards. */
 export function withFrontEndImageBuild<T>(
   args: OpenNebulaArgs,
-  use: (build: ImageBuild, folder: string) => Promise<T>,
+  use: (build: ImageBuild, directory: string) => Promise<T>,
   evaluate?: ProgramRunner,
 ): Promise<T> {
   return withEvaluation("image", args, evaluate, ({ images: [build], projectFolder }) => {
@@ -97,11 +97,8 @@ function enableSimulation(object: JsonObject): JsonObject {
   const pod = getObject(object, "spec", "template", "spec");
   const initContainers = getObjects(pod, "initContainers").map((container): JsonObject => {
     if (getString(container, "name") !== "prepare") return container;
-    const env: Json = [
-      ...getObjects(container, "env"),
-      { name: "OPENNEBULA_SIMULATION", value: "yes" },
-    ];
-    return { ...container, env };
+    const simulation = { name: "OPENNEBULA_SIMULATION", value: "yes" };
+    return { ...container, env: [...getObjects(container, "env"), simulation] };
   });
   return withPodSpec(object, { ...pod, initContainers });
 }
@@ -120,8 +117,6 @@ function useEmptyDirVolumes(object: JsonObject): JsonObject {
 /** Returns a copy of a StatefulSet with another pod spec. */
 export function withPodSpec(statefulSet: JsonObject, pod: JsonObject): JsonObject {
   const spec = getObject(statefulSet, "spec");
-  return {
-    ...statefulSet,
-    spec: { ...spec, template: { ...getObject(spec, "template"), spec: pod } },
-  };
+  const template = { ...getObject(spec, "template"), spec: pod };
+  return { ...statefulSet, spec: { ...spec, template } };
 }

@@ -73,3 +73,17 @@ export function exitOnOutputError(): void {
     });
   }
 }
+
+/** The parts of a terminal stream that progress output uses. */
+export type Terminal = Pick<NodeJS.WriteStream, "isTTY" | "write"> & { readonly columns?: number };
+
+/** Keeps the first `limit` lines, and replaces the rest with a line that counts them. */
+export function truncateLines(
+  lines: readonly string[],
+  limit: number,
+  formatRest = (count: number) => `and ${count} more`,
+): readonly string[] {
+  return lines.length > limit
+    ? [...lines.slice(0, limit), formatRest(lines.length - limit)]
+    : lines;
+}

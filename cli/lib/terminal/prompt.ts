@@ -1,4 +1,5 @@
 import { createInterface } from "node:readline/promises";
+import { print } from "./output";
 
 /** Prompts for a line of input. Returns undefined on Ctrl-C or Ctrl-D. */
 export async function promptLine(question: string): Promise<string | undefined> {
@@ -18,4 +19,15 @@ export async function promptLine(question: string): Promise<string | undefined> 
 /** Asks a yes/no question that defaults to no. */
 export async function confirm(question: string): Promise<boolean> {
   return /^y(es)?$/i.test((await promptLine(`${question} (y/N) `)) ?? "");
+}
+
+/** Terminal interaction of a command that asks for confirmation. */
+export interface Prompter {
+  readonly isTerminal: boolean;
+  readonly confirm: (question: string) => Promise<boolean>;
+  readonly log: (text: string) => void;
+}
+
+export function createTerminalPrompter(): Prompter {
+  return { isTerminal: process.stdin.isTTY, confirm, log: print };
 }

@@ -9,3 +9,36 @@ export function withTimeoutFallback<T, Fallback>(
   const timeout = setTimeout(seconds * 1000, fallback, { ref: false });
   return Promise.race([promise.catch(() => fallback), timeout]);
 }
+
+/** Awaits `promise`, calling `onTick` with the elapsed seconds at each interval until it settles. */
+export async function withHeartbeat<T>(
+  promise: Promise<T>,
+  onTick: (seconds: number) => void,
+  intervalSeconds = 20,
+): Promise<T> {
+  const startedAt = performance.now();
+  const timer = setInterval(() => {
+    onTick(Math.round((performance.now() - startedAt) / 1000));
+  }, intervalSeconds * 1000);
+  try {
+    return await promise;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+/** Calls `check` until it returns a truthy value, and returns that value. Returns undefined after `seconds`. */
+export async function pollUntil<T>(seconds: number, intervalMs: number, check: () => Promise<T>) {
+  const deadline = Date.now() + seconds * 1000;
+  while (Date.now() < deadline) {
+    const result = await check();
+    if (result) return result;
+    await setTimeout(intervalMs);
+  }
+  return undefined;
+}
+
+/** Resolves to true if `promise` is fulfilled, and to false if it is rejected. */
+export function succeeds(promise: Promise<unknown>): Promise<boolean> {
+  return promise.then(() => true).catch(() => false);
+}

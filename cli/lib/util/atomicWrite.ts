@@ -5,7 +5,7 @@ export function writeFileAtomically(file: string, text: string): void {
   const [target, mode] = existsSync(file)
     ? [realpathSync(file), statSync(file).mode & 0o777]
     : [file, undefined];
-  const temporary = `${target}.${String(process.pid)}.part`;
+  const temporary = `${target}.${process.pid}.part`;
   try {
     writeFileSync(temporary, text, { mode });
     renameSync(temporary, target);

@@ -1,6 +1,6 @@
-import { CodedError, getErrorMessage } from "../../../components/util";
+import { CodedError, getErrorMessage, tryOrUndefined } from "../../../components/util";
 
-export { getErrorMessage };
+export { getErrorMessage, tryOrUndefined };
 
 /** An invalid command line, configuration or precondition. The CLI prints the message and exits with 2. */
 export class UsageError extends CodedError {

@@ -1,4 +1,5 @@
 import { isObject, type Json } from "../../../components/util";
+import { asObject, getObject, getString } from "./json";
 
 export {
   asObject,
@@ -15,6 +16,11 @@ export {
   replaceDeep,
   tryParseJson,
 } from "../../../components/util";
+
+/** Formats a value as an indented JSON document that ends with a newline. */
+export function formatJson(value: unknown): string {
+  return `${JSON.stringify(value, null, 2)}\n`;
+}
 
 /** Sorts keys recursively: those in `first` come first, and the rest follow alphabetically. */
 export function sortKeysDeep(value: Json, first: readonly string[] = ["name"]): Json {

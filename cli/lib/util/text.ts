@@ -1,5 +1,3 @@
-import { distance } from "fastest-levenshtein";
-
 /** Joins items as "a", "a and b" or "a, b and c". */
 export function formatList(items: readonly string[]): string {
   const last = items.at(-1) ?? "";
@@ -12,22 +10,21 @@ export function formatShortList(items: readonly string[]): string {
   return formatList(more > 0 ? [...items.slice(0, 5), `${more} more`] : items);
 }
 
+/** Formats a count with a regular noun, such as "1 host" or "2 hosts". */
+export function formatCount(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
 /** Formats a value for a message: strings in quotes, and empty values as "nothing". */
 export function quoteValue(value: unknown): string {
   if (value === undefined || value === null || value === "") return "nothing";
   return typeof value === "string" ? `"${value}"` : JSON.stringify(value);
 }
 
-/** Formats a number of bytes in MiB. */
 export function formatMebibytes(bytes: number): string {
   return `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }
 
-/** Returns the candidate closest to a mistyped word, or undefined if none is close. */
-export function findClosestWord(typed: string, candidates: readonly string[]): string | undefined {
-  const [found] = candidates
-    .map((word) => ({ word, steps: distance(typed.toLowerCase(), word.toLowerCase()) }))
-    .filter(({ word, steps: edits }) => edits <= Math.max(1, Math.floor(word.length / 3)))
-    .sort((a, b) => a.steps - b.steps);
-  return found?.word;
+export function capitalize(text: string): Capitalize<string> {
+  return (text.charAt(0).toUpperCase() + text.slice(1)) as Capitalize<string>;
 }

@@ -38,7 +38,7 @@ export interface Project {
 export function readProject(from: string): Project {
   const file = findProjectFile(path.resolve(from));
   const content = readYaml(file);
-  const folder = path.dirname(file);
+  const directory = path.dirname(file);
   const name = getString(content, "name");
   if (name === undefined) {
     throw new UsageError(
@@ -55,9 +55,10 @@ export function readProject(from: string): Project {
     );
   }
   const options = getObject(runtime, "options");
+  const configDir = getString(content, "stackConfigDir") ?? getString(content, "config") ?? ".";
   return {
     name,
-    directory: folder,
+    directory,
     language,
     options,
     main: getString(content, "main"),
@@ -66,10 +67,7 @@ export function readProject(from: string): Project {
     tsconfig: getString(options, "tsconfig"),
     requiredEngine: getString(content, "requiredPulumiVersion"),
     config: getObject(content, "config"),
-    stackConfigDir: path.resolve(
-      folder,
-      getString(content, "stackConfigDir") ?? getString(content, "config") ?? ".",
-    ),
+    stackConfigDir: path.resolve(directory, configDir),
   };
 }
 

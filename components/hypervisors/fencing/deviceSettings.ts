@@ -28,7 +28,6 @@ export interface PowerControl {
 
 const methods = ["redfish", "ipmi", "agent"] as const;
 
-/** Validates a fencing device and applies its defaults. */
 export function resolvePowerControl(
   problems: Problems,
   path: string,

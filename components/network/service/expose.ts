@@ -91,7 +91,6 @@ export function isExternal(expose: ExposeSettings): boolean {
   return hasExternalAddress(expose) || expose.type === ServiceType.NodePort || expose.hostNetwork;
 }
 
-/** Validates `expose` and applies defaults. */
 export function resolveExpose(problems: Problems, expose: Expose = {}): ExposeSettings {
   const settings = {
     type: ServiceType.ClusterIP,

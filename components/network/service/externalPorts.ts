@@ -2,7 +2,6 @@ import { getListeningPorts, type Port } from "../../daemons";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway } from "../trustedProxy";
 
-/** A port of the external Service. */
 export interface ExternalPort extends Port {
   /**
    * Container port number. Port names don't work for sshd, which is a sidecar: neither Services before Kubernetes 1.33

@@ -46,13 +46,11 @@ export const hostnameSyntaxRule: Rule<string> = (value) =>
       ? `must be only a name or address. Use ${JSON.stringify(extractHost(value))}.`
       : 'is not a DNS name or IPv4 address. Use one that hypervisors can reach on port 22, without a port, or "auto".';
 
-/** Checks the `hostname` input. */
 export const hostnameRule: Rule<string> = (value) =>
   hostnameSyntaxRule(value) ??
   checkAutoSpelling(value) ??
   checkReachable(value, frontEndUnreachable);
 
-/** Checks the `monitorAddress` input. */
 export const monitorAddressRule: Rule<string> = (value) =>
   value === auto || isIPOrName(value)
     ? (checkAutoSpelling(value) ?? checkReachable(value, frontEndUnreachable))
@@ -159,7 +157,6 @@ export const cidrRule: Rule<string> = (value) => {
 /** Checks a CIDR range and clears its host bits, which Kubernetes 1.36 and later reject. */
 export const cidrRange: InputRule = { rule: cidrRule, normalize: toNetworkCidr };
 
-/** Returns true for a range in CIDR notation. */
 export function isCidr(text: string): boolean {
   return cidrRule(text) === undefined;
 }

@@ -72,7 +72,6 @@ function suggestLabelKey(value: string): string {
 /** Checks an annotation key. Unlike a label key, its prefix may contain uppercase letters. */
 export const annotationKeyRule: Rule<string> = (value) => labelKeyRule(value.toLowerCase());
 
-/** Checks the `loadBalancerClass` of a Service. */
 export const loadBalancerClassRule: Rule<string> = (value) =>
   isQualified(value)
     ? undefined
@@ -96,7 +95,6 @@ function suggestLabelValue(value: string): string {
   return qualifiedName.test(suggestion) && suggestion.length <= 63 ? `"${suggestion}", or ` : "";
 }
 
-/** Checks a Unix user name. */
 export const userNameRule: Rule<string> = (value) =>
   /^[A-Za-z_][A-Za-z0-9._-]{0,31}$/.test(value)
     ? undefined

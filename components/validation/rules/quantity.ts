@@ -38,7 +38,6 @@ function suggestSize(value: string): string {
   return suggestion.replace(/[a-z]/i, (unit) => unit.toUpperCase());
 }
 
-/** Checks a volume size. */
 export const sizeRule: Rule<string> = (value) => {
   const bytes = parseQuantity(value);
   if (Number.isNaN(bytes) || bytes <= 0) {

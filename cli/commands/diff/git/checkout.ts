@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { getErrorMessage, UsageError } from "../../../lib/util/errors";
+import { getErrorMessage, UsageError, tryOrUndefined } from "../../../lib/util/errors";
 import { runGit } from "../../../lib/util/git";
 import { isObject } from "../../../lib/util/json";
 import { load } from "../../../lib/yaml/jsYaml";
@@ -62,9 +62,8 @@ function findProjectDirectory(root: string, commit: string, cwd: string): string
 
 /** Returns true if tracked files have uncommitted changes. */
 export function isDirty(cwd: string): boolean {
-  return (
-    runGit(getRepositoryRoot(cwd), "status", "--porcelain", "--untracked-files=no").trim() !== ""
-  );
+  const root = getRepositoryRoot(cwd);
+  return runGit(root, "status", "--porcelain", "--untracked-files=no").trim() !== "";
 }
 
 /** Returns a directory's path relative to its repository root; empty for the root itself. */
@@ -100,10 +99,6 @@ function resolveCommit(root: string, ref: string): string | undefined {
 }
 
 function parseProjectName(text: string): unknown {
-  try {
-    const content = load(text);
-    return isObject(content) ? content["name"] : undefined;
-  } catch {
-    return undefined;
-  }
+  const content = tryOrUndefined(() => load(text));
+  return isObject(content) ? content["name"] : undefined;
 }

@@ -19,7 +19,6 @@ export interface CommitCheckout {
   readonly root: string;
   /** The root of the checkout. */
   readonly checkoutDir: string;
-  /** The ref that the user specified. */
   readonly ref: string;
   /** Returns true if the commit differs from the working tree at a path of the repository. */
   readonly differs: (directory: string) => boolean;

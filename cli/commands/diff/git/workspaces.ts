@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
+import { tryOrUndefined } from "../../../lib/util/errors";
 
 /** A package in the same repository, which `node_modules` only links to. */
 export interface WorkspacePackage {
@@ -24,7 +25,7 @@ export function listWorkspacePackages(root: string, directory: string): Workspac
         seen.add(link.directory);
         visit(link.directory);
       }
-      found.push({ directory: link.directory, linkedIn: link.linkedIn, name, neededBy });
+      found.push({ ...link, name, neededBy });
     }
   };
   visit(directory);
@@ -73,10 +74,6 @@ export function linkModules(from: string, to: string, overrides: Map<string, str
 
 /** Returns true if Node.js can resolve a package from a directory. An unbuilt package has no entry point. */
 export function canResolvePackage(directory: string, name: string): boolean {
-  try {
-    createRequire(path.join(directory, "package.json")).resolve(name);
-    return true;
-  } catch {
-    return false;
-  }
+  const require = createRequire(path.join(directory, "package.json"));
+  return tryOrUndefined(() => require.resolve(name)) !== undefined;
 }

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { UsageError } from "../../../lib/util/errors";
+import { UsageError, tryOrUndefined } from "../../../lib/util/errors";
 import { runGit } from "../../../lib/util/git";
 
 /**
@@ -22,7 +22,9 @@ export function createWorktree(
   const keys = path.join(shared, "git-crypt");
   if (fs.existsSync(keys)) fs.symlinkSync(keys, path.join(gitDir, "git-crypt"), "junction");
   runGit(directory, ...configureSparseCheckout(root, gitDir), "reset", "--hard", "--quiet");
-  if (fs.existsSync(path.join(shared, "lfs", "objects"))) checkOutLfsFiles(directory);
+  // Git LFS files that aren't available locally, or all without git-lfs, remain pointer files.
+  const usesLfs = fs.existsSync(path.join(shared, "lfs", "objects"));
+  if (usesLfs) tryOrUndefined(() => runGit(directory, "lfs", "checkout"));
   for (const [name, submoduleCommit] of listSubmodules(root, commit)) {
     const [from, to] = [path.join(root, name), path.join(directory, name)];
     // If the user hasn't initialized a submodule, the program doesn't need it.
@@ -38,21 +40,11 @@ export function createWorktree(
   }
 }
 
-/**
- * Checks out the Git LFS files that are available locally. The others, or all without git-lfs, remain pointer files.
- */
-function checkOutLfsFiles(directory: string): void {
-  try {
-    runGit(directory, "lfs", "checkout");
-  } catch {
-    return;
-  }
-}
-
 /** Copies the user's sparse-checkout patterns, and returns the git options that apply them. */
 function configureSparseCheckout(root: string, gitDir: string): string[] {
   const patterns = getGitPath(root, "--git-path", "info/sparse-checkout");
-  const isEnabled = (key: string): boolean => readBooleanConfig(root, key) === "true";
+  const isEnabled = (key: string): boolean =>
+    runGit(root, "config", "--type=bool", "--default=false", "--get", key).trim() === "true";
   if (!isEnabled("core.sparseCheckout") || !fs.existsSync(patterns)) {
     return ["-c", "core.sparseCheckout=false"];
   }
@@ -60,10 +52,6 @@ function configureSparseCheckout(root: string, gitDir: string): string[] {
   fs.copyFileSync(patterns, path.join(gitDir, "info", "sparse-checkout"));
   const cone = String(isEnabled("core.sparseCheckoutCone"));
   return ["-c", "core.sparseCheckout=true", "-c", `core.sparseCheckoutCone=${cone}`];
-}
-
-function readBooleanConfig(root: string, key: string): string {
-  return runGit(root, "config", "--type=bool", "--default=false", "--get", key).trim();
 }
 
 function getGitPath(root: string, ...args: readonly string[]): string {
@@ -75,17 +63,10 @@ function listSubmodules(root: string, commit: string): (readonly [name: string, 
   const entries = runGit(root, "ls-tree", "-r", "-z", "--full-tree", commit).split("\0");
   return entries.flatMap((entry) => {
     const [, submoduleCommit, name] = /^160000 commit (\w+)\t(.*)$/s.exec(entry) ?? [];
-    return submoduleCommit === undefined || name === undefined
-      ? []
-      : [[name, submoduleCommit] as const];
+    return submoduleCommit && name ? [[name, submoduleCommit] as const] : [];
   });
 }
 
 function hasCommit(root: string, commit: string): boolean {
-  try {
-    runGit(root, "cat-file", "-e", `${commit}^{commit}`);
-    return true;
-  } catch {
-    return false;
-  }
+  return tryOrUndefined(() => runGit(root, "cat-file", "-e", `${commit}^{commit}`)) !== undefined;
 }

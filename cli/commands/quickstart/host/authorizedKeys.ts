@@ -2,7 +2,6 @@ import type { Host } from "./host";
 
 const rootKeysFile = "/root/.ssh/authorized_keys";
 
-/** Returns true if root's `authorized_keys` has the line. */
 export async function hasAuthorizedKey(
   line: string,
   host: Host,
@@ -12,7 +11,6 @@ export async function hasAuthorizedKey(
   return lines.split("\n").includes(line);
 }
 
-/** Appends a line to root's `authorized_keys`. */
 export async function addAuthorizedKey(
   line: string,
   host: Host,
@@ -24,7 +22,6 @@ export async function addAuthorizedKey(
   await host.runAsRoot("bash", "-ec", script, "bash", file, line);
 }
 
-/** Removes a line from root's `authorized_keys`, and keeps all others. */
 export async function removeAuthorizedKey(
   line: string,
   host: Host,

@@ -28,10 +28,8 @@ const probePod: ObjectRef = {
 const apiEndpointSlice: ObjectRef = {
   apiVersion: "discovery.k8s.io/v1",
   kind: "EndpointSlice",
-  ...{
-    name: "kubernetes",
-    namespace: "default",
-  },
+  name: "kubernetes",
+  namespace: "default",
 };
 
 /**
@@ -103,26 +101,14 @@ function buildProbePod(
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: {
-      name: probePod.name,
-      namespace: "default",
-    },
+    metadata: { name: probePod.name, namespace: "default" },
     spec: {
-      ...{
-        nodeName,
-        restartPolicy: "Never",
-        activeDeadlineSeconds: 600,
-      },
-      ...{
-        automountServiceAccountToken: false,
-        terminationGracePeriodSeconds: 0,
-      },
-      containers: [
-        {
-          ...container,
-          securityContext: security,
-        },
-      ],
+      nodeName,
+      restartPolicy: "Never",
+      activeDeadlineSeconds: 600,
+      automountServiceAccountToken: false,
+      terminationGracePeriodSeconds: 0,
+      containers: [{ ...container, securityContext: security }],
     },
   };
 }

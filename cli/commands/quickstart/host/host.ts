@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, type StatsFs, statfsSync } from "node:fs";
-import { connect } from "node:net";
+import { connect, type NetConnectOpts } from "node:net";
 import { normalizeProxyVariables } from "../../../lib/images/buildProxy";
 import { getLocalAddress } from "../../../lib/kubernetes/nodeAddresses";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
@@ -15,10 +15,8 @@ const adminDirectories = ["/usr/sbin", "/usr/local/bin"];
 
 /** Returns the local host, with a complete PATH and the user's proxy. */
 export function createHost({ cwd, env }: ExecOptions): Host {
-  const proxy = normalizeProxyVariables(
-    env,
-    ["localhost", "127.0.0.1", getLocalAddress() ?? []].flat(),
-  );
+  const localNames = ["localhost", "127.0.0.1", getLocalAddress() ?? []].flat();
+  const proxy = normalizeProxyVariables(env, localNames);
   const PATH = [env["PATH"] ?? [], adminDirectories].flat().join(":");
   return new Host(new ProcessRunner({ cwd, env: { ...env, ...proxy, PATH } }), Object.keys(proxy));
 }
@@ -70,21 +68,7 @@ export class Host {
 
   /** Returns true if an SSH server sends its banner at a port. */
   answersSsh(address: string, port: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      const socket = connect({ host: address, port, timeout: 10_000 });
-      const finish = (result: boolean): void => {
-        socket.destroy();
-        resolve(result);
-      };
-      socket.once("data", (data) => {
-        finish(/^SSH-/m.test(data.toString()));
-      });
-      for (const event of ["error", "timeout", "close"]) {
-        socket.on(event, () => {
-          finish(false);
-        });
-      }
-    });
+    return probePort({ host: address, port, timeout: 10_000 }, "data", /^SSH-/m);
   }
 
   /** Returns the network interfaces that are attached to a bridge, such as those of VMs. */
@@ -131,12 +115,17 @@ export function getMissingDiskGiB(
 
 /** Returns true if a TCP port accepts connections. */
 export function isListening(port: number, host = "127.0.0.1"): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ port, host, timeout: 5000 });
-    const finish = (found: boolean) => () => {
-      socket.destroy();
-      resolve(found);
-    };
-    socket.on("connect", finish(true)).on("error", finish(false)).on("timeout", finish(false));
-  });
+  return probePort({ port, host, timeout: 5000 }, "connect");
+}
+
+/** Connects to a TCP port. Returns true if the socket emits `event`, with data that matches `pattern` if one is given. */
+function probePort(options: NetConnectOpts, event: string, pattern?: RegExp): Promise<boolean> {
+  const socket = connect(options);
+  return new Promise<boolean>((resolve) => {
+    socket.once(event, (data) => {
+      resolve(pattern?.test(String(data)) ?? true);
+    });
+    for (const failure of ["error", "timeout", "close"])
+      socket.on(failure, resolve.bind(null, false));
+  }).finally(() => socket.destroy());
 }

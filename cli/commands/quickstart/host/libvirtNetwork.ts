@@ -1,7 +1,6 @@
 import { shell } from "../../../../components/util";
 import type { Host } from "./host";
 
-/** A libvirt virtual network. */
 export interface LibvirtNetwork {
   readonly bridge: string;
   /** The host's address in the network. */
@@ -46,16 +45,10 @@ async function chooseNetwork(
 ): Promise<string> {
   const active = await listActiveNetworks(host);
   if (previous && active.includes(previous.name)) return previous.name;
-  // OpenNebula's network may refer to its bridge already.
-  if (previous?.name === dedicatedName) {
-    return startByName(host, dedicatedName, saveRecord).catch(() =>
-      startDedicatedNetwork(host, saveRecord),
-    );
-  }
-  if (!active.includes(defaultName)) {
-    return startByName(host, defaultName, saveRecord).catch(() =>
-      startDedicatedNetwork(host, saveRecord),
-    );
+  // OpenNebula's network may already refer to the bridge of the dedicated network.
+  const name = previous?.name === dedicatedName ? dedicatedName : defaultName;
+  if (!active.includes(name)) {
+    return startByName(host, name, saveRecord).catch(() => startDedicatedNetwork(host, saveRecord));
   }
   const { bridge } = await describeNetwork(host, defaultName);
   if (host.listBridgePorts(bridge).length > 0) return startDedicatedNetwork(host, saveRecord);

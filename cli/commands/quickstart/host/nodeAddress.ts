@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { isLocalAddress } from "../../../lib/kubernetes/hostIdentity";
 import { getNodeAddress } from "../../../lib/kubernetes/nodeAddresses";
-import type { CommandContext } from "../../../lib/pulumi/commandContext";
+import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
 import { getString } from "../../../lib/util/json";
 import { type LocalCluster, waitForCluster } from "../cluster";
 import type { StackSettings } from "../settings";
@@ -13,12 +13,12 @@ import { describeStaleAddress } from "./preflight";
 export async function refreshNodeAddress(
   cluster: LocalCluster,
   host: Host,
-  place: CommandContext["execOptions"],
+  execOptions: ExecOptions,
 ): Promise<LocalCluster> {
   if (isLocalAddress(getNodeAddress(cluster.node))) return cluster;
   if (!(await isManagedK3s(host, cluster))) throw new Error(describeStaleAddress(cluster.node));
   await host.runAsRoot("systemctl", "restart", "k3s");
-  return waitForCluster(place);
+  return waitForCluster(execOptions);
 }
 
 /**

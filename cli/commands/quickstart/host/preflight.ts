@@ -26,16 +26,13 @@ export interface HostNetwork {
   readonly routes: readonly JsonObject[];
 }
 
-/** Reads the addresses and routes of this host. */
 export async function readHostNetwork({ shell }: Pick<Host, "shell">): Promise<HostNetwork> {
   const read = async (object: string): Promise<JsonObject[]> =>
     getObjects(tryParseJson(await shell.output("ip", "-json", "-4", object, "show")));
   const [links, routes] = [await read("address"), await read("route")];
   const device = routes.find((route) => route["dst"] === "default")?.["dev"];
-  const [primary] = getObjects(
-    links.find((link) => link["ifname"] === device),
-    "addr_info",
-  );
+  const defaultLink = links.find((link) => link["ifname"] === device);
+  const [primary] = getObjects(defaultLink, "addr_info");
   const dynamicAddresses = links
     .flatMap((link) => getObjects(link, "addr_info"))
     .flatMap((entry) => (entry["dynamic"] === true ? (getString(entry, "local") ?? []) : []));
@@ -111,16 +108,16 @@ function overlapsK3s(route: JsonObject): boolean {
 /** Checks that an existing cluster can run the front-end. */
 export async function checkCluster(
   { api, login, node }: LocalCluster,
-  { isOwnK3s, needsDefaultStorage }: { isOwnK3s: boolean; needsDefaultStorage: boolean },
+  { hasManagedK3s, needsDefaultStorage }: { hasManagedK3s: boolean; needsDefaultStorage: boolean },
 ): Promise<string[]> {
   const address = getNodeAddress(node) ?? "";
-  const { chosen } = await findClass(api, ["storage.k8s.io/v1", "StorageClass"], undefined);
+  const { chosen } = await findClass(api, "StorageClass");
   // A new k3s creates its StorageClass some seconds after it starts.
-  const lacksStorage = needsDefaultStorage && !isOwnK3s && chosen === undefined;
+  const lacksStorage = needsDefaultStorage && !hasManagedK3s && chosen === undefined;
   return [
     isIPv6(address) &&
       `${formatKubeContext(login)} has IPv6 addresses, but OpenNebula copies images only to a name or an IPv4 address. To create a cluster on this host, run this with KUBECONFIG=none.`,
-    !isOwnK3s && !isLocalAddress(address) && describeStaleAddress(node),
+    !hasManagedK3s && !isLocalAddress(address) && describeStaleAddress(node),
     lacksStorage &&
       `${formatKubeContext(login)} has no default StorageClass. Mark one as the default, or set \`storage.storageClass\` in the stack configuration file.`,
   ].filter((problem) => problem !== false);

@@ -58,12 +58,10 @@ interface Inventory {
   readonly foreign: string[];
 }
 
-async function readInventory(one: OneClient, { hypervisor }: ManagedStack): Promise<Inventory> {
-  const [vms, hosts, images] = [
-    await one.list("vm"),
-    await one.list("host"),
-    await one.list("image"),
-  ];
+async function readInventory(client: OneClient, { hypervisor }: ManagedStack): Promise<Inventory> {
+  const vms = await client.list("vm");
+  const hosts = await client.list("host");
+  const images = await client.list("image");
   const vm = selectOwned(vms, vmName);
   const host = hosts.find((entry) => entry.text("NAME") === hypervisor);
   // A user can also give an image one of these names, so the image must belong to the first VM if that exists.
@@ -78,35 +76,31 @@ async function readInventory(one: OneClient, { hypervisor }: ManagedStack): Prom
     objects
       .filter((object) => ![vm, host, ...managedImages].includes(object))
       .map((object) => `${kind} ${object.text("NAME")}`);
-  const foreign = [
-    ...describe("VM", vms),
-    ...describe("host", hosts),
-    ...describe("image", images),
-  ];
+  const foreign = [describe("VM", vms), describe("host", hosts), describe("image", images)].flat();
   return { vm, host, foreign };
 }
 
 /** Terminates the first VM, and removes the front-end's monitoring and key from the host, while the front-end can still reach it. */
 export async function emptyCloud(api: InventoryApi, settings: ManagedStack): Promise<void> {
   if (!(await isEnrolled(api, settings))) return;
-  const one = connect(api, settings);
-  const { vm, host, foreign } = await readInventory(one, settings);
+  const client = connect(api, settings);
+  const { vm, host, foreign } = await readInventory(client, settings);
   if (foreign.length > 0) {
     throw new Error(`The cloud now also has ${formatShortList(foreign)}, so nothing was deleted.`);
   }
-  if (vm !== undefined) await terminateVm(one, vm.text("ID"));
+  if (vm !== undefined) await terminateVm(client, vm.text("ID"));
   // OpenNebula stops a host's monitoring agent only some time after deleting the host, when the front-end may be gone.
-  await one.run("ruby", "/usr/local/lib/opennebula-kubernetes/caretaker.rb", "leave", "--keys");
-  if (host !== undefined) await one.run("onehost", "delete", host.text("ID"));
+  await client.run("ruby", "/usr/local/lib/opennebula-kubernetes/caretaker.rb", "leave", "--keys");
+  if (host !== undefined) await client.run("onehost", "delete", host.text("ID"));
 }
 
-async function terminateVm(one: OneClient, id: string): Promise<void> {
+async function terminateVm(client: OneClient, id: string): Promise<void> {
   const done = "6";
   let reason = "";
-  const isDone = await one.poll(180, async () => {
-    if ((await one.show("vm", id)).text("STATE") === done) return true;
+  const isDone = await client.poll(180, async () => {
+    if ((await client.show("vm", id)).text("STATE") === done) return true;
     // oned rejects this while the VM boots or is already shutting down.
-    await one
+    await client
       .run("onevm", "terminate", "--hard", id)
       .catch((error: unknown) => (reason = getErrorMessage(error)));
     return undefined;
@@ -150,18 +144,17 @@ export async function isNamespaceShared(
   api: Pick<KubeApi, "find">,
   settings: ManagedStack,
 ): Promise<boolean> {
-  const isThere = (await findNamespace(api, settings)) !== undefined;
-  return isThere && (await findManagedNamespace(api, settings)) === undefined;
+  const exists = (await findNamespace(api, settings)) !== undefined;
+  return exists && (await findManagedNamespace(api, settings)) === undefined;
 }
 
 /** Returns the volumes of the cloud's PVCs that the component, and not the user, has given the reclaim policy Retain. */
 export async function listRetainedVolumes(
   api: Pick<KubeApi, "list">,
-  { name, namespace }: ManagedStack,
+  settings: ManagedStack,
 ): Promise<JsonObject[]> {
-  const names = (await api.list("v1", "PersistentVolumeClaim", namespace))
-    .filter((claim) => hasOwnerLabels(getValue(claim, "metadata", "labels"), name))
-    .map((claim) => getString(claim, "spec", "volumeName"));
+  const claims = await listCloudClaims(api, settings);
+  const names = claims.map((claim) => getString(claim, "spec", "volumeName"));
   return (await api.list("v1", "PersistentVolume")).filter(
     (volume) => names.includes(getName(volume)) && readPreviousPolicy(volume) !== undefined,
   );
@@ -174,12 +167,8 @@ export async function releaseVolumes(
 ): Promise<void> {
   for (const volume of await listRetainedVolumes(api, settings)) {
     const spec = { persistentVolumeReclaimPolicy: readPreviousPolicy(volume) ?? null };
-    await api.apply({
-      apiVersion: "v1",
-      kind: "PersistentVolume",
-      metadata: { name: getName(volume) ?? "" },
-      spec,
-    });
+    const metadata = { name: getName(volume) ?? "" };
+    await api.apply({ apiVersion: "v1", kind: "PersistentVolume", metadata, spec });
   }
 }
 
@@ -190,13 +179,14 @@ function readPreviousPolicy(volume: JsonObject): string | undefined {
 /** Deletes the cloud's PVCs, which `destroy` retains. */
 export async function removeVolumes(
   api: Pick<KubeApi, "list" | "remove">,
-  { name, namespace }: ManagedStack,
+  settings: ManagedStack,
 ): Promise<void> {
+  for (const claim of await listCloudClaims(api, settings)) await api.remove(toObjectRef(claim));
+}
+
+async function listCloudClaims(api: Pick<KubeApi, "list">, { name, namespace }: ManagedStack) {
   const claims = await api.list("v1", "PersistentVolumeClaim", namespace);
-  const cloudClaims = claims.filter((claim) =>
-    hasOwnerLabels(getValue(claim, "metadata", "labels"), name),
-  );
-  for (const claim of cloudClaims) await api.remove(toObjectRef(claim));
+  return claims.filter((claim) => hasOwnerLabels(getValue(claim, "metadata", "labels"), name));
 }
 
 /** Waits until the namespace has terminated, so that the next `quickstart` can create it again. */
@@ -206,8 +196,8 @@ export async function waitForNamespaceDeletion(
   seconds = 600,
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
-  const address = { apiVersion: "v1", kind: "Namespace", name: namespace };
-  while (getString(await api.find(address), "status", "phase") === "Terminating") {
+  const ref = { apiVersion: "v1", kind: "Namespace", name: namespace };
+  while (getString(await api.find(ref), "status", "phase") === "Terminating") {
     if (Date.now() > deadline) {
       throw new Error(
         `The namespace ${namespace} is still terminating. Run \`${shell`kubectl describe namespace ${namespace}`}\` to see what blocks it.`,

@@ -16,9 +16,8 @@ import { isManagedK3s, removeK3s } from "../host/k3s";
 import { stopNetwork } from "../host/libvirtNetwork";
 import { planHypervisorUpdate, refreshNodeAddress } from "../host/nodeAddress";
 import { removeAptProxy } from "../host/packages";
-import { runSubcommand } from "../runSubcommand";
+import { runSubcommand, waitForLock } from "../runSubcommand";
 import { StackSettings } from "../settings";
-import { waitForLock } from "../waitForStackLock";
 import {
   emptyCloud,
   isEnrolled,
@@ -36,10 +35,10 @@ export async function tearDown(
   stack: string,
   host: Host,
   confirm: (plan: string) => Promise<void>,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<string> {
-  const cluster = await findCluster(tools.execOptions);
-  const settings = cluster && (await StackSettings.find(stack, cluster, tools));
+  const cluster = await findCluster(context.execOptions);
+  const settings = cluster && (await StackSettings.find(stack, cluster, context));
   const hasK3s = await isManagedK3s(host, cluster);
   const workloads = await listOtherWorkloads(cluster, settings);
   if (settings === undefined && (!hasK3s || workloads.length > 0)) {
@@ -58,7 +57,7 @@ export async function tearDown(
       : "";
   await host.checkRootAccess();
   await confirm(`This deletes ${formatList(parts)}${from}.${kept} libvirt is kept.`);
-  const note = cluster && settings ? await removeCloud(cluster, settings, host, tools) : "";
+  const note = cluster && settings ? await removeCloud(cluster, settings, host, context) : "";
   // Another workload may have been deployed during the teardown.
   const newWorkloads = removesK3s ? await listOtherWorkloads(cluster) : [];
   if (newWorkloads.length > 0) {
@@ -101,17 +100,17 @@ async function removeCloud(
   cluster: LocalCluster,
   settings: StackSettings,
   host: Host,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<string> {
   const { api } = cluster;
   // Check again, because the confirmation prompt may have been open for hours.
   await rejectForeignObjects(cluster, settings);
-  await reconnectHypervisor(cluster, settings, host, tools);
+  await reconnectHypervisor(cluster, settings, host, context);
   await emptyCloud(api, settings);
   await releaseVolumes(api, settings);
   const namespace = await findManagedNamespace(api, settings);
   if (namespace !== undefined) await api.remove(namespace);
-  await waitForLock(settings.stack, tools, () => settings.unlock());
+  await waitForLock(settings.stack, context, () => settings.unlock());
   await runSubcommand(host, "destroy", "--stack", settings.stack, "--yes");
   await removeVolumes(api, settings);
   await waitForNamespaceDeletion(api, settings);
@@ -129,19 +128,19 @@ async function reconnectHypervisor(
   cluster: LocalCluster,
   settings: StackSettings,
   host: Host,
-  tools: CommandContext,
+  context: CommandContext,
 ): Promise<void> {
   if (!(await isEnrolled(cluster.api, settings))) return;
-  const { node } = await refreshNodeAddress(cluster, host, tools.execOptions);
+  const { node } = await refreshNodeAddress(cluster, host, context.execOptions);
   const changes = planHypervisorUpdate(settings, getNodeAddress(node) ?? "", []);
   if (Object.keys(changes).length > 0) await settings.writePending(changes);
   if (!settings.isPending) return;
-  await waitForLock(settings.stack, tools, () => settings.unlock());
+  await waitForLock(settings.stack, context, () => settings.unlock());
   // A stack that can't be updated must still be deletable. The next step fails if it can't reach the host.
   await runSubcommand(host, "up", "--stack", settings.stack, "--local-state", "--yes").then(
     () => settings.clearPending(),
     (error: unknown) => {
-      tools.log(`Warning: the front-end may not reach this host. ${getErrorMessage(error)}`);
+      context.log(`Warning: the front-end may not reach this host. ${getErrorMessage(error)}`);
     },
   );
 }

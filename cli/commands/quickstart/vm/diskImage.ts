@@ -40,75 +40,75 @@ function readArchitecture(name: string, app?: XmlElement): string | undefined {
  * another VM uses the image, or if the VM has ever been deployed and so may hold data.
  */
 export async function removeIncompatibleImage(
-  one: OneClient,
+  client: OneClient,
   architecture: Architecture,
   vmName: string,
 ): Promise<void> {
   const name = imageNames.marketplace;
-  const image = await one.find("image", name);
+  const image = await client.find("image", name);
   const actual = readArchitecture(image?.text("TEMPLATE/FROM_APP_NAME") ?? "");
   if (image === undefined || actual === undefined || actual === architecture) return;
   const users = image.findAll("VMS/ID").map(({ content }) => content);
-  const first = (await one.find("vm", vmName))?.text("ID");
+  const first = (await client.find("vm", vmName))?.text("ID");
   for (const id of users) {
-    const history = (await one.show("vm", id)).findAll("HISTORY_RECORDS/HISTORY");
+    const history = (await client.show("vm", id)).findAll("HISTORY_RECORDS/HISTORY");
     if (id === first && history.length === 0) continue;
     throw new Error(
       `The image "${name}" is for ${actual}, but this host is ${architecture}, and VM ${id} uses it. ` +
         `Delete the VM with \`${commandName} ${shell`one onevm terminate --hard ${id}`}\`, then run this again.`,
     );
   }
-  for (const id of users) await one.run("onevm", "terminate", "--hard", id);
-  await one.poll(60, async () => {
-    const { length } = (await one.show("image", image.text("ID"))).findAll("VMS/ID");
+  for (const id of users) await client.run("onevm", "terminate", "--hard", id);
+  await client.poll(60, async () => {
+    const { length } = (await client.show("image", image.text("ID"))).findAll("VMS/ID");
     return length === 0 || undefined;
   });
-  await deleteImage(one, image);
+  await deleteImage(client, image);
 }
 
 /** Creates the first VM's image unless it exists, and returns it when it is ready. A failed download is repeated. */
 export async function ensureImage(
-  one: OneClient,
+  client: OneClient,
   architecture: Architecture,
   upload: Upload | undefined,
 ): Promise<XmlElement> {
   const name = upload === undefined ? imageNames.marketplace : imageNames.file;
-  const existing = await one.find("image", name);
+  const existing = await client.find("image", name);
   const hasFailed = existing?.text("STATE") === imageStates.error;
-  if (hasFailed) await deleteImage(one, existing);
-  if (existing !== undefined && !hasFailed) return waitForImage(one, name);
+  if (hasFailed) await deleteImage(client, existing);
+  if (existing !== undefined && !hasFailed) return waitForImage(client, name);
   if (upload === undefined) {
-    const app = await waitForAppliance(one, architecture);
-    await one.run("onemarketapp", "export", app.text("ID"), name, "--datastore", "default");
-    return waitForImage(one, name);
+    const app = await waitForAppliance(client, architecture);
+    await client.run("onemarketapp", "export", app.text("ID"), name, "--datastore", "default");
+    return waitForImage(client, name);
   }
   const path = "/var/tmp/quickstart-disk";
   try {
     await upload(path);
     const attributes = { NAME: name, PATH: path, DEV_PREFIX: "vd" };
-    await one.runWithTemplate(["oneimage", "create", "--datastore", "default"], attributes);
-    return await waitForImage(one, name);
+    await client.runWithTemplate(["oneimage", "create", "--datastore", "default"], attributes);
+    return await waitForImage(client, name);
   } finally {
-    await one.run("rm", "-f", path);
+    await client.run("rm", "-f", path);
   }
 }
 
 /** Deletes an unused image, and the template of the same name if it refers to the image. */
-async function deleteImage(one: OneClient, image: XmlElement): Promise<void> {
+async function deleteImage(client: OneClient, image: XmlElement): Promise<void> {
   const [id, name] = [image.text("ID"), image.text("NAME")];
-  const template = await one.find("template", name);
+  const template = await client.find("template", name);
   if (template?.text("TEMPLATE/DISK/IMAGE_ID") === id) {
-    await one.run("onetemplate", "delete", template.text("ID"));
+    await client.run("onetemplate", "delete", template.text("ID"));
   }
-  await one.run("oneimage", "delete", id);
+  await client.run("oneimage", "delete", id);
   // The name stays taken until the datastore driver has removed the file.
-  await one.poll(60, async () => (await one.find("image", name)) === undefined || undefined);
+  await client.poll(60, async () => (await client.find("image", name)) === undefined || undefined);
 }
 
-async function waitForImage(one: OneClient, name: string): Promise<XmlElement> {
+async function waitForImage(client: OneClient, name: string): Promise<XmlElement> {
   const { ready, used, usedPersistent, error } = imageStates;
-  const image = await one.poll(downloadTimeoutSeconds, async () => {
-    const current = await one.find("image", name);
+  const image = await client.poll(downloadTimeoutSeconds, async () => {
+    const current = await client.find("image", name);
     if (current === undefined) throw new Error(`The image "${name}" was deleted. Run this again.`);
     const isSettled = [ready, used, usedPersistent, error].includes(current.text("STATE"));
     return isSettled ? current : undefined;
@@ -124,13 +124,16 @@ async function waitForImage(one: OneClient, name: string): Promise<XmlElement> {
   );
 }
 
-async function waitForAppliance(one: OneClient, architecture: Architecture): Promise<XmlElement> {
+async function waitForAppliance(
+  client: OneClient,
+  architecture: Architecture,
+): Promise<XmlElement> {
   const find = async (): Promise<XmlElement | undefined> =>
-    selectAppliance(await one.list("marketapp"), architecture);
+    selectAppliance(await client.list("marketapp"), architecture);
   const listed = await find();
   if (listed !== undefined) return listed;
-  await refreshEmptyMarketplaces(one);
-  const app = await one.poll(120, find);
+  await refreshEmptyMarketplaces(client);
+  const app = await client.poll(120, find);
   if (app !== undefined) return app;
   throw new Error(
     `OpenNebula's marketplaces list no Alpine Linux for ${architecture}. Allow pods to reach marketplace.opennebula.io ` +
@@ -139,13 +142,13 @@ async function waitForAppliance(one: OneClient, architecture: Architecture): Pro
 }
 
 // After a failed request, oned waits 10 minutes before the next one. Enabling a marketplace triggers a request at once.
-async function refreshEmptyMarketplaces(one: OneClient): Promise<void> {
-  for (const market of await one.list("market")) {
+async function refreshEmptyMarketplaces(client: OneClient): Promise<void> {
+  for (const market of await client.list("market")) {
     const isEnabled = market.text("STATE") === "0";
     const isEmpty = market.findAll("MARKETPLACEAPPS/ID").length === 0;
     if (market.text("MARKET_MAD") !== "one" || !isEnabled || !isEmpty) continue;
     // One command, so that an interrupted CLI doesn't leave the marketplace disabled.
     const script = 'onemarket disable "$1" && onemarket enable "$1"';
-    await one.run("bash", "-c", script, "bash", market.text("ID"));
+    await client.run("bash", "-c", script, "bash", market.text("ID"));
   }
 }

@@ -8,7 +8,6 @@ import { ensureImage, imageNames, removeIncompatibleImage, type Upload } from ".
 import { type Attributes, oneadminId, type OneClient, readVector } from "./oneClient";
 import type { XmlElement } from "./xml";
 
-/** Name of the VM that `quickstart` creates. */
 export const vmName = "first";
 
 const networkName = "private";
@@ -24,7 +23,6 @@ export interface VmOptions {
   readonly upload: Upload | undefined;
 }
 
-/** The running first VM. */
 export interface FirstVm {
   readonly address: string;
   /** Differs between a VM and its successor at the same address. */
@@ -37,16 +35,20 @@ export interface FirstVm {
 }
 
 /** Creates whatever the first VM lacks, and returns the VM when it runs. The disks of an existing VM are kept. */
-export async function ensureFirstVm(one: OneClient, options: VmOptions): Promise<FirstVm> {
-  await authorizeKeys(one, options.publicKeys);
-  await registerAutostartHook(one);
-  await removeIncompatibleImage(one, options.architecture, vmName);
-  const existing = await one.find("vm", vmName);
-  if (existing === undefined) await createVm(one, options);
-  else await secureTemplates(one);
-  const id = (existing ?? (await one.find("vm", vmName)))?.text("ID") ?? vmName;
-  const needsRestart = await secureVm(one, await waitUntilRunning(one, id), options.publicKeys);
-  const vm = await one.show("vm", id);
+export async function ensureFirstVm(client: OneClient, options: VmOptions): Promise<FirstVm> {
+  await authorizeKeys(client, options.publicKeys);
+  await registerAutostartHook(client);
+  await removeIncompatibleImage(client, options.architecture, vmName);
+  const existing = await client.find("vm", vmName);
+  if (existing === undefined) await createVm(client, options);
+  else await secureTemplates(client);
+  const id = (existing ?? (await client.find("vm", vmName)))?.text("ID") ?? vmName;
+  const needsRestart = await secureVm(
+    client,
+    await waitUntilRunning(client, id),
+    options.publicKeys,
+  );
+  const vm = await client.show("vm", id);
   return {
     address: vm.text("TEMPLATE/NIC/IP"),
     uuid: vm.text("DEPLOY_ID"),
@@ -57,12 +59,12 @@ export async function ensureFirstVm(one: OneClient, options: VmOptions): Promise
 }
 
 /** Adds the keys to oneadmin's `SSH_PUBLIC_KEY`, from which the marketplace's templates take them. */
-async function authorizeKeys(one: OneClient, keys: readonly string[]): Promise<void> {
-  const current = (await one.show("user", oneadminId)).text("TEMPLATE/SSH_PUBLIC_KEY");
+async function authorizeKeys(client: OneClient, keys: readonly string[]): Promise<void> {
+  const current = (await client.show("user", oneadminId)).text("TEMPLATE/SSH_PUBLIC_KEY");
   const merged = mergeKeys(current, keys);
   if (merged === current) return;
   const command = ["oneuser", "update", "--append", oneadminId];
-  await one.runWithTemplate(command, { SSH_PUBLIC_KEY: merged });
+  await client.runWithTemplate(command, { SSH_PUBLIC_KEY: merged });
 }
 
 function mergeKeys(current: string, keys: readonly string[]): string {
@@ -70,10 +72,10 @@ function mergeKeys(current: string, keys: readonly string[]): string {
 }
 
 /** Registers OpenNebula's hook that resumes a VM with `AUTOSTART` when monitoring finds it off, as after a host reboot. */
-async function registerAutostartHook(one: OneClient): Promise<void> {
+async function registerAutostartHook(client: OneClient): Promise<void> {
   const command = "autostart/vm";
-  if ((await one.list("hook")).some((hook) => hook.text("TEMPLATE/COMMAND") === command)) return;
-  await one.runWithTemplate(["onehook", "create"], {
+  if ((await client.list("hook")).some((hook) => hook.text("TEMPLATE/COMMAND") === command)) return;
+  await client.runWithTemplate(["onehook", "create"], {
     NAME: "autostart-vm",
     TYPE: "state",
     RESOURCE: "VM",
@@ -86,17 +88,17 @@ async function registerAutostartHook(one: OneClient): Promise<void> {
   });
 }
 
-async function createVm(one: OneClient, options: VmOptions): Promise<void> {
-  const image = await ensureImage(one, options.architecture, options.upload);
+async function createVm(client: OneClient, options: VmOptions): Promise<void> {
+  const image = await ensureImage(client, options.architecture, options.upload);
   const name = image.text("NAME");
-  await ensureNetwork(one, options.network);
-  if ((await one.find("template", name)) === undefined) {
-    await one.runWithTemplate(["onetemplate", "create"], buildTemplate(image, options));
+  await ensureNetwork(client, options.network);
+  if ((await client.find("template", name)) === undefined) {
+    await client.runWithTemplate(["onetemplate", "create"], buildTemplate(image, options));
   }
-  await secureTemplates(one);
-  const id = (await one.find("template", name))?.text("ID") ?? name;
+  await secureTemplates(client);
+  const id = (await client.find("template", name))?.text("ID") ?? name;
   const isArmKvm = options.architecture === "aarch64" && options.driver === "kvm";
-  await one.runWithTemplate(["onetemplate", "instantiate", "--name", vmName, id], {
+  await client.runWithTemplate(["onetemplate", "instantiate", "--name", vmName, id], {
     NIC: { NETWORK: networkName, NETWORK_UID: oneadminId },
     AUTOSTART: "yes",
     // KVM on ARM can't emulate a CPU model.
@@ -104,10 +106,13 @@ async function createVm(one: OneClient, options: VmOptions): Promise<void> {
   });
 }
 
-async function ensureNetwork(one: OneClient, { bridge, gateway }: LibvirtNetwork): Promise<void> {
-  if ((await one.find("vnet", networkName)) !== undefined) return;
+async function ensureNetwork(
+  client: OneClient,
+  { bridge, gateway }: LibvirtNetwork,
+): Promise<void> {
+  if ((await client.find("vnet", networkName)) !== undefined) return;
   const prefix = gateway.replace(/\.\d+$/, "");
-  await one.runWithTemplate(["onevnet", "create"], {
+  await client.runWithTemplate(["onevnet", "create"], {
     NAME: networkName,
     VN_MAD: "dummy",
     BRIDGE: bridge,
@@ -139,9 +144,9 @@ function buildTemplate(image: XmlElement, { architecture }: VmOptions): Attribut
 }
 
 /** Gives the VMs of quickstart's templates the user's keys and a console password. The consoles listen on all addresses. */
-async function secureTemplates(one: OneClient): Promise<void> {
+async function secureTemplates(client: OneClient): Promise<void> {
   for (const name of Object.values(imageNames)) {
-    const template = await one.find("template", name);
+    const template = await client.find("template", name);
     if (template === undefined) continue;
     const graphics = readVector(template, "TEMPLATE/GRAPHICS");
     const context = readVector(template, "TEMPLATE/CONTEXT");
@@ -153,15 +158,22 @@ async function secureTemplates(one: OneClient): Promise<void> {
       }),
     };
     if (Object.keys(changes).length === 0) continue;
-    await one.runWithTemplate(["onetemplate", "update", "--append", template.text("ID")], changes);
+    await client.runWithTemplate(
+      ["onetemplate", "update", "--append", template.text("ID")],
+      changes,
+    );
   }
 }
 
 /** Adds the console password, keys and autostart to a VM that lacks them. Returns true if the VM needs a restart for that. */
-async function secureVm(one: OneClient, vm: XmlElement, keys: readonly string[]): Promise<boolean> {
+async function secureVm(
+  client: OneClient,
+  vm: XmlElement,
+  keys: readonly string[],
+): Promise<boolean> {
   const id = vm.text("ID");
   if (vm.text("USER_TEMPLATE/AUTOSTART") === "") {
-    await one.runWithTemplate(["onevm", "update", "--append", id], { AUTOSTART: "yes" });
+    await client.runWithTemplate(["onevm", "update", "--append", id], { AUTOSTART: "yes" });
   }
   const current = vm.text("TEMPLATE/CONTEXT/SSH_PUBLIC_KEY");
   const merged = mergeKeys(current, keys);
@@ -174,9 +186,9 @@ async function secureVm(one: OneClient, vm: XmlElement, keys: readonly string[])
     ...(hasContext && merged !== current && { CONTEXT: { SSH_PUBLIC_KEY: merged } }),
   };
   if (Object.keys(changes).length === 0) return false;
-  await one.runWithTemplate(["onevm", "updateconf", "--append", id], changes);
+  await client.runWithTemplate(["onevm", "updateconf", "--append", id], changes);
   // A change of the context briefly takes the VM out of the running state.
-  await waitUntilRunning(one, id);
+  await waitUntilRunning(client, id);
   return true;
 }
 
@@ -192,7 +204,7 @@ function chooseStartCommand(vm: XmlElement): string[] | undefined {
   return lcmStates.failed.test(vm.text("LCM_STATE")) ? ["recover", "--retry"] : undefined;
 }
 
-async function waitUntilRunning(one: OneClient, id: string): Promise<XmlElement> {
+async function waitUntilRunning(client: OneClient, id: string): Promise<XmlElement> {
   let attempts = 0;
   let reason = "";
   const fail = (): never => {
@@ -200,8 +212,8 @@ async function waitUntilRunning(one: OneClient, id: string): Promise<XmlElement>
       `The VM "${vmName}" doesn't start: ${reason}\n\`${commandName} ${shell`one onevm show ${id}`}\` and \`journalctl -u libvirtd\` have the details.`,
     );
   };
-  const running = await one.poll(bootTimeoutSeconds, async () => {
-    const vm = await one.show("vm", id);
+  const running = await client.poll(bootTimeoutSeconds, async () => {
+    const vm = await client.show("vm", id);
     if (vm.text("STATE") === vmStates.active && vm.text("LCM_STATE") === lcmStates.running) {
       return vm;
     }
@@ -211,7 +223,7 @@ async function waitUntilRunning(one: OneClient, id: string): Promise<XmlElement>
     if (command === undefined) return undefined;
     if (++attempts > 2) fail();
     // The autostart hook may resume the VM first, and then this command fails. The next poll shows whether that matters.
-    await one
+    await client
       .run("onevm", ...command, id)
       .catch((error: unknown) => (reason = getErrorMessage(error)));
     return undefined;

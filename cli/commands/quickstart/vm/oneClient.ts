@@ -20,7 +20,6 @@ type Kind = keyof typeof elementNames;
 /** Attributes of an OpenNebula template. An object is a vector attribute, such as `GRAPHICS = [ ... ]`. */
 export type Attributes = Readonly<Record<string, string | Readonly<Record<string, string>>>>;
 
-/** The user ID of oneadmin. */
 export const oneadminId = "0";
 
 /** Runs OpenNebula's commands as oneadmin in the front-end's pod. It reads XML only, because tables truncate names. */
@@ -42,7 +41,6 @@ export class OneClient {
     await this.run("bash", "-ec", script, "bash", formatTemplate(attributes), ...command);
   }
 
-  /** Returns the objects of a kind, of all users. */
   async list(kind: Kind): Promise<XmlElement[]> {
     const name = elementNames[kind];
     return parseXml(await this.run(`one${kind}`, "list", "--xml"), `${name}_POOL`).findAll(name);

@@ -71,10 +71,8 @@ async function buildRestoreReader(
   const key = { name: generateReaderName(name), namespace: isVolume ? namespace : cloneNamespace };
   const metadata = { ...key, labels: { [backupReaderLabel]: "yes" } };
   const pod = buildIdlePod(template, declared.image, metadata, args);
-  return withPrivateSecrets(
-    pod,
-    objects.filter((object) => getKind(object) === "Secret"),
-  );
+  const secrets = objects.filter((object) => getKind(object) === "Secret");
+  return withPrivateSecrets(pod, secrets);
 }
 
 /** Gives the pod private copies of the Secrets that it mounts, because another `twin` command may run concurrently. */
@@ -137,9 +135,7 @@ function omitMissingServiceAccount(spec: JsonObject): JsonObject {
 
 async function readDecryptedConfig(backend?: Backend): Promise<Record<string, string>> {
   if (backend?.configuration === undefined) return {};
-  const settings = parseJsonOutput(
-    await backend.queryOrThrow(["config", "--json", "--show-secrets"]),
-  );
-  const values = mapObject(getObject(settings), (entry) => getString(entry, "value") ?? "");
-  return values as Record<string, string>;
+  const output = await backend.queryOrThrow(["config", "--json", "--show-secrets"]);
+  const settings = getObject(parseJsonOutput(output));
+  return mapObject(settings, (entry) => getString(entry, "value") ?? "") as Record<string, string>;
 }

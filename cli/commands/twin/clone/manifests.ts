@@ -13,10 +13,8 @@ import {
 /** Label on a clone's namespace. Its value is the namespace of the original front-end. */
 export const cloneLabel = "opennebula-kubernetes/twin-of";
 
-/** Label on the pod that reads the backup. */
 export const backupReaderLabel = "opennebula-kubernetes/reads-backup";
 
-/** Annotation that holds the stage of a clone's pod. */
 export const stageAnnotation = "opennebula-kubernetes/twin-stage";
 
 /** Stage of an upgrade test: before the upgrade, after the upgrade, or rolled back. */

@@ -1,4 +1,4 @@
-import { formatList, formatShortList } from "../../../lib/util/text";
+import { formatList, formatShortList, formatCount } from "../../../lib/util/text";
 import type { CloneBackup } from "../backup/backupSource";
 import type { DatabaseUpgrade } from "./databaseLog";
 
@@ -112,18 +112,14 @@ function formatDatabase(database: DatabaseUpgrade | undefined): string {
 }
 
 function describeComparison(compared: UpgradeSuccess["compared"]): string[] {
-  const counts = alwaysReported.map((kind) => formatCount(compared[kind]?.same ?? 0, kind));
+  const count = (amount: number, kind: string) => formatCount(amount, nouns[kind] ?? kind);
+  const counts = alwaysReported.map((kind) => count(compared[kind]?.same ?? 0, kind));
   const changes = Object.entries(compared)
     .filter(([, { others }]) => others.length > 0)
     .map(
-      ([kind, { others }]) =>
-        `${formatCount(others.length, kind)} changed: ${formatShortList(others)}.`,
+      ([kind, { others }]) => `${count(others.length, kind)} changed: ${formatShortList(others)}.`,
     );
   return [`${formatList(counts)} are unchanged.`, ...changes];
-}
-
-function formatCount(count: number, kind: string): string {
-  return `${count} ${nouns[kind] ?? kind}${count === 1 ? "" : "s"}`;
 }
 
 function describeIsolation({ isCutOff, isClosed = false }: UpgradeBaseline): string[] {

@@ -5,10 +5,8 @@ import type { EngineEventCollector } from "../progress/engineEvents";
  * Derives the desired state from the engine's preview, which saves evaluating the program again. Returns undefined if
  * the program builds images, because the events don't include the build directory.
  */
-export function getDesiredStateFromPreview({
-  steps,
-}: EngineEventCollector): DesiredState | undefined {
-  const desired = steps.flatMap(({ op, new: state }) => (state && op !== "read" ? [state] : []));
+export function getDesiredStateFromPreview(events: EngineEventCollector): DesiredState | undefined {
+  const desired = events.steps.flatMap((step) => (step.op === "read" ? [] : (step.new ?? [])));
   if (desired.some(({ type }) => /^docker(-build)?:/.test(type))) return undefined;
   // Deduplicate by URN: a replacement has several steps.
   const objects = new Map(desired.map((resource) => [resource.urn, resource]));

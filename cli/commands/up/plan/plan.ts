@@ -48,17 +48,11 @@ export function buildUpdatePlan(
       (step) => step.operation === "delete" && !isObjectRetained(step) && !isFinishedWorkload(step),
     )
     .map((step) => `${step.kind} ${getObjectName(step)}`);
-  return {
-    sections,
-    steps,
-    isDestructive,
-    deleted,
-    isRefreshed: events.isRefreshed,
-    outputs: events.outputs,
-    changed: Object.fromEntries(
-      frontEnds.map((frontEnd) => [frontEnd.name, listChangedInputs(frontEnd)]),
-    ),
-  };
+  const changed = Object.fromEntries(
+    frontEnds.map((frontEnd) => [frontEnd.name, listChangedInputs(frontEnd)]),
+  );
+  const { isRefreshed, outputs } = events;
+  return { sections, steps, isDestructive, deleted, isRefreshed, outputs, changed };
 }
 
 /** Returns true for a front-end's Jobs and preflight pods, whose deletion needs no warning. */
@@ -66,7 +60,6 @@ function isFinishedWorkload({ kind, before }: PlanStep): boolean {
   return before?.frontEnd !== undefined && ["Job", "Pod"].includes(kind);
 }
 
-/** Formats the plan for the terminal. */
 export function formatUpdatePlan({ sections, steps, isRefreshed, outputs }: UpdatePlan): string {
   if (steps.length === 0) {
     const names = outputs.map((name) => `the output ${name}`);

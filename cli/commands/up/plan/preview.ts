@@ -14,6 +14,8 @@ import { getDesiredStateFromPreview } from "./desiredFromPreview";
 import { areStepsNoOps } from "./noOpSteps";
 import { type UpdatePlan, buildUpdatePlan } from "./plan";
 
+type PreviewContext = Pick<UpContext, "upOptions" | "backend" | "printed" | "cluster">;
+
 export interface PreviewResult {
   /** Pulumi's exit code. */
   readonly code: number;
@@ -26,67 +28,44 @@ export interface PreviewResult {
 
 /** Runs `pulumi preview` and builds the plan. Prompts for the passphrase and retries if Pulumi needs one. */
 export async function previewUpdate(
-  {
-    upOptions,
-    backend,
-    printed,
-    cluster,
-  }: Pick<UpContext, "upOptions" | "backend" | "printed" | "cluster">,
+  upContext: PreviewContext,
   context: CommandContext,
 ): Promise<PreviewResult> {
-  const { stack } = backend;
-  const run = async (
-    execOptions: ExecOptions,
-  ): Promise<PreviewResult & { readonly isLocked: boolean }> => {
-    const events = new EngineEventCollector();
-    const options =
-      upOptions.command === "preview" ? upOptions.options : getPreviewArgs(upOptions.options);
-    const args = ["preview", "--stack", stack, ...options];
-    const display = upOptions.display === "details" ? "details" : "summary";
-    const heading = "Previewing changes";
-    const run_ = {
-      args,
-      execOptions: execOptions,
-      display,
-      heading: heading,
-      printed: printed,
-      isUpdate: false,
-    } as const;
-    const result = await runWithProgress(run_, events, context);
-    const desired = getDesiredStateFromPreview(events);
-    const changesState = events.isRefreshed || events.outputs.length > 0;
-    const isNoOp =
-      cluster &&
-      !changesState &&
-      withTimeoutFallback(areStepsNoOps(cluster.api, events.steps), 5, false);
-    if ((await isNoOp) === true) events.steps.length = 0;
-    const isUnchanged = events.steps.every(({ op }) => op === "same" || op === "read");
-    const unlocked = backend.withExecOptions(execOptions);
-    const [unfinished, restarts] = isUnchanged
-      ? []
-      : await Promise.all([readUnfinished(unlocked), readRestarts(unlocked)]);
-    const unbound =
-      cluster && withTimeoutFallback(listUnboundPvcs(cluster.api, events.steps), 5, []);
-    const clusterFacts = { restarts, unusedClaims: await unbound };
-    const plan = buildUpdatePlan(
-      readProject(execOptions.cwd).name,
-      stack,
-      events,
-      unfinished,
-      clusterFacts,
-    );
-    return {
-      code: result.code,
-      plan,
-      desired,
-      execOptions,
-      isLocked: needsPassphrase(result),
-    };
-  };
-  const first = await run(backend.execOptions);
+  const { stack, execOptions } = upContext.backend;
+  const first = await previewOnce(upContext, execOptions, context);
   if (!first.isLocked || !canPrompt()) return first;
   const passphrase = await promptSecret(`Passphrase for stack "${stack}": `);
   if (passphrase === undefined) return first;
-  const { cwd, env } = backend.execOptions;
-  return run({ cwd, env: { ...env, PULUMI_CONFIG_PASSPHRASE: passphrase } });
+  const env = { ...execOptions.env, PULUMI_CONFIG_PASSPHRASE: passphrase };
+  return previewOnce(upContext, { ...execOptions, env }, context);
+}
+
+async function previewOnce(
+  { upOptions, backend, printed, cluster }: PreviewContext,
+  execOptions: ExecOptions,
+  context: CommandContext,
+): Promise<PreviewResult & { readonly isLocked: boolean }> {
+  const { command, options } = upOptions;
+  const events = new EngineEventCollector();
+  const flags = command === "preview" ? options : getPreviewArgs(options);
+  const args = ["preview", "--stack", backend.stack, ...flags];
+  const display = upOptions.display === "details" ? "details" : "summary";
+  const heading = "Previewing changes";
+  const run = { args, execOptions, display, heading, printed, isUpdate: false } as const;
+  const result = await runWithProgress(run, events, context);
+  const desired = getDesiredStateFromPreview(events);
+  if (cluster && !events.isRefreshed && events.outputs.length === 0) {
+    const isNoOp = await withTimeoutFallback(areStepsNoOps(cluster.api, events.steps), 5, false);
+    if (isNoOp) events.steps.length = 0;
+  }
+  const isUnchanged = events.steps.every(({ op }) => op === "same" || op === "read");
+  const unlocked = backend.withExecOptions(execOptions);
+  const [unfinished, restarts] = isUnchanged
+    ? []
+    : await Promise.all([readUnfinished(unlocked), readRestarts(unlocked)]);
+  const unbound = cluster && withTimeoutFallback(listUnboundPvcs(cluster.api, events.steps), 5, []);
+  const clusterFacts = { restarts, unusedClaims: await unbound };
+  const project = readProject(execOptions.cwd).name;
+  const plan = buildUpdatePlan(project, backend.stack, events, unfinished, clusterFacts);
+  return { code: result.code, plan, desired, execOptions, isLocked: needsPassphrase(result) };
 }

@@ -1,9 +1,10 @@
+import { listReplicaPods } from "../../../lib/frontend/downtimeMonitor";
 import { toObjectRef, type KubeApi } from "../../../lib/kubernetes/client";
-import { getInstanceName, isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import { getName, getNamespace } from "../../../lib/kubernetes/objectMeta";
 import { isReady, diagnosePod } from "../../../lib/kubernetes/podStatus";
+import { listStateFrontEnds } from "../../../lib/pulumi/state/checkpoint";
 import { toSingleLine } from "../../../lib/terminal/output";
-import { type JsonObject, getObject } from "../../../lib/util/json";
+import type { JsonObject } from "../../../lib/util/json";
 
 /**
  * Describes each front-end that is already down before the update, because the plan's downtime estimate then means
@@ -13,16 +14,9 @@ export async function describeUnreadyFrontEnds(
   api: Pick<KubeApi, "find" | "list">,
   stateResources: readonly JsonObject[],
 ): Promise<string[]> {
-  const statefulSets = stateResources
-    .map((resource) => getObject(resource, "inputs"))
-    .filter(isFrontEnd);
-  const messages = statefulSets.map(async (statefulSet) => {
+  const messages = listStateFrontEnds(stateResources).map(async (statefulSet) => {
     const name = getName(statefulSet) ?? "";
-    const namespacePods = await api.list("v1", "Pod", getNamespace(statefulSet) ?? "default");
-    const podName = new RegExp(`^${name}-\\d+$`);
-    const pods = namespacePods.filter(
-      (pod) => getInstanceName(pod) === name && podName.test(getName(pod) ?? ""),
-    );
+    const pods = await listReplicaPods(api, name, getNamespace(statefulSet) ?? "default");
     const [first] = pods;
     if (first === undefined && (await api.find(toObjectRef(statefulSet))) === undefined) {
       return [

@@ -19,10 +19,6 @@ export async function abortIfStuck(
   );
   if (!waiting.some(isPermanentStartError)) return;
   const metadata = { name, namespace };
-  await api.apply({
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata,
-    spec: { activeDeadlineSeconds: 1 },
-  });
+  const spec = { activeDeadlineSeconds: 1 };
+  await api.apply({ apiVersion: "batch/v1", kind: "Job", metadata, spec });
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatProgressLine, progressVariable } from "../../../../components/progress";
 import type { ExecOptions } from "../../../lib/pulumi/cli/runner";
-import type { Terminal } from "../../../lib/terminal/terminal";
+import type { Terminal } from "../../../lib/terminal/output";
 import type { JobLogListener } from "./jobLogs";
 
 /**

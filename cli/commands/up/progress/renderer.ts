@@ -1,10 +1,14 @@
 import type { EngineEvent, StepEventMetadata } from "@pulumi/pulumi/automation";
 import { componentType } from "../../../../components/util";
 import type { CommandContext } from "../../../lib/pulumi/commandContext";
-import { toSingleLine, truncate, escapeControlCharacters } from "../../../lib/terminal/output";
-import type { Terminal } from "../../../lib/terminal/terminal";
-import { formatDuration } from "../../../lib/util/duration";
+import {
+  toSingleLine,
+  truncate,
+  escapeControlCharacters,
+  type Terminal,
+} from "../../../lib/terminal/output";
 import { formatList } from "../../../lib/util/text";
+import { formatDuration } from "../../../lib/util/time";
 import { DiagnosticPrinter } from "./diagnostics";
 import { simplifyStatus } from "./errorText";
 import type { JobLogListener } from "./jobLogs";
@@ -120,11 +124,8 @@ export class ProgressRenderer {
     this.running.delete(urn);
     if (step === undefined || step.verb === "") return;
     this.completedCount += 1;
-    this.completed.push({
-      ...step,
-      verb: succeeded ? step.verb : "failed:",
-      durationMs: this.now() - step.startTime,
-    });
+    const verb = succeeded ? step.verb : "failed:";
+    this.completed.push({ ...step, verb, durationMs: this.now() - step.startTime });
   }
 
   private setStatus(urn: string, text: string): void {

@@ -1,8 +1,8 @@
 import { componentType } from "../../../../components/util";
 import { getResourceKey } from "../../../lib/plan/compare/resourceKey";
 import { getObjectName } from "../../../lib/plan/frontEndChange";
-import { formatDuration } from "../../../lib/util/duration";
 import { formatShortList } from "../../../lib/util/text";
+import { formatDuration } from "../../../lib/util/time";
 import type { UpdatePlan } from "../plan/plan";
 import type { EngineEventCollector } from "../progress/engineEvents";
 

@@ -8,7 +8,7 @@ import {
 import { componentType } from "../../../../components/util";
 import { isFrontEnd } from "../../../lib/kubernetes/frontEndObjects";
 import type { StateProvider, StackState } from "../../../lib/pulumi/state/checkpoint";
-import { getErrorMessage } from "../../../lib/util/errors";
+import { getErrorMessage, tryOrUndefined } from "../../../lib/util/errors";
 import { getObject } from "../../../lib/util/json";
 import { formatList } from "../../../lib/util/text";
 import { listDestroyTargets } from "../destroy/targets";
@@ -50,12 +50,8 @@ export function describeTarget(
     command === "destroy" ? describeVolumeOutcome(listDestroyTargets(upOptions, resources)) : "";
   const message = `Stack "${stack}": ${actions[command](formatClusters(clusters))}${volumes}`;
   const others = providers.flatMap(({ settings }) => {
-    try {
-      const login = resolveLogin(settings);
-      return login && !clusters.some((cluster) => cluster?.server === login.server) ? [login] : [];
-    } catch {
-      return [];
-    }
+    const login = tryOrUndefined(() => resolveLogin(settings));
+    return login && !clusters.some((cluster) => cluster?.server === login.server) ? [login] : [];
   });
   return others.length === 0
     ? message
@@ -92,12 +88,9 @@ function getProviderSettings(
 }
 
 // Unless it runs the program, Pulumi knows only the providers in the state.
-function usesStateProviders(
-  { command, options: pulumiArgs }: UpOptions,
-  env: NodeJS.ProcessEnv,
-): boolean {
+function usesStateProviders({ command, options }: UpOptions, env: NodeJS.ProcessEnv): boolean {
   const runsProgram =
-    pulumiArgs.some((option) => /^--run-program(=true)?$/.test(option)) ||
+    options.some((option) => /^--run-program(=true)?$/.test(option)) ||
     /^(1|t|true)$/i.test(env["PULUMI_RUN_PROGRAM"] ?? "");
   return (command === "destroy" || command === "refresh") && !runsProgram;
 }

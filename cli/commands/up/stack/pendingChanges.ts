@@ -31,10 +31,8 @@ export async function trackPendingChanges<T extends { readonly code: number }>(
   if (result.code === 0 && mayBeTagged) await clearUnfinished(backend);
   if (result.code !== 0 && plan === undefined) {
     const { name } = readProject(backend.execOptions.cwd);
-    await recordUnfinished(
-      backend,
-      buildUpdatePlan(name, backend.stack, events, await readUnfinished(backend)).changed,
-    ).catch(warnTagFailure);
+    const { changed } = buildUpdatePlan(name, backend.stack, events, await readUnfinished(backend));
+    await recordUnfinished(backend, changed).catch(warnTagFailure);
   }
   return result;
 }
@@ -54,8 +52,6 @@ async function writeTags(
   if (cluster === undefined) return;
   const { api, login } = cluster;
   // A user whose permissions are limited to one namespace can't read the cluster's UID.
-  const clusterId = await withTimeoutFallback(getClusterId(api), 5, undefined);
-  if (clusterId !== undefined) {
-    await recordCluster(backend, { id: clusterId, server: login.server });
-  }
+  const id = await withTimeoutFallback(getClusterId(api), 5, undefined);
+  if (id !== undefined) await recordCluster(backend, { id, server: login.server });
 }

@@ -57,10 +57,8 @@ export async function resetPassphrase(
     log(`${formatList(paths)} ${were} encrypted with the lost passphrase. Enter ${them} again.`);
   }
   const values = await prompt(paths);
-  const execOptions = await withNewPassphrase(
-    await resolveExecOptions(backend, base, localState),
-    text,
-  );
+  const resolved = await resolveExecOptions(backend, base, localState);
+  const execOptions = await withNewPassphrase(resolved, text);
   await replaceState({ stack, previous, execOptions, file, text }, { pulumi, log });
   const newBackend = new Backend(pulumi, stack, execOptions);
   for (const [index, path] of paths.entries()) {
@@ -97,13 +95,8 @@ async function replaceState(
       );
     }
   } catch (error) {
-    if (previous !== undefined) {
-      await new Backend(pulumi, name, previous.execOptions).queryOrThrow([
-        "stack",
-        "rename",
-        stack,
-      ]);
-    }
+    const archived = previous && new Backend(pulumi, name, previous.execOptions);
+    await archived?.queryOrThrow(["stack", "rename", stack]);
     if (file !== undefined) writeFileAtomically(file, text);
     throw error;
   }
@@ -165,10 +158,8 @@ async function checkPassphraseLost(backend: Backend): Promise<Backend> {
   );
   if (unrelated !== undefined) throw toPulumiError(unrelated);
   const generated = withGeneratedPassphrase(backend.execOptions);
-  if (
-    generated &&
-    (await tryDecrypt(backend.withExecOptions(generated))).every(({ code }) => code === 0)
-  ) {
+  const retried = generated && (await tryDecrypt(backend.withExecOptions(generated)));
+  if (generated && retried?.every(({ code }) => code === 0)) {
     throw new UsageError(
       "PassphraseNotLost",
       `The passphrase isn't lost: it is in ${generated.env["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? ""}. ` +

@@ -63,10 +63,6 @@ export async function resolveTarget(
   if (cluster !== undefined && isElsewhere) {
     await checkClusterIdentity(backend, cluster, upOptions, log);
   }
-  return {
-    state,
-    configured,
-    cluster,
-    isKnown: identities.some(({ isSame }) => isSame === true),
-  };
+  const isKnown = identities.some(({ isSame }) => isSame === true);
+  return { state, configured, cluster, isKnown };
 }

@@ -3,7 +3,7 @@ import { findClusterEntry, type ProviderSettings } from "../../../../components/
 import { loadKubeconfig } from "../../../../components/yaml";
 import { toStateSecret } from "../../../lib/adopt/providerState/stateSecrets";
 import type { Backend } from "../../../lib/pulumi/state/backend";
-import { UsageError } from "../../../lib/util/errors";
+import { UsageError, tryOrUndefined } from "../../../lib/util/errors";
 import {
   asObject,
   type Json,
@@ -21,12 +21,11 @@ import type { OperationTarget } from "./resolveTarget";
  */
 export async function updateStateKubeconfig(
   backend: Backend,
-  {
-    state: { providers, isInterrupted },
-    configured,
-  }: Pick<OperationTarget, "configured" | "state">,
+  target: Pick<OperationTarget, "configured" | "state">,
   { isPreview }: UpOptions,
 ): Promise<boolean> {
+  const { configured } = target;
+  const { providers, isInterrupted } = target.state;
   const current = getActiveCluster(configured);
   const hasChanged = ({ settings }: { settings: ProviderSettings }): boolean => {
     const previous = getActiveCluster(settings);
@@ -54,17 +53,12 @@ export async function updateStateKubeconfig(
  * Returns the selected cluster of an inline kubeconfig. Returns undefined for a file path, whose content Pulumi doesn't
  * track.
  */
-function getActiveCluster({
-  kubeconfig = "",
-  context,
-  cluster,
-}: ProviderSettings): Json | undefined {
-  try {
-    const overrides = { ...(context && { context }), ...(cluster && { cluster }) };
-    return findClusterEntry(asObject(loadKubeconfig(kubeconfig) as Json), overrides);
-  } catch {
-    return undefined;
-  }
+function getActiveCluster(settings: ProviderSettings): Json | undefined {
+  const { kubeconfig = "", context, cluster } = settings;
+  const overrides = { ...(context && { context }), ...(cluster && { cluster }) };
+  return tryOrUndefined(() =>
+    findClusterEntry(asObject(loadKubeconfig(kubeconfig) as Json), overrides),
+  );
 }
 
 function isDefaultProvider(resource: JsonObject): boolean {

@@ -56,13 +56,8 @@ function buildPasswordState(
   if (result === undefined) return Promise.resolve(undefined);
   const kinds = { lower: true, upper: true, number: true, numeric: true, special: true };
   const minimums = { minLower: 0, minUpper: 0, minNumeric: 0, minSpecial: 0 };
-  const outputs = {
-    __meta: '{"schema_version":"3"}',
-    ...kinds,
-    ...minimums,
-    ...inputs,
-    id: "none",
-  };
+  const __meta = '{"schema_version":"3"}';
+  const outputs = { __meta, ...kinds, ...minimums, ...inputs, id: "none" };
   return Promise.resolve({ id: "none", outputs: { ...outputs, result: toStateSecret(result) } });
 }
 
@@ -98,12 +93,7 @@ async function buildKeyState(
     privateKeyPem: toStateSecret(output("privateKeyPem") ?? pem),
     privateKeyPemPkcs8: toStateSecret(pkcs8),
     publicKeyOpenssh: `${publicKey.toString("ssh").trim()}\n`,
-    publicKeyPem: createPublicKey(privateKey)
-      .export({
-        type: "spki",
-        format: "pem",
-      })
-      .toString(),
+    publicKeyPem: createPublicKey(privateKey).export({ type: "spki", format: "pem" }).toString(),
     publicKeyFingerprintMd5: publicKey.fingerprint("md5").toString("hex").replace(/^MD5:/i, ""),
     publicKeyFingerprintSha256: publicKey.fingerprint("sha256").toString(),
   };
@@ -125,7 +115,6 @@ export function recoverGeneratedValues(matches: readonly LiveMatch[]): Generated
   return found;
 }
 
-/** Returns the data of a Secret, decoded from base64. */
 function decodeSecretData(object: JsonObject): JsonObject {
   if (object["kind"] !== "Secret") return object;
   const decoded = mapObject(asObject(revealSecrets(getObject(object, "data"))), (value) =>

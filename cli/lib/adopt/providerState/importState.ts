@@ -3,6 +3,7 @@ import type { ProviderSettings } from "../../../../components/kubeClient";
 import { packageName } from "../../../../components/util";
 import { kubernetesProviderType } from "../../kubernetes/providerCluster";
 import type { Backend } from "../../pulumi/state/backend";
+import { getProviderReference } from "../../pulumi/state/checkpoint";
 import { UsageError } from "../../util/errors";
 import { type JsonObject, getString } from "../../util/json";
 import { toStateSecret } from "./stateSecrets";
@@ -47,23 +48,16 @@ export function mergeResources(
   configured: ProviderSettings,
 ): JsonObject[] {
   const providers = recorded.filter(isDefaultProvider);
-  const all = new Map(
-    recorded
-      .filter((resource) => !isDefaultProvider(resource))
-      .map((resource) => [getString(resource, "urn") ?? "", resource]),
-  );
+  const others = recorded.filter((resource) => !isDefaultProvider(resource));
+  const all = new Map(others.map((resource) => [getString(resource, "urn") ?? "", resource]));
   const objects = new Set([...all.values()].map(getObjectKey));
   for (const resource of found) {
     const urn = getString(resource, "urn") ?? "";
     // An interrupted update may have recorded the object under the name that the program gives it.
     if (!all.has(urn) && objects.has(getObjectKey(resource) ?? "")) continue;
-    const isComplete = resource["provider"] !== "";
-    all.set(
-      urn,
-      isComplete
-        ? resource
-        : { ...resource, provider: ensureDefaultProvider(resource, providers, configured) },
-    );
+    const needsProvider = resource["provider"] === "";
+    const provider = needsProvider && ensureDefaultProvider(resource, providers, configured);
+    all.set(urn, provider ? { ...resource, provider } : resource);
   }
   return [...providers, ...all.values()];
 }
@@ -90,9 +84,7 @@ function ensureDefaultProvider(
   const [stack = "", project = ""] = getString(resource, "urn")?.split("::") ?? [];
   const type = `pulumi:providers:${getString(resource, "type")?.split(":")[0] ?? ""}`;
   const known = providers.find((other) => other["type"] === type);
-  if (known !== undefined) {
-    return `${getString(known, "urn") ?? ""}::${getString(known, "id") ?? ""}`;
-  }
+  if (known !== undefined) return getProviderReference(known);
   const inputs = {
     ...(kubeconfig !== undefined && { kubeconfig: toStateSecret(kubeconfig) }),
     ...(context !== undefined && { context }),

@@ -51,12 +51,8 @@ export function buildInterruptedState(resource: JsonObject, live: JsonObject): J
     __inputs: inputs,
     ...buildFieldManagerOutput(live),
   };
-  return {
-    ...resource,
-    id: getProviderObjectId(live),
-    outputs,
-    initErrors: ["The creation was interrupted."],
-  };
+  const initErrors = ["The creation was interrupted."];
+  return { ...resource, id: getProviderObjectId(live), outputs, initErrors };
 }
 
 /** Returns the provider's ID of an object: `namespace/name`, or `name` if it is cluster-scoped. */

@@ -219,7 +219,6 @@ export function removeEncryptionSalt(text: string): string {
   return text.replace(/^encryptionsalt:.*\n?/m, "");
 }
 
-/** Lists the stacks that have a configuration file. */
 export function listStackNames({ stackConfigDir }: Project): string[] {
   const files = fs.existsSync(stackConfigDir) ? fs.readdirSync(stackConfigDir) : [];
   const names = files.map((file) => /^Pulumi\.(.+)\.(?:ya?ml|json)$/.exec(file)?.[1] ?? "");

@@ -7,12 +7,10 @@ import { isObject, getString, type Json, type JsonObject } from "../../util/json
 import { toYaml } from "../../yaml/dump";
 import { finalizeManifest, type Manifest } from "./render";
 
-/** A manifest and its file name. */
 export interface ManifestFile {
   readonly file: string;
   readonly urn: string;
   readonly manifest: Manifest;
-  /** The file's content. */
   readonly text: string;
 }
 

@@ -33,7 +33,6 @@ export function toTransformRequest(message: RegisterResourceRequest): TransformR
     .setOptions(options);
 }
 
-/** Returns the resource options of a transform request. */
 export function getTransformOptions(message: TransformRequest): TransformResourceOptions {
   return message.getOptions() ?? new TransformResourceOptions();
 }

@@ -17,7 +17,6 @@ export const maskedArgument = "[secret]";
 /** Key for the plaintext values of secret build arguments. A symbol, so that JSON output omits them. */
 export const secretArguments = Symbol("secretArguments");
 
-/** One image that a deployment would build. */
 export interface ImageBuild {
   readonly name: string;
   readonly context: string;

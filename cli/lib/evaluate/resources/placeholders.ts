@@ -29,7 +29,6 @@ export interface Placeholder {
 /** Matches the identity hash at the end of a placeholder, by which two evaluations are compared. */
 export const identitySuffix = /-of-[0-9a-f]{8}(?![0-9a-f])/g;
 
-/** The mock response to a resource registration. */
 export interface MockResponse {
   readonly id: string;
   readonly state: JsonObject;
@@ -118,7 +117,6 @@ export function findPlaceholders(text: string): string[] {
   return text.match(both) ?? [];
 }
 
-/** Returns true if a value contains a placeholder. */
 export function hasPlaceholder(value: unknown): boolean {
   const text = JSON.stringify(value ?? null);
   return text.includes(placeholderPrefix) || text.includes(loadBalancerDomain);

@@ -31,7 +31,6 @@ export interface LifecycleOptions {
   readonly isRetained?: boolean;
 }
 
-/** A request to register a resource with the monitor. */
 export interface ResourceRequest {
   readonly type: string;
   readonly name: string;

@@ -12,7 +12,6 @@ import { signatureKey, signatures } from "./signatures";
 /** Prefix of every placeholder. The image's `prepare` command rejects secrets that start with it. */
 export const placeholderPrefix = "placeholder-for-";
 
-/** Matches placeholders in a string. */
 export const placeholderPattern = /placeholder-for-[A-Za-z0-9_.-]+/g;
 
 export function createPlaceholder(...parts: readonly string[]): string {
@@ -43,12 +42,10 @@ function unwrapSecret(value: Json): Json | undefined {
   return isSecret(value) ? (getValue(value, "value") ?? null) : undefined;
 }
 
-/** Unwraps all secrets in a value to plaintext. */
 export function revealSecrets(value: Json): Json {
   return replaceSecrets(value, (secret) => revealSecrets(secret));
 }
 
-/** Replaces each secret in a value with `mask`. */
 export function maskSecrets(value: Json, mask: string): Json {
   return replaceSecrets(value, () => mask);
 }
@@ -115,7 +112,6 @@ export function mapScalars(
   return replaceDeep(value, visit, path);
 }
 
-/** Replaces each secret in a value with the result of `replace`. */
 export function replaceSecrets(
   value: Json,
   replace: (secret: Json, path: readonly string[]) => Json,

@@ -29,7 +29,6 @@ import {
 import { toReadableValue } from "./readableValues";
 import { getResourceKey } from "./resourceKey";
 
-/** A resource in a stack snapshot. */
 export interface SnapshotResource {
   /** Identifies the resource across snapshots. */
   readonly key: string;

@@ -21,7 +21,6 @@ export type StepSide = "before" | "after";
 const maskedValue = "[secret]";
 const autonamedAnnotation = "pulumi.com/autonamed";
 
-/** Converts the old or new state of an engine event to a snapshot resource. */
 export function toSnapshotResource(
   step: StepEventMetadata,
   side: StepSide,

@@ -20,7 +20,6 @@ const headings = {
   grave: "Planned changes, including destructive ones",
 };
 
-/** The size limit of a comment. */
 export interface CommentLimit {
   readonly bytes: number;
   /** A Markdown link to the full plan. */

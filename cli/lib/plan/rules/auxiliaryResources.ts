@@ -10,7 +10,6 @@ import {
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
 import { hasChangedInputs } from "./restartReasons";
 
-/** Reports container image builds. */
 export const imageBuildRule: PlanRule = ({ steps, existed }) =>
   steps
     .filter(({ type, operation }) => type === "docker:index/image:Image" && operation !== "delete")

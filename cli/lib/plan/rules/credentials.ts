@@ -33,7 +33,6 @@ const credentials = [
   },
 ];
 
-/** Reports changed passwords and keys. */
 export const credentialsRule: PlanRule = (change) => {
   // The restart, restore and certificate items already cover these keys.
   const isCovered = (step: PlanStep): boolean =>

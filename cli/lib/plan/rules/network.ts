@@ -1,3 +1,4 @@
+import { isIPv4 } from "node:net";
 import { getObjects, getValue } from "../../util/json";
 import { formatList, quoteValue } from "../../util/text";
 import type { PlanStep } from "../compare/step";
@@ -7,8 +8,9 @@ import {
   getObjectName,
   getInputStrings,
 } from "../frontEndChange";
-import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
+import { type PlanRule, createItem, type PlanItem, type PlanItems } from "../planItem";
 import { explainChange } from "./podRestart";
+import { listChangedInputs } from "./restartReasons";
 
 /** Reports changes to the front-end's addresses, and to the clients that can connect. */
 export const networkRule: PlanRule = (change) =>
@@ -159,3 +161,18 @@ function formatPortChanges(service: PlanStep): string[] {
     return numbers.length === 0 ? [] : [`${verb} port ${formatList(numbers)}`];
   });
 }
+
+// Inputs that are expected to change the address.
+const addressInputs = /^(expose|hostname|hypervisors|monitorAddress)\b/;
+
+/** Reports a new front-end address that no input causes. Earlier releases defaulted to a DNS name. */
+export const addressRule: PlanRule = (change) =>
+  change.steps.flatMap((step) => {
+    const address = step.changes.find(({ path }) =>
+      path.includes("env[OPENNEBULA_HOSTNAME]"),
+    )?.after;
+    if (step.kind !== "StatefulSet" || typeof address !== "string" || !isIPv4(address)) return [];
+    if (listChangedInputs(change).some((name) => addressInputs.test(name))) return [];
+    const text = `Hypervisors now reach the front-end at its cluster IP ${address}, which is the new default. Set \`hostname\` and \`monitorAddress\` to use another address.`;
+    return [createItem("AddressChanged", text, [step])];
+  });

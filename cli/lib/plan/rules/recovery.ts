@@ -17,7 +17,6 @@ const modeTexts: Readonly<Record<FailoverMode, (hosts: string, isOne: boolean) =
   disabled: () => "VMs of a failed hypervisor stay down until the hypervisor is back",
 };
 
-/** Reports changes to VM failover. */
 export const recoveryRule: PlanRule = (change) => {
   const steps = findRecoverySteps(change);
   const [before, after] = getComponentInputs(change) ?? [];

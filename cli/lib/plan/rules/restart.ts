@@ -181,7 +181,6 @@ function describeDatabaseUpgrade(change: FrontEndChange): Pick<RestartForecast, 
   return { work: ["the database upgrade"], notes: [note] };
 }
 
-/** Reports a version change that doesn't restart the pod. */
 export const versionRule: PlanRule = (change) => {
   const statefulSet = findStep(change, "StatefulSet");
   const version = formatVersionChange(change);

@@ -19,7 +19,6 @@ import {
 import { isObjectRetained } from "./auxiliaryResources";
 import { explainChange, restartsDatabase } from "./podRestart";
 
-/** Reports changes to the volumes and the database. */
 export const storageRule: PlanRule = (change) => {
   const statefulSet = findStep(change, "StatefulSet");
   const data = findStep(change, "PersistentVolumeClaim", claimSuffix.data);
@@ -37,7 +36,6 @@ export const storageRule: PlanRule = (change) => {
   ];
 };
 
-/** Describes a restart of the bundled database. */
 function describeDatabaseRestart(change: FrontEndChange): PlanItem | undefined {
   const server = findStep(change, "StatefulSet", "-database");
   if (server === undefined || !restartsDatabase(change)) return undefined;

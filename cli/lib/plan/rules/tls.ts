@@ -5,7 +5,6 @@ import { getFieldChanges, type FrontEndChange, getObjectName } from "../frontEnd
 import { type PlanRule, type PlanItem, type PlanItems, createItem } from "../planItem";
 import { explainChange, causesDowntime } from "./podRestart";
 
-/** Reports changes to client TLS and its certificate. */
 export const tlsRule: PlanRule = (change) => {
   const services = change.steps.filter(({ kind }) => kind === "Service");
   return [...services.flatMap(describeProtocol), describeCertificate(change)];

@@ -1,7 +1,7 @@
 import type { KubeApi } from "../../kubernetes/client";
-import { getKind, getName } from "../../kubernetes/objectMeta";
+import { getKind, getName, isTerminating } from "../../kubernetes/objectMeta";
 import { listDesiredObjects } from "../../pulumi/desiredState";
-import { type JsonObject, getObjects, getString, getValue } from "../../util/json";
+import { type JsonObject, getObjects, getString } from "../../util/json";
 import { formatList, formatMebibytes } from "../../util/text";
 import type { PreflightContext } from "../context";
 import { pass, warn, type PreflightFinding } from "../result";
@@ -49,10 +49,8 @@ export async function findUnschedulablePod(
   const pods = all.filter((pod) => getNodeName(pod) !== undefined);
   const isOwned = (pod: JsonObject): boolean =>
     workloads.some((workload) => ownsPod(workload, pod));
-  let slots = listSlots(
-    nodes,
-    pods.filter((pod) => isLongRunning(pod) && !isOwned(pod)),
-  );
+  const staying = pods.filter((pod) => isLongRunning(pod) && !isOwned(pod));
+  let slots = listSlots(nodes, staying);
   const waiting: DesiredPod[] = [];
   for (const workload of workloads) {
     const livePods = new Set(pods.filter((pod) => ownsPod(workload, pod)));
@@ -84,10 +82,9 @@ function checkArchitecture(workloads: JsonObject[], nodes: JsonObject[]): string
 
 /** Returns false for terminating, finished and Job pods, whose resources are freed soon. */
 function isLongRunning(pod: JsonObject): boolean {
-  const isTerminating = getValue(pod, "metadata", "deletionTimestamp") !== undefined;
   const isDone = ["Succeeded", "Failed"].includes(getString(pod, "status", "phase") ?? "");
   const owners = getObjects(pod, "metadata", "ownerReferences");
-  return !isTerminating && !isDone && !owners.some(({ kind }) => kind === "Job");
+  return !isTerminating(pod) && !isDone && !owners.some(({ kind }) => kind === "Job");
 }
 
 function getNodeName(pod: JsonObject): string | undefined {
@@ -146,8 +143,8 @@ function findObstacle(
   if (!reachesVolumes) return "can't access the pod's volume";
   if (!toleratesTaints(pod, node)) return "has an untolerated taint";
   if (!matchesPodAffinity(pod, node, slots)) return "doesn't match the pod's affinity rules";
-  const lacking = listExceeded(getPodRequests(pod), free).map((name) => formatAmount(name, free));
-  return lacking.length === 0 ? "" : `has only ${formatList(lacking)} free`;
+  const scarce = listExceeded(getPodRequests(pod), free).map((name) => formatAmount(name, free));
+  return scarce.length === 0 ? "" : `has only ${formatList(scarce)} free`;
 }
 
 /** Lists the resources whose request exceeds the free amount. */

@@ -84,10 +84,8 @@ function matchesAll(expressions: Selector, labels: JsonObject): boolean {
 }
 
 function matchesExpression(expression: JsonObject, labels: JsonObject): boolean {
-  const [values, value] = [
-    getStrings(expression, "values"),
-    labels[getString(expression, "key") ?? ""],
-  ];
+  const values = getStrings(expression, "values");
+  const value = labels[getString(expression, "key") ?? ""];
   const isListed = typeof value === "string" && values.includes(value);
   switch (expression["operator"]) {
     case "In":

@@ -60,13 +60,13 @@ async function checkRoles(
   api: KubeApi,
   stack: PreflightContext["stack"],
 ): Promise<PreflightFinding> {
-  const lacking = await filterDenied(api, listGrantedPermissions(stack));
+  const notHeld = await filterDenied(api, listGrantedPermissions(stack));
   const roles = { group: "rbac.authorization.k8s.io", resource: "roles", name: undefined };
-  const needed = lacking.flatMap(({ namespace }) =>
+  const needed = notHeld.flatMap(({ namespace }) =>
     ["escalate", "bind"].map((verb) => ({ ...roles, verb, namespace })),
   );
   const limited = (await filterDenied(api, needed)).map(({ namespace }) => namespace);
-  const denied = lacking.filter(({ namespace }) => limited.includes(namespace));
+  const denied = notHeld.filter(({ namespace }) => limited.includes(namespace));
   if (denied.length === 0) return pass("The stack's Roles grant only permissions that you have.");
   const missing = formatUnique(denied.map(({ verb, resource }) => `${verb} ${resource}`));
   return warn(

@@ -58,7 +58,6 @@ function checkLiveReplicas(replicas: readonly Replica[]): PreflightFinding[] {
   return [...outages, ...describeCriticalDomains(replicas).map(warn)];
 }
 
-/** Checks the nodes that can run the replicas. */
 function checkNodes(
   statefulSet: JsonObject,
   count: number,

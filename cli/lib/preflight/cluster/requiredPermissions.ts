@@ -42,13 +42,8 @@ function listResourcePermissions(
   const kind = className.replace(/Patch$/, "");
   const namespace = getNamespace(object) ?? defaultNamespace;
   const name = isUnnamed ? undefined : getName(object);
-  const toPermission = (verb: string): RequiredPermission => ({
-    apiVersion,
-    kind,
-    namespace,
-    name,
-    verb,
-  });
+  const target = { apiVersion, kind, namespace, name };
+  const toPermission = (verb: string): RequiredPermission => ({ ...target, verb });
   if (existing) return [toPermission("get")];
   const watched = watchedKinds[kind] ?? [];
   const kinds = watched.length > 0 ? [[apiVersion, kind] as const, ...watched] : [];
@@ -63,7 +58,6 @@ function listResourcePermissions(
   ];
 }
 
-/** Lists the permissions that the stack's Roles grant. */
 export function listGrantedPermissions({ resources }: DesiredState): ResourceAccess[] {
   const roles = resources.flatMap(({ object }) =>
     object && /^(Cluster)?Role$/.test(getString(object, "kind") ?? "") ? [object] : [],

@@ -63,11 +63,7 @@ async function checkStorageClass(api: KubeApi, pvc: JsonObject): Promise<Preflig
   // An existing PVC keeps its StorageClass when the default changes. An empty name means no StorageClass.
   const { storageClassName } = getObject(live ?? pvc, "spec");
   const className = typeof storageClassName === "string" ? storageClassName : undefined;
-  const { chosen, existing } = await findClass(
-    api,
-    ["storage.k8s.io/v1", "StorageClass"],
-    className,
-  );
+  const { chosen, existing } = await findClass(api, "StorageClass", className);
   if (chosen !== undefined) return checkClassSettings(name, property, chosen);
   if (live !== undefined) return reportExistingPvc(name, live);
   return fail(

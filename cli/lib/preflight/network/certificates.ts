@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { type KubeApi, ApiError } from "../../kubernetes/client";
 import { getName, getNamespace } from "../../kubernetes/objectMeta";
 import { listDesiredObjects } from "../../pulumi/desiredState";
+import { tryOrUndefined } from "../../util/errors";
 import { type JsonObject, getObject, getObjects, getString, getStrings } from "../../util/json";
 import type { PreflightContext } from "../context";
 import { pass, fail, warn, type PreflightFinding } from "../result";
@@ -82,8 +83,8 @@ function checkKeyPair(
   const { property, hosts } = reference;
   const decode = (key: string): string =>
     Buffer.from(getString(secret, "data", key) ?? "", "base64").toString();
-  const certificate = tryParse(() => new X509Certificate(decode("tls.crt")));
-  const key = tryParse(() => createPrivateKey(decode("tls.key")));
+  const certificate = tryOrUndefined(() => new X509Certificate(decode("tls.crt")));
+  const key = tryOrUndefined(() => createPrivateKey(decode("tls.key")));
   if (certificate === undefined) {
     return fail(`tls.crt of ${title} isn't a certificate. Correct it, or ${property}.`);
   }
@@ -108,12 +109,4 @@ function checkExpiry(title: string, expiry: Date): PreflightFinding {
   return days < warningDays
     ? warn(`The certificate in ${title} expires on ${date}. Renew it; no restart is needed.`)
     : pass(`The certificate in ${title} is valid until ${date}.`);
-}
-
-function tryParse<T>(parse: () => T): T | undefined {
-  try {
-    return parse();
-  } catch {
-    return undefined;
-  }
 }

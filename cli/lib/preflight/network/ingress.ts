@@ -6,7 +6,6 @@ import { findClass, readCondition, type PreflightContext } from "../context";
 import { pass, fail, warn, type PreflightFinding } from "../result";
 
 const gatewayApi = "gateway.networking.k8s.io/v1";
-const ingressClass = ["networking.k8s.io/v1", "IngressClass"] as const;
 
 /** Checks the IngressClass or Gateway that publishes Sunstone. */
 export function checkIngress({ api, stack }: PreflightContext): Promise<PreflightFinding[]> {
@@ -20,7 +19,7 @@ export function checkIngress({ api, stack }: PreflightContext): Promise<Prefligh
 
 async function checkIngressClass(api: KubeApi, ingress: JsonObject): Promise<PreflightFinding> {
   const className = getString(ingress, "spec", "ingressClassName");
-  const { chosen, existing } = await findClass(api, ingressClass, className);
+  const { chosen, existing } = await findClass(api, "IngressClass", className);
   if (chosen !== undefined) return pass(`IngressClass ${getName(chosen) ?? ""} exists.`);
   return fail(
     className === undefined

@@ -26,10 +26,8 @@ export async function checkLdap({ api, stack }: PreflightContext): Promise<Prefl
     try {
       const pod = await findCommandPod(api, statefulSet);
       ({ name } = pod);
-      return parseLdapResults(
-        name,
-        await api.exec(pod, "oned", buildInlineRubyCommand("library/doctor/login.rb")),
-      );
+      const command = buildInlineRubyCommand("library/doctor/login.rb");
+      return parseLdapResults(name, await api.exec(pod, "oned", command));
     } catch (error) {
       const reason = getErrorMessage(error).split("\n")[0] ?? "";
       return [warn(`Skipped: pod ${name} can't run the test (${reason}). Run \`up\` first.`)];

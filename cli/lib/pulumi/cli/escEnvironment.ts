@@ -18,20 +18,15 @@ export async function readEscVariables(
 ): Promise<NodeJS.ProcessEnv> {
   const project = readProject(execOptions.cwd);
   if (!importsEnvironment(project, stack)) return {};
-  const escOptions = {
-    cwd: execOptions.cwd,
-    env: { ...execOptions.env, TMPDIR: getTempDir() },
-  };
+  const escOptions = { ...execOptions, env: { ...execOptions.env, TMPDIR: getTempDir() } };
   const query = (...options: string[]) =>
     pulumi.query(["config", "--open", "--stack", stack, ...options], escOptions);
   const withSecrets = await query("--show-secrets");
   // Decrypting secrets may require the stack's passphrase. Without it, fall back to the plaintext values.
   const result = withSecrets.code === 0 ? withSecrets : await query();
   if (result.code !== 0) throw toPulumiError(result);
-  return withAbsoluteKubeconfig(
-    parseEscVariables(result.stdout),
-    resolveEntryPoint(project).folder,
-  );
+  const variables = parseEscVariables(result.stdout);
+  return withAbsoluteKubeconfig(variables, resolveEntryPoint(project).folder);
 }
 
 let tempDir: string | undefined;

@@ -1,6 +1,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
 import type { EngineEvent } from "@pulumi/pulumi/automation";
+import { tryOrUndefined } from "../../util/errors";
 
 /** Tails the engine's event log, which has one JSON document per line. */
 export class EventLogReader {
@@ -18,7 +19,8 @@ export class EventLogReader {
     const lines = (this.partialLine + this.readNewText()).split("\n");
     this.partialLine = lines.pop() ?? "";
     for (const line of lines) {
-      const event = parseEvent(line);
+      // Ignore a line that is truncated, for example by a full disk, so that the update can continue.
+      const event = tryOrUndefined(() => JSON.parse(line) as EngineEvent);
       if (event !== undefined) this.onEvent(event);
     }
   }
@@ -39,14 +41,5 @@ export class EventLogReader {
     } finally {
       closeSync(file);
     }
-  }
-}
-
-/** Parses an event. Ignores a line that is truncated, for example by a full disk, so that the update can continue. */
-function parseEvent(line: string): EngineEvent | undefined {
-  try {
-    return line.trim() === "" ? undefined : (JSON.parse(line) as EngineEvent);
-  } catch {
-    return undefined;
   }
 }

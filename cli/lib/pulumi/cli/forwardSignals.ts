@@ -1,4 +1,5 @@
 import type { ChildProcess } from "node:child_process";
+import { tryOrUndefined } from "../../util/errors";
 
 /**
  * Forwards SIGINT and SIGTERM to a command, and keeps this process alive meanwhile. Pulumi cancels on the first signal and
@@ -24,9 +25,5 @@ export function forwardSignals(child: ChildProcess, isDetached: boolean): () => 
  * their own groups. False if there is no such group.
  */
 function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): boolean {
-  try {
-    return pid !== undefined && process.kill(-pid, signal);
-  } catch {
-    return false;
-  }
+  return pid !== undefined && tryOrUndefined(() => process.kill(-pid, signal)) === true;
 }

@@ -85,7 +85,7 @@ export const pulumi: PulumiCli = {
     }, 200);
     try {
       // This variable enables --event-log. Pulumi's Automation API sets it as well.
-      const execOptions = { cwd: cwd, env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } };
+      const execOptions = { cwd, env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } };
       const argv = userLog === undefined ? [...args, "--event-log", log] : args;
       const result = await (options.captureOutput === true
         ? runHidden(argv, execOptions, join(tempDir, "output"))
@@ -223,13 +223,9 @@ export async function checkPulumiVersion(
   );
 }
 
-function toSpawnError({
-  code,
-  message,
-}: Pick<ExecFileException, "code" | "message">): PulumiUnavailableError {
-  return new PulumiUnavailableError(
-    code === "ENOENT" ? "there is no pulumi command on PATH" : message,
-  );
+function toSpawnError({ code, message }: Pick<ExecFileException, "code" | "message">): Error {
+  const reason = code === "ENOENT" ? "there is no pulumi command on PATH" : message;
+  return new PulumiUnavailableError(reason);
 }
 
 /** Converts a failed command's result to an error with Pulumi's message. */
@@ -242,7 +238,7 @@ export function toPulumiError({ stderr, stdout, code }: ProcessResult): Error {
       `connect to the internet, or install Pulumi (${installUrl})`,
     );
   }
-  const reason = stderr.trim() || stdout.trim() || `exit code ${String(code)}`;
+  const reason = stderr.trim() || stdout.trim() || `exit code ${code}`;
   return new Error(`Pulumi failed: ${reason.replace(/^error: /m, "").replace(/\.$/, "")}.`);
 }
 

@@ -33,10 +33,8 @@ export class ProcessRunner {
 
   /** Returns a copy with additional environment variables. */
   withVariables(variables: NodeJS.ProcessEnv): ProcessRunner {
-    return new ProcessRunner(
-      { ...this.execOptions, env: { ...this.execOptions.env, ...variables } },
-      this.signal,
-    );
+    const { cwd, env } = this.execOptions;
+    return new ProcessRunner({ cwd, env: { ...env, ...variables } }, this.signal);
   }
 
   /** Runs a command and returns its trimmed stdout. */

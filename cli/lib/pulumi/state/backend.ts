@@ -99,12 +99,8 @@ async function readConfiguration(
   const result = await backend.query(["config", "--json", "--open"]);
   if (result.code === exitCodeStackNotFound) return "no stack";
   // Other errors share this exit code, such as a stack that the user isn't allowed to read.
-  if (
-    result.code === exitCodeLoginRequired &&
-    result.stderr.includes("PULUMI_ACCESS_TOKEN must be set")
-  ) {
-    return "no login";
-  }
+  const needsLogin = result.stderr.includes("PULUMI_ACCESS_TOKEN must be set");
+  if (result.code === exitCodeLoginRequired && needsLogin) return "no login";
   if (result.code !== 0) {
     await checkPulumiVersion(pulumi, execOptions, readProject(execOptions.cwd).requiredEngine);
     throw toPulumiError(result);

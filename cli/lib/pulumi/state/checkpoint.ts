@@ -1,5 +1,13 @@
 import { type ProviderSettings, collectProviderSettings } from "../../../../components/kubeClient";
-import { type Json, type JsonObject, getObjects, getString, getValue } from "../../util/json";
+import { isFrontEnd } from "../../kubernetes/frontEndObjects";
+import {
+  type Json,
+  type JsonObject,
+  getObjects,
+  getString,
+  getValue,
+  getObject,
+} from "../../util/json";
 import type { Backend } from "./backend";
 
 /** A Kubernetes provider that has objects in a stack's state. */
@@ -61,6 +69,11 @@ export async function clearInterruptedJobs(backend: Backend): Promise<number> {
   return pending.length;
 }
 
+/** Returns the front-ends' StatefulSets as the state records them. */
+export function listStateFrontEnds(resources: readonly JsonObject[]): JsonObject[] {
+  return resources.map((resource) => getObject(resource, "inputs")).filter(isFrontEnd);
+}
+
 function listUsedProviders(resources: readonly JsonObject[]): JsonObject[] {
   const used = new Set(resources.map((resource) => resource["provider"]));
   return resources.filter(
@@ -70,13 +83,12 @@ function listUsedProviders(resources: readonly JsonObject[]): JsonObject[] {
   );
 }
 
-function getProviderReference(provider: JsonObject): string {
+export function getProviderReference(provider: JsonObject): string {
   return `${getString(provider, "urn") ?? ""}::${getString(provider, "id") ?? ""}`;
 }
 
 /** Returns a non-empty string from the state, unwrapping a decrypted secret, whose plaintext is JSON-encoded. */
 export function unwrapString(value: Json | undefined): string | undefined {
   const secret = getString(value, "plaintext");
-  const text = secret === undefined ? value : (JSON.parse(secret) as Json);
-  return typeof text === "string" && text !== "" ? text : undefined;
+  return getString(secret === undefined ? value : (JSON.parse(secret) as Json));
 }

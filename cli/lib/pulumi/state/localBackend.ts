@@ -12,7 +12,6 @@ const notLoggedIn = "Pulumi isn't logged in to a backend";
 /** The error message for a workstation on which Pulumi has no backend. */
 export const loginHint = `${notLoggedIn}. Run ${commandName} pulumi login, or ${commandName} up --local-state.`;
 
-/** Returns the directory of the project's local backend. */
 export function getLocalStateDir({ cwd }: ExecOptions): string {
   return join(cwd, ".pulumi");
 }
@@ -34,7 +33,6 @@ export function listBackendCandidates(execOptions: ExecOptions): ExecOptions[] {
     : [execOptions];
 }
 
-/** Returns true if the options select the project's local backend. */
 export function isLocalBackend({ cwd, env }: ExecOptions): boolean {
   return env["PULUMI_BACKEND_URL"] === `file://${cwd}`;
 }

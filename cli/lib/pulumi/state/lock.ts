@@ -53,7 +53,7 @@ export function mayBeActive({ host, pid }: StackLock): boolean {
     return error instanceof Error && "code" in error && error.code !== "ESRCH";
   }
   // The PID may have been reused by another program.
-  const name = `/proc/${String(pid)}/comm`;
+  const name = `/proc/${pid}/comm`;
   return !existsSync(name) || readFileSync(name, "utf8").startsWith("pulumi");
 }
 
@@ -62,7 +62,7 @@ export function describeLocks(locks: readonly StackLock[]): string | undefined {
   const lock = locks.find(mayBeActive) ?? locks[0];
   if (lock === undefined) return undefined;
   const { host, pid, user, time } = lock;
-  const holder = `process ${String(pid)} of ${user}`;
+  const holder = `process ${pid} of ${user}`;
   const release = `${commandName} pulumi cancel`;
   if (!mayBeActive(lock)) {
     return `The stack has a stale lock: ${holder} on ${host} locked it at ${time} and is no longer running. Unless another host has the same name, run \`${release}\` and try again.`;

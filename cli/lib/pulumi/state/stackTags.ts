@@ -118,7 +118,6 @@ export interface KnownCluster {
   readonly server: string;
 }
 
-/** Stores the cluster that the stack is deployed to. */
 export async function recordCluster(backend: Backend, { id, server }: KnownCluster): Promise<void> {
   const text = `${id} ${server}`.slice(0, maxTagBytes);
   await backend.queryOrThrow(["stack", "tag", "set", clusterTag, text]);

@@ -17,10 +17,10 @@ import {
   parseNetworkXml,
   startNetwork,
 } from "../../../../../cli/commands/quickstart/host/libvirtNetwork";
+import { waitForLock } from "../../../../../cli/commands/quickstart/runSubcommand";
 import { StackSettings } from "../../../../../cli/commands/quickstart/settings";
 import { waitForNamespaceDeletion } from "../../../../../cli/commands/quickstart/teardown/inventory";
 import { removeMonitoringProbes } from "../../../../../cli/commands/quickstart/teardown/teardown";
-import { waitForLock } from "../../../../../cli/commands/quickstart/waitForStackLock";
 import { getLocalAddress } from "../../../../../cli/lib/kubernetes/nodeAddresses";
 import { ProcessRunner } from "../../../../../cli/lib/pulumi/cli/subprocess";
 import { operationOnCluster } from "../../../../support/apiStub";

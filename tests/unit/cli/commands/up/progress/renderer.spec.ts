@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { ProgressRenderer } from "../../../../../../cli/commands/up/progress/renderer";
-import type { Terminal } from "../../../../../../cli/lib/terminal/terminal";
+import type { Terminal } from "../../../../../../cli/lib/terminal/output";
 import { begins, ends, fails, says, type Told, urnOf } from "../../../../../support/engineEvents";
 
 const job: Told = { op: "create-replacement", type: "kubernetes:batch/v1:Job", name: "one-start" };
