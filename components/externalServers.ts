@@ -9,18 +9,11 @@ import type { Settings } from "./resolve";
 import { concatInputs, mapInput } from "./validation";
 
 /** Lists the external servers that the pods connect to, such as the database, backup repositories and LDAP. */
-export function listExternalServers({
-  database,
-  backup,
-  vmBackup,
-  restore,
-  login,
-  federation,
-  recovery,
-  internetProxy,
-  hypervisors = [],
-}: Settings): pulumi.Input<pulumi.Input<EgressServer>[]> {
-  const connection = getExternalDatabase(database);
+export function listExternalServers(
+  settings: Settings,
+): pulumi.Input<pulumi.Input<EgressServer>[]> {
+  const { backup, vmBackup, restore, recovery, internetProxy, hypervisors = [] } = settings;
+  const connection = getExternalDatabase(settings.database);
   const services = [
     ...(connection ? [pulumi.output({ host: connection.host, port: connection.port })] : []),
     ...[
@@ -30,8 +23,8 @@ export function listExternalServers({
       vmBackup?.copy,
       restore?.repository,
     ].flatMap(listRepositoryServers),
-    ...listLdapServers(login?.ldap),
-    ...listMasterServers(federation),
+    ...listLdapServers(settings.login?.ldap),
+    ...listMasterServers(settings.federation),
     ...(internetProxy ? [resolveServerUrl(internetProxy.url)] : []),
   ];
   const sshServers = mapInput(hypervisors, (hosts) =>

@@ -96,7 +96,7 @@ export function createIdentity({ scope, settings, runtime, volumes }: BaseContex
     ...core,
     replicas: createReplicas(scope, runtime, volumes, withPodServiceAccount(settings)),
     backupPasswords: createBackupPasswords(scope, settings.backup, settings.keyRotation),
-    machinesPassword: createVmBackupPassword(scope, settings.vmBackup),
+    generatedVmPassword: createVmBackupPassword(scope, settings.vmBackup),
   };
 }
 

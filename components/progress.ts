@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
+import { tryOrUndefined } from "./util";
 
 /** Environment variable with the path of the file to which `up` writes Job progress. If unset, no progress is shown. */
 export const progressVariable = "OPENNEBULA_PROGRESS_FILE";
@@ -43,9 +44,5 @@ export function showProgress(component: pulumi.Resource): void {
 
 /** Returns the complete lines of the file, or undefined once `up` has removed it. */
 function readLines(file: string): string[] | undefined {
-  try {
-    return readFileSync(file, "utf8").split("\n").slice(0, -1);
-  } catch {
-    return undefined;
-  }
+  return tryOrUndefined(() => readFileSync(file, "utf8").split("\n").slice(0, -1));
 }

@@ -119,14 +119,7 @@ function resolveNetwork(problems: Problems, args: OpenNebulaArgs) {
   const tproxy = resolveTransparentProxy(problems, args.tproxy, args.services);
   const { publicUrl, ingress, gateway } = resolvePublicUrl(problems, args);
   return {
-    expose: withSourceRanges(
-      expose,
-      access,
-      hasIngressOrGateway({
-        ingress,
-        gateway,
-      }),
-    ),
+    expose: withSourceRanges(expose, access, hasIngressOrGateway({ ingress, gateway })),
     access,
     tproxy,
     tls: resolveTls(problems, args.tls),

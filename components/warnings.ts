@@ -50,13 +50,9 @@ function checkImageTagVersion({ version, image }: Settings): string | undefined 
   const [, tagVersion = ""] = /^v?((?:[7-9]|\d{2})\.\d+(?:\.\d+)?)(?![\d.])/.exec(tag) ?? [];
   const isSame =
     `${version}.`.startsWith(`${tagVersion}.`) || `${tagVersion}.`.startsWith(`${version}.`);
-  return tagVersion === "" || isSame
-    ? undefined
-    : formatViolation(
-        "version",
-        version,
-        `doesn't match the tag of image.reference, "${tag}". Set it to the OpenNebula version in the image.`,
-      );
+  if (tagVersion === "" || isSame) return undefined;
+  const violation = `doesn't match the tag of image.reference, "${tag}". Set it to the OpenNebula version in the image.`;
+  return formatViolation("version", version, violation);
 }
 
 // apt trusts every package signed with the key, and only the download authenticates the key.
@@ -115,12 +111,8 @@ function checkHostNetworkHostname({ expose, hostname }: Settings): string | unde
 }
 
 // Only a warning, because the URL may belong to a proxy outside this stack.
-function checkOnegateScheme({
-  onegateEndpoint,
-  services,
-  tls,
-  tproxy,
-}: Settings): string | undefined {
+function checkOnegateScheme(settings: Settings): string | undefined {
+  const { onegateEndpoint, services, tls, tproxy } = settings;
   const isHttp = typeof onegateEndpoint === "string" && onegateEndpoint.startsWith("http:");
   if (!isHttp || tls === undefined || tproxy.enabled) return undefined;
   if (!getDaemonSettings(services, "onegate").enabled) return undefined;
@@ -140,14 +132,8 @@ function checkFrontEndReachable(settings: Settings): string | undefined {
   const hasExternalHostname =
     hostname !== undefined && hostname !== auto && !hasInternalHostname(settings);
   const isUnset = hostname === undefined && monitorAddress === undefined;
-  if (
-    hypervisors.length === 0 ||
-    isExternal(expose) ||
-    isUnset ||
-    (hasMonitorAddress && hasExternalHostname)
-  ) {
-    return undefined;
-  }
+  const hasRoute = isExternal(expose) || isUnset || (hasMonitorAddress && hasExternalHostname);
+  if (hypervisors.length === 0 || hasRoute) return undefined;
   return formatViolation(
     "hypervisors",
     hypervisors.map(({ name }) => name),

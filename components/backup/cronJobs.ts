@@ -125,6 +125,7 @@ function createCronJobs(
     volumes: [...common.volumes, { name: log.name, emptyDir: {} }],
     volumeMounts: [...common.volumeMounts, log],
   };
+  const host = getSnapshotHost(scope, backup);
   const images = { role: `backup-${datastores}`, cron: datastoresSchedule, hours: 48, extra: {} };
   for (const { role, cron, hours, extra } of [
     { role: "backup", cron: schedule, hours: 6, extra: {} },
@@ -132,15 +133,10 @@ function createCronJobs(
     ...(include.includes(datastores) ? [images] : []),
   ]) {
     const job = buildJobSpec(scope, runtime, { ...common, ...extra, role, deadline: hours * 3600 });
-    const spec = buildCronJobSpec(
-      scope,
-      spreadSchedule(cron, getSnapshotHost(scope, backup)),
-      job,
-      {
-        // After a cluster outage, run only the backup that is due now and skip the missed ones.
-        startingDeadlineSeconds: 200,
-      },
-    );
+    // After a cluster outage, run only the backup that is due now and skip the missed ones.
+    const spec = buildCronJobSpec(scope, spreadSchedule(cron, host), job, {
+      startingDeadlineSeconds: 200,
+    });
     // A fixed name lets users run `kubectl create job --from=cronjob/...`.
     const metadata = {
       ...buildAutonamedMetadata(scope, component),

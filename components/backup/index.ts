@@ -1,13 +1,8 @@
 // Scheduled restic backups of the front-end, and restores from those backups.
 export { createRestore, restoreContainerName } from "./restore";
-export { type Restore, resolveRestore, type RestoreSettings } from "./restoreSettings";
-export {
-  type Backup,
-  type BackupSettings,
-  type BackupVerification,
-  resolveBackup,
-} from "./settings";
-export { type BackupOutputs, createBackupResult, createBackups } from "./cronJobs";
+export { type Restore, resolveRestore } from "./restoreSettings";
+export { type Backup, type BackupVerification, resolveBackup } from "./settings";
+export { createBackupResult, createBackups } from "./cronJobs";
 export { type LastBackup, parseLastBackup, type LastDatastores } from "./lastBackup";
 export {
   createVmBackupPassword,

@@ -44,7 +44,7 @@ export interface Restore {
 export interface RestoreSettings extends WithDefaults<Restore, "snapshot" | "force"> {
   readonly repository: RepositorySettings;
   /** True if the source is the repository of `backup`. Changing that repository does not trigger another restore. */
-  readonly isFromOwnBackups: boolean;
+  readonly usesBackupRepository: boolean;
 }
 
 function isUtcTime(value: string): boolean {
@@ -85,8 +85,8 @@ export function resolveRestore(
   }
   if (repository === undefined) return undefined;
   checkSourceRepository(problems, restore.asOf, repository);
-  const isFromOwnBackups = restore.repository === undefined;
-  const host = restore.host ?? (isFromOwnBackups ? backup?.host : undefined);
+  const usesBackupRepository = restore.repository === undefined;
+  const host = restore.host ?? (usesBackupRepository ? backup?.host : undefined);
   const settings = { snapshot: "latest", force: false, ...restore, password };
   const withHost = host === undefined ? settings : { ...settings, host };
   const rules = {
@@ -97,7 +97,7 @@ export function resolveRestore(
   };
   return {
     ...checkFields(problems, "restore", withHost, rules),
-    isFromOwnBackups,
+    usesBackupRepository,
     repository: resolveRepository(problems, "restore.repository", repository),
   };
 }
@@ -129,10 +129,10 @@ function checkSourceRepository(
 
 /** Formats the restore request as one line. The pod restores again only if this line changes. */
 export function formatRestoreRequest(
-  { repository, snapshot, asOf, isFromOwnBackups }: RestoreSettings,
+  { repository, snapshot, asOf, usesBackupRepository }: RestoreSettings,
   host: pulumi.Input<string>,
 ): pulumi.Output<string> {
   const suffix = asOf === undefined ? "" : ` as of ${asOf}`;
-  const location = isFromOwnBackups ? "its own backups" : getResticLocation(repository);
+  const location = usesBackupRepository ? "its own backups" : getResticLocation(repository);
   return pulumi.interpolate`${snapshot} of ${host} in ${location}${suffix}`;
 }

@@ -23,13 +23,13 @@ export function resolveBackupTarget(
   target: RemoteTarget & { readonly volume?: object },
 ): RemoteTarget {
   const names = Object.keys(target);
-  const given = names.filter((name) => Reflect.get(target, name) !== undefined);
-  if (given.length !== 1) {
+  const configured = names.filter((name) => Reflect.get(target, name) !== undefined);
+  if (configured.length !== 1) {
     const violation =
-      given.length === 0
+      configured.length === 0
         ? `has no destination. Set one of ${names.join(", ")} under \`${path}\`, such as \`${names.includes("volume") ? "volume: {}" : "s3: { bucket: one-backups }"}\`.`
-        : `sets ${given.join(" and ")}, but only one destination is allowed. Remove \`${path}.${given[1] ?? ""}\` or the other destination.`;
-    problems.addWithoutValue(path, violation, given.length === 0 ? "Required" : "Conflict");
+        : `sets ${configured.join(" and ")}, but only one destination is allowed. Remove \`${path}.${configured[1] ?? ""}\` or the other destination.`;
+    problems.addWithoutValue(path, violation, configured.length === 0 ? "Required" : "Conflict");
   }
   const { s3, sftp } = target;
   return {

@@ -1,6 +1,5 @@
 // Changes to OpenNebula's configuration files, and the Secrets and ConfigMap that deliver them.
 export * from "./secretsAndConfigMap";
-export { isKeyWithin } from "./onecfgKey";
 export { checkLogLevels } from "./logLevels";
 export {
   findDeclaredDrivers,

@@ -34,10 +34,8 @@ export interface DaemonSettings {
 }
 
 /** Lists the enabled daemons, in container order. */
-export function listEnabledDaemons({
-  services,
-  tls,
-}: DaemonSettings): readonly Daemon<DaemonName>[] {
+export function listEnabledDaemons(settings: DaemonSettings): readonly Daemon<DaemonName>[] {
+  const { services, tls } = settings;
   return daemons.filter(
     (daemon) =>
       applyDefaults(daemon, services).enabled &&

@@ -5,7 +5,6 @@ export {
   checkPackageUrl,
   type Image,
   type ImageBuild,
-  type ImageSettings,
   officialPackages,
   PullPolicy,
   resolveImage,

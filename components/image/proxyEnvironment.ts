@@ -16,10 +16,8 @@ export function buildProxyVariables(
     http_proxy: url,
     https_proxy: url,
     no_proxy: noProxy,
-    ...{
-      HTTP_PROXY: url,
-      HTTPS_PROXY: url,
-      NO_PROXY: noProxy,
-    },
+    HTTP_PROXY: url,
+    HTTPS_PROXY: url,
+    NO_PROXY: noProxy,
   };
 }

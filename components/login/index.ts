@@ -1,7 +1,7 @@
 // Authentication in addition to OpenNebula's local accounts: LDAP, SAML and two-factor authentication.
 export { createLogin } from "./authConfig";
 export { type LdapDirectory, LdapEncryption, listLdapServers } from "./ldap";
-export { checkLogin, type Login, LoginDriver, type LoginSettings, resolveLogin } from "./settings";
+export { checkLogin, type Login, LoginDriver, resolveLogin } from "./settings";
 export {
   type IdentityProvider,
   getDuplicateIssuerWarnings,

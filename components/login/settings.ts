@@ -47,7 +47,7 @@ export function resolveLogin(
   { publicUrl, expose }: LoginContext,
 ): LoginSettings | undefined {
   if (login === undefined) return undefined;
-  const { ldap = [], saml, enforceSecondFactor } = login;
+  const { ldap = [], saml, enforceSecondFactor = false } = login;
   const directories = ldap.map((directory, index) =>
     resolveLdapDirectory(problems, `login.ldap[${index}]`, directory, expose?.hostNetwork ?? false),
   );

@@ -85,8 +85,9 @@ export function findJobFailureReason(errors: readonly string[], image: string): 
   const [, state, text = ""] =
     matches.find(([, reason]) => reason !== "ContainerStatusUnknown") ?? [];
   if (state === undefined) return undefined;
-  // The script printed a complete message: see `buildObjectCheck` and `describeOutdatedImage`.
-  if (/^(\w+\.|remotes: ).*(make it|leave th)/.test(text)) return `${text.trim()} ${noPodStopped}`;
+  // The complete messages of `buildObjectCheck` and `describeOutdatedImage` start with the path of an input.
+  const isComplete = /^(tls\.certificateSecret|image\.reference|remotes): /.test(text);
+  if (isComplete) return `${text.trim()} ${noPodStopped}`;
   const property = text.includes(image) ? "image" : "database.bundled.reference";
   return `${property}: the image can't run in this cluster: ${text.trim().replace(/\.$/, "")}. ${noPodStopped}`;
 }

@@ -44,8 +44,8 @@ export function resolveReplicas(problems: Problems, replicas = 1): number {
 }
 
 // By default, the leader sends a heartbeat every 500 ms.
-const timeoutRule = wholeNumberRule("a time-out", 1000, 60_000, "a timeout");
-const staggerRule = wholeNumberRule("a time", 0, 10_000, "a delay");
+const timeoutRule = wholeNumberRule("a valid timeout", 1000, 60_000, "milliseconds");
+const staggerRule = wholeNumberRule("a valid delay", 0, 10_000, "milliseconds");
 
 /** Validates the election settings and applies the defaults. */
 export function resolveRaft(problems: Problems, raft: Raft = {}): RaftSettings {

@@ -58,11 +58,8 @@ export function checkPublicNames(
 }
 
 // Excludes the load balancer's address, because a public CA can validate it only for its owner.
-function listPublicNames({
-  hostname,
-  publicUrl,
-  tls,
-}: TlsNetworkSettings): pulumi.Output<string[]> {
+function listPublicNames(settings: TlsNetworkSettings): pulumi.Output<string[]> {
+  const { hostname, publicUrl, tls } = settings;
   return pulumi
     .output({ hosts: listPublicHosts(publicUrl), hostname, names: tls?.names ?? [] })
     .apply(({ hosts, hostname = auto, names }) => [

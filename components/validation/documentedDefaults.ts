@@ -2,9 +2,9 @@ import { getInputType } from "./schema";
 
 /** Splits a doc comment into its "Default: …." sentence and the remaining text. */
 export function splitDefault(text: string): { meaning: string; value: string | undefined } {
-  const sentence = /\s*\bDefault:\s+(.+?)\.(?=\s+[A-Z]|\s*$)/s;
-  const value = sentence.exec(text)?.[1];
-  return { meaning: text.replace(sentence, "").trim(), value };
+  const defaultClause = /\s*\bDefault:\s+(.+?)\.(?=\s+[A-Z]|\s*$)/s;
+  const value = defaultClause.exec(text)?.[1];
+  return { meaning: text.replace(defaultClause, "").trim(), value };
 }
 
 /** Parses a documented default if it is a literal. Returns undefined if it is prose. */

@@ -5,7 +5,6 @@ export {
   resolveVmBackup,
   type VmBackup,
   type VmBackupRepository,
-  type VmBackupSettings,
   type VmBackupTrial,
   type VmBackupVolume,
 } from "./settings";

@@ -27,7 +27,7 @@ interface VmBackupDependencies extends ReplicationDependencies {
     readonly previousPassword?: pulumi.Output<string>;
   };
   /** Repository password to use if front-end backups are disabled. */
-  readonly machinesPassword: pulumi.Output<string> | undefined;
+  readonly generatedVmPassword: pulumi.Output<string> | undefined;
   /** Volume with all generated passwords, because a secondary repository may use an earlier one. */
   readonly keptPasswords: Pick<ReplicationSource, "volumes" | "volumeMounts">;
 }
@@ -48,10 +48,10 @@ export function createVmBackup(
   frontEnd: VmBackupDependencies,
 ): pulumi.Output<string> {
   const { vmBackup, backup } = settings;
-  const { machinesPassword } = frontEnd;
-  if (vmBackup === undefined || machinesPassword === undefined) return frontEnd.backups.password;
+  const { generatedVmPassword } = frontEnd;
+  if (vmBackup === undefined || generatedVmPassword === undefined) return frontEnd.backups.password;
   const { name } = scope;
-  const password = backup === undefined ? machinesPassword : frontEnd.backups.password;
+  const password = backup === undefined ? generatedVmPassword : frontEnd.backups.password;
   const certificatePath = getCertificatePath(settings);
   const secret = createSettingsSecret(scope, vmBackup, frontEnd, password, certificatePath);
   const buildJob = (task: string): JobArgs => buildTaskJobArgs(task, secret, frontEnd);

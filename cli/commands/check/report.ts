@@ -38,12 +38,8 @@ export function formatRepairSteps({ repair }: Finding): string {
 }
 
 /** Formats the scope of the check: the number of VMs and hosts, the duration, and any skipped hosts. */
-export function formatCheckScope({
-  machines,
-  hypervisors,
-  seconds,
-  notCompared,
-}: CheckResult): string {
+export function formatCheckScope(result: CheckResult): string {
+  const { machines, hypervisors, seconds, notCompared } = result;
   const sizes = `${formatCount(machines, "VM")} on ${formatCount(hypervisors, "host")}`;
   const hosts = notCompared.map(({ host, reason }) => `  ${host}: ${toSingleLine(reason)}\n`);
   const missing = hosts.length === 0 ? "" : `Not checked:\n${hosts.join("")}`;

@@ -1,6 +1,6 @@
 import { isWithinField } from "../../lib/plan/compare/replacement";
 import type { StepOperation, PlanStep } from "../../lib/plan/compare/step";
-import { getObjectName } from "../../lib/plan/frontEndChange";
+import { formatObject } from "../../lib/plan/frontEndChange";
 import { formatShortList } from "../../lib/util/text";
 
 const drift = "The cluster has drifted, or the base revision isn't the deployed one.";
@@ -17,7 +17,7 @@ export function findMismatches(
   const groups = new Map<string, { diffed?: PlanStep; previewed?: PlanStep; names: string[] }>();
   for (const [key, step] of new Map([...diffSteps, ...previewSteps])) {
     const [diffed, previewed] = [diffSteps.get(key), previewSteps.get(key)];
-    const name = `${step.kind} ${getObjectName(step)}`;
+    const name = formatObject(step);
     const pair = [diffed?.operation, previewed?.operation].join();
     if (diffed && diffed.operation === previewed?.operation) {
       fields.push(...describeExtraFields(name, diffed, previewed));

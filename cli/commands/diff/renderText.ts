@@ -11,15 +11,15 @@ import { toSingleLine } from "../../lib/terminal/output";
 export function renderPlanText(plans: readonly StackPlan[]): string {
   const texts = plans.map((plan) => [
     formatPlan(plan),
-    formatList(failoverHeading, "-", plan.outlook),
-    formatList(criticalFindingsHeading, "!", plan.dangers),
+    formatSection(failoverHeading, "-", plan.outlook),
+    formatSection(criticalFindingsHeading, "!", plan.dangers),
     plan.twin === undefined ? "" : `\nUpgrade test on a clone: ${plan.twin}\n`,
     formatPreview(plan),
   ]);
   return texts.map((parts) => parts.join("")).join("\n");
 }
 
-function formatList(heading: string, sign: string, lines: readonly string[] = []): string {
+function formatSection(heading: string, sign: string, lines: readonly string[] = []): string {
   const items = lines.map((text) => `  ${sign} ${toSingleLine(text)}\n`);
   return items.length === 0 ? "" : `\n${heading}:\n${items.join("")}`;
 }

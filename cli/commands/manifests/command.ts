@@ -49,7 +49,7 @@ export async function manifests(
       traces: debug,
       output: json ? 2 : 1,
     });
-    const defaultOut = path.join(evaluation.projectFolder, "rehearsal", evaluation.stack);
+    const defaultOut = path.join(evaluation.projectDir, "rehearsal", evaluation.stack);
     const out = path.resolve(options.out ?? defaultOut);
     const files = preserveClaimTemplates(out, omitEngineOnlyManifests(evaluation.files));
     writeManifestFiles(out, files);

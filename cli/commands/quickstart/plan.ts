@@ -157,13 +157,8 @@ async function gatherFacts(
   };
 }
 
-async function checkPlatform({
-  host,
-  cluster,
-  config,
-  network,
-  hasManagedK3s,
-}: Facts): Promise<string[]> {
+async function checkPlatform(facts: Facts): Promise<string[]> {
+  const { host, cluster, config, network, hasManagedK3s } = facts;
   const systemd = cluster === undefined || isWsl(host) ? findSystemdProblem(host) : undefined;
   const gigabytes = `${prefix}:hypervisors` in config ? 0 : getMissingDiskGiB();
   const needsDefaultStorage = !(`${prefix}:storage` in config);

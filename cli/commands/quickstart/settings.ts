@@ -45,9 +45,8 @@ export class StackSettings {
   static async open(
     stack: string,
     { api }: Pick<LocalCluster, "api">,
-    context: Pick<CommandContext, "execOptions" | "pulumi">,
+    { pulumi, execOptions: base }: Pick<CommandContext, "execOptions" | "pulumi">,
   ): Promise<StackSettings> {
-    const { pulumi, execOptions: base } = tools;
     const found = await findBackend(pulumi, stack, base);
     const execOptions = found?.execOptions ?? (await createLocalBackend(base, true));
     if (found?.configuration === undefined) {

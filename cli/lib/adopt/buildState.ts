@@ -109,14 +109,8 @@ function buildProviderState({ urn, inputs }: Registration): object {
   return { id: urn.split("::").at(-1), inputs: settings, outputs: settings };
 }
 
-function buildCommonFields({
-  urn,
-  type,
-  custom,
-  parent,
-  provider,
-  lifecycle,
-}: Registration): JsonObject {
+function buildCommonFields(resource: Registration): JsonObject {
+  const { urn, type, custom, parent, provider, lifecycle } = resource;
   const isProvider = type.startsWith("pulumi:providers:");
   return {
     urn,

@@ -42,7 +42,7 @@ export interface EvaluationOptions {
 /** Result of an offline evaluation: everything that a deployment would create. */
 export interface Evaluation {
   readonly project: string;
-  readonly projectFolder: string;
+  readonly projectDir: string;
   readonly stack: string;
   /** Settings of the default Kubernetes provider, with secrets marked. */
   readonly defaultProvider: JsonObject;
@@ -99,11 +99,9 @@ async function evaluateWithConfig(
     stack,
     config: config.values,
     secretKeys: config.secretKeys,
-    ...{
-      withSecrets,
-      key,
-      traces,
-    },
+    withSecrets,
+    key,
+    traces,
     cwd: existsSync(folder) ? folder : project.directory,
     program: program === undefined ? entry : path.resolve(program),
   };
@@ -167,7 +165,7 @@ function buildEvaluation(
   const warnings = [...config.warnings, ...findings.warnings, ...findUndefinedValues(texts)];
   return {
     project: project.name,
-    projectFolder: path.resolve(project.directory),
+    projectDir: path.resolve(project.directory),
     stack,
     defaultProvider: getProviderSettings(config),
     resources: [...findings.registrations.values()],

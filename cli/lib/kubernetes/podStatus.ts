@@ -72,7 +72,7 @@ export function diagnosePod(pod: JsonObject | undefined): PodProblem | undefined
   if (failed) return { state: "failed", ...describeExit(failed) };
   const stuck = findMatch("stuck");
   if (stuck) {
-    const text = `${getWaitingField(stuck, "reason")}: ${getWaitingField(stuck, "message") || "the node says no more"}`;
+    const text = `${getWaitingField(stuck, "reason")}: ${getWaitingField(stuck, "message") || "the node reports no details"}`;
     return { state: "stuck", container: getContainerName(stuck), text };
   }
   const scheduled = findStatusCondition(pod, "PodScheduled");
@@ -125,7 +125,7 @@ function describeStarting(containers: readonly JsonObject[]): string {
 function describeExit(container: JsonObject): { container: string; text: string } {
   const name = getContainerName(container);
   if (getString(getLastTermination(container), "reason") === "OOMKilled") {
-    return { container: name, text: `${name} was killed for lack of memory` };
+    return { container: name, text: `${name} ran out of memory (OOMKilled)` };
   }
   const lines = getString(getLastTermination(container), "message")?.trim().split("\n") ?? [];
   // Skip the Ruby backtrace that follows an error message.

@@ -83,3 +83,8 @@ export function getObjectName(step: PlanStep): string {
   const [before, after] = getInputStrings(step, ["metadata", "name"]);
   return after ?? before ?? step.name;
 }
+
+/** Formats the object of a step, such as "Service one". */
+export function formatObject(step: PlanStep): string {
+  return `${step.kind} ${getObjectName(step)}`;
+}

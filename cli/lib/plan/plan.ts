@@ -90,11 +90,8 @@ const updateRules: readonly PlanRule[] = [
 
 export function computePlan(before: StackSnapshot, after: StackSnapshot): StackPlan {
   const steps = computeSteps(before, after);
-  return {
-    stack: after.stack,
-    sections: buildPlanSections(before, after, steps, describeRejections),
-    steps,
-  };
+  const sections = buildPlanSections(before, after, steps, describeRejections);
+  return { stack: after.stack, sections, steps };
 }
 
 /** Describes the steps between two snapshots. If a guard rejects a front-end's update, only the rejection is listed. */

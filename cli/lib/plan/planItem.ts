@@ -1,4 +1,4 @@
-import { formatList } from "../util/text";
+import { formatList, capitalize } from "../util/text";
 import type { PlanStep } from "./compare/step";
 import type { FrontEndChange } from "./frontEndChange";
 
@@ -100,13 +100,13 @@ export function createItem(
 export function getExpectedSteps({ code, steps }: PlanItem): readonly PlanStep[] {
   if (code === "UnknownValue") return [];
   // These items name their first five objects.
-  const isList = ["ResourcesChanged", "ResourcesRenamed", "RetentionChanged"].includes(code ?? "");
+  const isList = ["ResourcesChanged", "ResourcesRenamed", "RetentionChanged"].includes(code);
   return steps.slice(0, isList ? 5 : 1);
 }
 
 /** Capitalizes each clause and ends it with a period. */
 export function formatSentences(...clauses: readonly string[]): string {
-  return clauses.map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`).join(" ");
+  return clauses.map((text) => `${capitalize(text)}.`).join(" ");
 }
 
 export function createRestartItem(

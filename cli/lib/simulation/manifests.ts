@@ -51,9 +51,9 @@ export function withFrontEndImageBuild<T>(
   use: (build: ImageBuild, directory: string) => Promise<T>,
   evaluate?: ProgramRunner,
 ): Promise<T> {
-  return withEvaluation("image", args, evaluate, ({ images: [build], projectFolder }) => {
+  return withEvaluation("image", args, evaluate, ({ images: [build], projectDir }) => {
     if (build === undefined) throw new Error("These arguments don't build an image.");
-    return use(build, projectFolder);
+    return use(build, projectDir);
   });
 }
 

@@ -161,21 +161,15 @@ const zoneAbbreviations: Readonly<Record<string, string>> = {
   mesz: "Europe/Berlin",
   cest: "Europe/Berlin",
   bst: "Europe/London",
-  ...{
-    ist: "Asia/Kolkata",
-    jst: "Asia/Tokyo",
-    edt: "America/New_York",
-    cst: "America/Chicago",
-  },
-  ...{
-    cdt: "America/Chicago",
-    mdt: "America/Denver",
-    pst: "America/Los_Angeles",
-  },
-  ...{
-    pdt: "America/Los_Angeles",
-    aest: "Australia/Sydney",
-  },
+  ist: "Asia/Kolkata",
+  jst: "Asia/Tokyo",
+  edt: "America/New_York",
+  cst: "America/Chicago",
+  cdt: "America/Chicago",
+  mdt: "America/Denver",
+  pst: "America/Los_Angeles",
+  pdt: "America/Los_Angeles",
+  aest: "Australia/Sydney",
 };
 
 /** Suggests the time zone for an abbreviation, a UTC offset, a city or a mistyped name. */

@@ -79,12 +79,8 @@ export function formatUpgradeTest(result: UpgradeTestResult, now = new Date()): 
   ].join(" ");
 }
 
-function describeDurations({
-  outage,
-  replicas,
-  firstStart,
-  wayBack: rollback,
-}: UpgradeSuccess): string[] {
+function describeDurations(result: UpgradeSuccess): string[] {
+  const { outage, replicas, firstStart, wayBack: rollback } = result;
   const formatSeconds = (time: number): string => `${Math.max(1, Math.round(time))} s`;
   const more = replicas === undefined ? "" : `, or up to a minute longer with ${replicas} replicas`;
   return [

@@ -1,7 +1,7 @@
 import type { StackSnapshot } from "../../../lib/plan/compare/snapshot";
 import type { PlanStep } from "../../../lib/plan/compare/step";
 import { convertEngineSteps } from "../../../lib/plan/engine/steps";
-import { groupByFrontEnd, getObjectName } from "../../../lib/plan/frontEndChange";
+import { groupByFrontEnd, formatObject } from "../../../lib/plan/frontEndChange";
 import { type PlanSection, buildPlanSections } from "../../../lib/plan/plan";
 import { formatStepTitle } from "../../../lib/plan/render/text";
 import { isObjectRetained } from "../../../lib/plan/rules/auxiliaryResources";
@@ -47,7 +47,7 @@ export function buildUpdatePlan(
     .filter(
       (step) => step.operation === "delete" && !isObjectRetained(step) && !isFinishedWorkload(step),
     )
-    .map((step) => `${step.kind} ${getObjectName(step)}`);
+    .map(formatObject);
   const changed = Object.fromEntries(
     frontEnds.map((frontEnd) => [frontEnd.name, listChangedInputs(frontEnd)]),
   );

@@ -1,7 +1,7 @@
 import type { Downtime } from "../../../lib/frontend/downtimeMonitor";
 import type { StepOperation, PlanStep } from "../../../lib/plan/compare/step";
 import { convertEngineSteps } from "../../../lib/plan/engine/steps";
-import { getObjectName } from "../../../lib/plan/frontEndChange";
+import { formatObject } from "../../../lib/plan/frontEndChange";
 import type { PlanSection } from "../../../lib/plan/plan";
 import { getExpectedSteps, type PlanItem } from "../../../lib/plan/planItem";
 import { formatList } from "../../../lib/util/text";
@@ -36,7 +36,7 @@ export function measurePlanAccuracy(
       .map(({ name }) => `Unplanned change: pod ${name}-0 was restarted.`),
     ...actualSteps
       .filter(({ key }) => !plannedKeys.has(key))
-      .map((step) => `Unplanned change: ${formatStep(step)} was ${pastTense[step.operation]}.`),
+      .map((step) => `Unplanned change: ${formatObject(step)} was ${pastTense[step.operation]}.`),
   ];
   return {
     planned: sections.reduce((sum, { items }) => sum + items.length, unplanned.length),
@@ -52,10 +52,6 @@ const pastTense: Readonly<Record<StepOperation, string>> = {
   rename: "renamed",
 };
 
-function formatStep(step: PlanStep): string {
-  return `${step.kind} ${getObjectName(step)}`;
-}
-
 function findMismatch(
   item: PlanItem,
   performed: ReadonlyMap<string, PlanStep>,
@@ -69,7 +65,7 @@ function findMismatch(
     return operation === undefined ? expected.includes(step) : operation !== step.operation;
   });
   if (differing.length > 0) {
-    return `${prefix} The outcome differed for ${formatList([...new Set(differing.map(formatStep))])}.`;
+    return `${prefix} The outcome differed for ${formatList([...new Set(differing.map(formatObject))])}.`;
   }
   if (downtime === undefined || restart === undefined) return undefined;
   if (!downtime.restarted) return `${prefix} The pod kept running.`;

@@ -1,6 +1,6 @@
 import { componentType } from "../../../../components/util";
 import { getResourceKey } from "../../../lib/plan/compare/resourceKey";
-import { getObjectName } from "../../../lib/plan/frontEndChange";
+import { formatObject } from "../../../lib/plan/frontEndChange";
 import { formatShortList } from "../../../lib/util/text";
 import { formatDuration } from "../../../lib/util/time";
 import type { UpdatePlan } from "../plan/plan";
@@ -18,7 +18,7 @@ export function describeRemainingWork(
   const done = new Set([...completed.keys()].map(getResourceKey));
   const remaining = (plan?.steps ?? [])
     .filter(({ key, type }) => type !== componentType && !done.has(key))
-    .map((step) => `${step.kind} ${getObjectName(step)}`);
+    .map(formatObject);
   const list = remaining.length === 0 ? "" : ` Remaining: ${formatShortList(remaining)}.`;
   return `${prefix}.${list} Run \`up\` again to resume.`;
 }

@@ -45,11 +45,8 @@ export function parseRequiredSetting(
   const [, name = "", expected = ""] =
     /Configuration '([^']+)' value '.*' is not a valid '?(\w+)/.exec(reason) ?? [];
   if (!known.has(name) || known.get(name) !== undefined) return undefined;
-  const type = /^(?:num|int|float)/.test(expected) ? "integer" : expected;
-  return [
-    name,
-    { name: type.startsWith("bool") ? "boolean" : type === "integer" ? type : "object" },
-  ];
+  if (/^(num|int|float)/.test(expected)) return [name, { name: "integer" }];
+  return [name, { name: expected.startsWith("bool") ? "boolean" : "object" }];
 }
 
 interface Setting {
@@ -69,14 +66,15 @@ export function readStackConfig(
 ): StackConfig {
   const file = resolveStackFile(project, stack);
   const content = file === undefined ? {} : readYaml(file);
-  if (file !== undefined) checkStackFileStructure(file, content);
+  const config = getObject(content, "config");
+  if (file !== undefined) {
+    checkStackFileStructure(file, content);
+    checkDuplicateKeys(file, project, Object.keys(config));
+  }
   const hasEnvironment = content["environment"] !== undefined;
   const settings = new Map<string, Setting>();
-  for (const [name, value] of Object.entries(getObject(content, "config"))) {
+  for (const [name, value] of Object.entries(config)) {
     settings.set(qualifyKey(project, name), { name, value });
-  }
-  if (file !== undefined) {
-    checkDuplicateKeys(file, project, Object.keys(getObject(content, "config")));
   }
   const unresolved = new Map(requiredSettings);
   const missing: string[] = [];

@@ -34,10 +34,9 @@ const workloads = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod"
 export function toManifestFiles(registered: ReadonlyMap<string, Manifest>): ManifestFile[] {
   const manifests = mergePatches(registered);
   const names = assignFileNames(manifests);
-  const files = [...manifests].map(([urn, manifest]) => {
-    return createFile(names.get(urn) ?? "", urn, manifest);
-  });
-  return files.sort((a, b) => (a.file < b.file ? -1 : 1));
+  return [...manifests]
+    .map(([urn, manifest]) => createFile(names.get(urn) ?? "", urn, manifest))
+    .sort((a, b) => (a.file < b.file ? -1 : 1));
 }
 
 // Serializes lazily: `diff` needs no YAML, and producing it is slower than building the objects.
@@ -164,9 +163,9 @@ function assignFileNames(manifests: ReadonlyMap<string, Manifest>): Map<string, 
   for (const key of all.flatMap(({ names }) => names.map((name, form) => `${form} ${name}`))) {
     counts.set(key, (counts.get(key) ?? 0) + 1);
   }
-  const shortest = (names: readonly string[]): string | undefined =>
+  const pickShortest = (names: readonly string[]): string | undefined =>
     names.find((name, form) => counts.get(`${form} ${name}`) === 1) ?? names.at(-1);
-  const chosen = all.map(({ urn, names }) => [urn, shortest(names) ?? ""] as const);
+  const chosen = all.map(({ urn, names }) => [urn, pickShortest(names) ?? ""] as const);
   const isTaken = (file: string): boolean => chosen.filter((entry) => entry[1] === file).length > 1;
   // Names can still collide after sanitizing, such as "a:b" and "a-b".
   const addHash = (urn: string, file: string): string =>
@@ -177,15 +176,13 @@ function assignFileNames(manifests: ReadonlyMap<string, Manifest>): Map<string, 
 function buildFileName(content: JsonObject, parts: readonly (string | undefined)[]): string {
   const kind = getKind(content);
   const known = [kind, ...parts, getName(content) ?? ""].filter((part) => part !== undefined);
-  return `${getOrderPrefix(kind)}-${known
-    .join("-")
-    .toLowerCase()
-    .replace(/[^a-z0-9.-]+/g, "-")}.yaml`;
+  const name = known.join("-").toLowerCase();
+  return `${getOrderPrefix(kind)}-${name.replace(/[^a-z0-9.-]+/g, "-")}.yaml`;
 }
 
 function getOrderPrefix(kind: string): string {
   const found = kindOrder.findIndex((kinds) => kinds.includes(kind));
-  if (found >= 0) return `${String(found)}0`.padStart(2, "0");
+  if (found >= 0) return `${found}0`;
   return workloads.includes(kind) ? "80" : "90";
 }
 

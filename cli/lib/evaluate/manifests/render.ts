@@ -51,10 +51,10 @@ export function renderManifest(
   namespace: string | undefined,
   generatedName?: string,
 ): Manifest {
-  const subject = getPlaceholderSubject(request);
+  const owner = getPlaceholderOwner(request);
   const base = omitEmptyEnvValues(addClaimTemplateKinds(applyDefaults(request.inputs, namespace)));
-  const hidden = conceal(base, subject);
-  const open = withSecrets ? reveal(base, subject) : hidden;
+  const hidden = conceal(base, owner);
+  const open = withSecrets ? reveal(base, owner) : hidden;
   const confidential = withSecrets && JSON.stringify(open) !== JSON.stringify(hidden);
   const name = getName(open) ?? generatedName ?? generateName(request, open, confidential);
   const content = finalizeManifest(open, name);
@@ -63,20 +63,20 @@ export function renderManifest(
 }
 
 /** Returns the name used in an object's placeholders: `metadata.name` if known, otherwise the resource name. */
-function getPlaceholderSubject(request: ResourceRequest): string {
+function getPlaceholderOwner(request: ResourceRequest): string {
   const name = getObject(request.inputs, "metadata")["name"];
   return typeof name === "string" && name !== "" ? name : request.name;
 }
 
 function applyDefaults(inputs: JsonObject, namespace: string | undefined): JsonObject {
-  const given = getObject(inputs, "metadata");
-  if (isSecret(given)) return inputs;
-  const metadata = omitPulumiAnnotations(given);
+  const declared = getObject(inputs, "metadata");
+  if (isSecret(declared)) return inputs;
+  const metadata = omitPulumiAnnotations(declared);
   const isScoped = !clusterScoped.has(getString(inputs, "kind") ?? "");
   const known = getString(metadata, "namespace") ?? (isScoped ? namespace : undefined);
   return {
     ...inputs,
-    metadata: { ...metadata, ...(known === undefined ? {} : { namespace: known }) },
+    metadata: known === undefined ? metadata : { ...metadata, namespace: known },
   };
 }
 
@@ -118,16 +118,16 @@ function omitPulumiAnnotations(metadata: JsonObject): JsonObject {
   return kept.length === 0 ? rest : { ...rest, annotations: Object.fromEntries(kept) };
 }
 
-function conceal(object: JsonObject, subject: string): JsonObject {
-  const data = mapSecretData(object, (path) => createPlaceholder(subject, ...path));
-  return asObject(concealSecrets(data, subject));
+function conceal(object: JsonObject, owner: string): JsonObject {
+  const data = mapSecretData(object, (path) => createPlaceholder(owner, ...path));
+  return asObject(concealSecrets(data, owner));
 }
 
-function reveal(object: JsonObject, subject: string): JsonObject {
+function reveal(object: JsonObject, owner: string): JsonObject {
   // Replace a value that contains a placeholder entirely: the image's `prepare` command only rejects values that start
   // with one.
   const open = (path: readonly string[], value: string): string =>
-    value.includes(placeholderPrefix) ? createPlaceholder(subject, ...path) : value;
+    value.includes(placeholderPrefix) ? createPlaceholder(owner, ...path) : value;
   return asObject(revealSecrets(mapSecretData(object, open)));
 }
 
@@ -179,11 +179,6 @@ function generateName(
 /** Sets an object's name and sorts its keys into canonical order. */
 export function finalizeManifest(object: JsonObject, name: string): JsonObject {
   const { generateName: _, ...metadata } = getObject(object, "metadata");
-  return asObject(
-    sortKeysDeep({ ...object, metadata: { ...metadata, name } }, [
-      "apiVersion",
-      "kind",
-      "metadata",
-    ]),
-  );
+  const named = { ...object, metadata: { ...metadata, name } };
+  return asObject(sortKeysDeep(named, ["apiVersion", "kind", "metadata"]));
 }

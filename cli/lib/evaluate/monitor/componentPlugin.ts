@@ -20,7 +20,7 @@ export class ComponentPlugin {
   private client: Promise<ResourceProviderClient> | undefined;
 
   constructor(
-    private readonly site: EvaluationContext,
+    private readonly context: EvaluationContext,
     private readonly monitor: () => Promise<string>,
     private readonly command: readonly [string, ...string[]] = [
       process.execPath,
@@ -40,9 +40,8 @@ export class ComponentPlugin {
   ): Promise<ResourceResult> {
     this.client ??= this.start();
     const client = await this.client;
-    const request = this.buildRequest(message, transformed).setMonitorendpoint(
-      await this.monitor(),
-    );
+    const request = this.buildRequest(message, transformed);
+    request.setMonitorendpoint(await this.monitor());
     const response = await promisifyRpc<ConstructResponse>((done) =>
       client.construct(request, done),
     );
@@ -57,12 +56,12 @@ export class ComponentPlugin {
     // The plugin sends its logs and errors to the monitor.
     const address = await this.monitor();
     const [file, ...args] = this.command;
-    this.service = await startPluginProcess(file, [...args, address], this.site.cwd);
+    this.service = await startPluginProcess(file, [...args, address], this.context.cwd);
     return new ResourceProviderClient(this.service.address, credentials.createInsecure());
   }
 
   private buildRequest(message: RegisterResourceRequest, transformed: TransformRequest) {
-    const { project, stack, config, secretKeys } = this.site;
+    const { project, stack, config, secretKeys } = this.context;
     const options = getTransformOptions(transformed);
     const request = new ConstructRequest()
       .setProject(project.name)

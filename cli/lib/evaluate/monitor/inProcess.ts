@@ -17,9 +17,9 @@ export async function runInProcess(
   const appendTo = (messages: string[]) => (text: string) =>
     Promise.resolve(void messages.push(text));
   // Debug and info messages aren't shown.
-  const silent = (): Promise<void> => Promise.resolve();
+  const discard = (): Promise<void> => Promise.resolve();
   const [warn, error] = [appendTo(monitor.warnings), appendTo(monitor.errors)];
-  Object.assign(sdk.log, { debug: silent, info: silent, warn, error });
+  Object.assign(sdk.log, { debug: discard, info: discard, warn, error });
   await sdk.runtime.runInPulumiStack(async () => {
     const exported = await program();
     return typeof exported === "function" ? (exported as () => unknown)() : exported;
@@ -28,13 +28,11 @@ export async function runInProcess(
 
 /** Creates the monitor client that the SDK uses instead of a gRPC connection. */
 function createClient(monitor: MockMonitor): object {
-  const address = async (): Promise<string> => {
+  const getAddress = async (): Promise<string> => {
     const { serveMonitor } = await import("./server.js");
     return (await serveMonitor(monitor)).address;
   };
-  const plugin = new ComponentPlugin(monitor.context, address);
-  return {
-    ...createMonitorHandlers(monitor, plugin, new TransformRunner(monitor)),
-    close: () => undefined,
-  };
+  const plugin = new ComponentPlugin(monitor.context, getAddress);
+  const handlers = createMonitorHandlers(monitor, plugin, new TransformRunner(monitor));
+  return { ...handlers, close: () => undefined };
 }

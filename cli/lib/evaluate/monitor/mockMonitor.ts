@@ -13,12 +13,14 @@ import type { Project } from "../../yaml/projectFile";
 import { renderManifest, type Manifest } from "../manifests/render";
 import { buildMockResponse, hasMockOutputs, type Placeholder } from "../resources/placeholders";
 import { computeIdentityHash } from "../resources/replacementFields";
-import { getResourceClass, getProviderUrn, buildResourceUrn } from "../resources/resource";
-import type {
-  ResourceLookup,
-  ResourceResult,
-  Registration,
-  ResourceRequest,
+import {
+  getResourceClass,
+  getProviderUrn,
+  buildResourceUrn,
+  type ResourceLookup,
+  type ResourceResult,
+  type Registration,
+  type ResourceRequest,
 } from "../resources/resource";
 import {
   createPlaceholder,
@@ -65,8 +67,8 @@ export class MockMonitor extends ProgramRecord {
   }
 
   /** Records the outputs of a component or of the stack. */
-  registerOutputs(urn: string, given: JsonObject): void {
-    const outputs = unwrapOutputValues(given);
+  registerOutputs(urn: string, received: JsonObject): void {
+    const outputs = unwrapOutputValues(received);
     this.recordSecrets(outputs);
     const owner = this.registrations.get(urn);
     if (owner?.type !== "pulumi:pulumi:Stack") {
@@ -133,14 +135,14 @@ export class MockMonitor extends ProgramRecord {
   }
 
   register(received: ResourceRequest): ResourceResult {
-    const given = { ...received, inputs: unwrapOutputValues(received.inputs) };
-    this.recordSecrets(given.inputs);
-    const urn = this.buildUrn(given);
-    const inputs = given.custom ? this.resolveInputs(given) : given.inputs;
-    const request = { ...given, inputs, urn, existing: false, state: inputs };
+    const unwrapped = { ...received, inputs: unwrapOutputValues(received.inputs) };
+    this.recordSecrets(unwrapped.inputs);
+    const urn = this.buildUrn(unwrapped);
+    const inputs = unwrapped.custom ? this.resolveInputs(unwrapped) : unwrapped.inputs;
+    const request = { ...unwrapped, inputs, urn, existing: false, state: inputs };
     const resource = { ...request, changesInPlace: this.changesInPlace(request) };
     this.registrations.set(urn, resource);
-    if (!given.custom) return { urn, id: undefined, state: inputs };
+    if (!unwrapped.custom) return { urn, id: undefined, state: inputs };
     const { key } = this.context;
     const identity = key === undefined ? undefined : computeIdentityHash(resource, key);
     const manifest = this.render(resource, identity);
@@ -197,17 +199,12 @@ export class MockMonitor extends ProgramRecord {
     // Most inputs have no unknowns, and copying them would dominate the run time.
     if (!JSON.stringify(inputs).includes(unknownValue)) return inputs;
     return mapObject(inputs, (value, key) => {
-      const owners = (sources[key] ?? []).map((urn) => this.registrations.get(urn));
-      const unresolved = owners.filter((owner) => owner?.custom === true && !hasMockOutputs(owner));
-      const names = unresolved.map((owner) => owner?.name ?? "").sort();
-      const meaning = unresolved.map(
-        (owner) => `${getResourceClass(owner?.type ?? "")} ${owner?.name ?? ""}`,
-      );
-      return this.replaceUnknowns(
-        value,
-        names.length > 0 ? names : [key],
-        meaning.sort().join(" or "),
-      );
+      const unresolved = (sources[key] ?? [])
+        .flatMap((urn) => this.registrations.get(urn) ?? [])
+        .filter((owner) => owner.custom && !hasMockOutputs(owner));
+      const names = unresolved.map(({ name }) => name).sort();
+      const owners = unresolved.map(({ type, name }) => `${getResourceClass(type)} ${name}`).sort();
+      return this.replaceUnknowns(value, names.length > 0 ? names : [key], owners.join(" or "));
     });
   }
 

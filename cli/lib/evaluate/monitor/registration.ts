@@ -76,9 +76,6 @@ function toAlias(message: AliasMessage): ResourceAlias {
   const spec = message.getSpec();
   if (spec === undefined) return { urn: message.getUrn() };
   const hasParent = spec.hasParenturn() || spec.getNoparent();
-  return {
-    name: spec.getName(),
-    type: spec.getType(),
-    ...(hasParent ? { parent: spec.getParenturn() } : {}),
-  };
+  const parent = hasParent && { parent: spec.getParenturn() };
+  return { name: spec.getName(), type: spec.getType(), ...parent };
 }

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { isAtLeast } from "../../../../components/util";
-import { UsageError } from "../../util/errors";
+import { UsageError, tryOrUndefined } from "../../util/errors";
 import { tryParseJson, getString } from "../../util/json";
 import type { Project } from "../../yaml/projectFile";
 
@@ -12,11 +12,8 @@ export const oldestSdkVersion = "3.248.0";
 const upgradeHint = `Install @pulumi/pulumi@^${oldestSdkVersion}.`;
 
 function findSdkManifest(program: string): string | undefined {
-  try {
-    return createRequire(join(program, "program.js")).resolve("@pulumi/pulumi/package.json");
-  } catch {
-    return undefined;
-  }
+  const require = createRequire(join(program, "program.js"));
+  return tryOrUndefined(() => require.resolve("@pulumi/pulumi/package.json"));
 }
 
 /** Returns the path of the program runner in the SDK that a Node.js program loads. */

@@ -44,10 +44,8 @@ export async function serveMonitor(
   };
   server.addService(EngineService, toImplementation(createEngineHandlers(monitor)));
   server.addService(LoaderService, toImplementation(schemas));
-  server.addService(
-    ResourceMonitorService,
-    toImplementation(createMonitorHandlers(monitor, plugin, transforms)),
-  );
+  const handlers = createMonitorHandlers(monitor, plugin, transforms);
+  server.addService(ResourceMonitorService, toImplementation(handlers));
   const close = (): void => {
     plugin.stop();
     transforms.close();

@@ -82,11 +82,13 @@ function buildKubernetesResponse(
 ): MockResponse {
   const name = getName(manifest.content) ?? request.name;
   const namespace = getNamespace(manifest.content) ?? "default";
-  const given = request.inputs["metadata"] ?? null;
+  const supplied = request.inputs["metadata"] ?? null;
   // Other objects keep an unknown UID: the component uses a Service's UID to detect whether its namespace exists.
   const hasPods = identity !== undefined && "template" in getObject(manifest.content, "spec");
   const uid: JsonObject = hasPods ? { uid: identity } : {};
-  const metadata = isSecret(given) ? given : { ...asObject(given), name, namespace, ...uid };
+  const metadata = isSecret(supplied)
+    ? supplied
+    : { ...asObject(supplied), name, namespace, ...uid };
   const placeholders = buildAddressPlaceholders(manifest.content, name);
   const status = placeholders.map(({ text }) => ({ hostname: text }));
   return {

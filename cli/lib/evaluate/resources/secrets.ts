@@ -51,9 +51,9 @@ export function maskSecrets(value: Json, mask: string): Json {
 }
 
 /** Replaces each secret scalar with a placeholder, and preserves the structure of maps and lists. */
-export function concealSecrets(value: Json, subject: string): Json {
+export function concealSecrets(value: Json, owner: string): Json {
   return replaceSecrets(value, (secret, path) =>
-    mapScalars(secret, path, (inner) => createPlaceholder(subject, ...inner.slice(-1))),
+    mapScalars(secret, path, (parseNested) => createPlaceholder(owner, ...parseNested.slice(-1))),
   );
 }
 
@@ -92,9 +92,9 @@ export function collectConfigSecrets(
   const isSecretKey = (key: string): boolean =>
     secretKeys.includes(key) || /password|passphrase|secret|token/i.test(key);
   const secret = Object.entries(values).flatMap(([key, text]) => (isSecretKey(key) ? [text] : []));
-  const inner = (text: string): Json => (/^\s*[[{]/.test(text) && tryParseJson(text)) || null;
+  const parseNested = (text: string): Json => (/^\s*[[{]/.test(text) && tryParseJson(text)) || null;
   return secret.flatMap((text) =>
-    collectSecretStrings([markSecret(text), markSecret(inner(text))]),
+    collectSecretStrings([markSecret(text), markSecret(parseNested(text))]),
   );
 }
 
@@ -104,10 +104,10 @@ export function mapScalars(
   path: readonly string[],
   change: (path: readonly string[], scalar: boolean | number | string) => Json,
 ): Json {
-  const visit = (part: Json, inner: readonly string[]): Json | undefined => {
+  const visit = (part: Json, parseNested: readonly string[]): Json | undefined => {
     const secret = unwrapSecret(part);
-    if (secret !== undefined) return mapScalars(secret, inner, change);
-    return typeof part === "object" ? undefined : change(inner, part);
+    if (secret !== undefined) return mapScalars(secret, parseNested, change);
+    return typeof part === "object" ? undefined : change(parseNested, part);
   };
   return replaceDeep(value, visit, path);
 }

@@ -34,8 +34,8 @@ function computeStep(pair: ResourcePair, names: GeneratedNames): PlanStep[] {
   const identity = getStepIdentity(resource);
   if (before === undefined || after === undefined) {
     const operation = before === undefined ? "create" : "delete";
-    const isRefused = before?.lifecycle?.isProtected;
-    return [{ ...identity, before, after, operation, changes: [], replacedBy: [], isRefused }];
+    const isRejected = before?.lifecycle?.isProtected;
+    return [{ ...identity, before, after, operation, changes: [], replacedBy: [], isRejected }];
   }
   const diff = diffResource(before, after, names);
   const step = { ...identity, before, after, ...diff };
@@ -43,8 +43,8 @@ function computeStep(pair: ResourcePair, names: GeneratedNames): PlanStep[] {
     // A cascading deletion happens before the update can remove the resource's protection.
     const isCascaded = names.cascade.has(before.key);
     const isProtected = isCascaded || after.lifecycle?.isProtected;
-    const isRefused = before.lifecycle?.isProtected && isProtected;
-    return [{ ...step, operation: "replace", isRefused }];
+    const isRejected = before.lifecycle?.isProtected && isProtected;
+    return [{ ...step, operation: "replace", isRejected }];
   }
   if (diff.changes.length > 0) return [{ ...step, operation: "update" }];
   return isRenamed(pair) ? [{ ...step, operation: "rename" }] : [];

@@ -52,10 +52,8 @@ export function normalizeInputs(
   const empty = { renamed: new Map(), keysByName: new Map(), replaced: new Set<string>() };
   const oldInputs = normalize(before.inputs, { ...empty, names: names.before });
   const newInputs = normalize(after.inputs, { names: names.after, renamed, keysByName, replaced });
-  return [
-    oldInputs,
-    applyIgnoreChanges(newInputs, oldInputs, after.lifecycle?.ignoreChanges ?? []),
-  ];
+  const ignored = after.lifecycle?.ignoreChanges ?? [];
+  return [oldInputs, applyIgnoreChanges(newInputs, oldInputs, ignored)];
 }
 
 interface NameIndex extends Pick<GeneratedNames, "renamed" | "keysByName" | "replaced"> {
@@ -66,8 +64,8 @@ function normalize(inputs: JsonObject, index: NameIndex): JsonObject {
   const normalized = replaceDeep(inputs, (part) => {
     if (typeof part === "string") return normalizeString(part, index);
     if (!isFingerprint(part)) return undefined;
-    const made = getStrings(part, "made").map((text) => normalizePlaceholders(text, index));
-    return { ...asObject(part), made };
+    const placeholders = getStrings(part, "made").map((text) => normalizePlaceholders(text, index));
+    return { ...asObject(part), made: placeholders };
   });
   return asObject(normalized);
 }

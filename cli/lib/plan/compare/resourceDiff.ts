@@ -64,10 +64,8 @@ function findProviderReasons(
   const isDefault = oldProvider === defaultProvider && provider === defaultProvider;
   if (!after.type.startsWith("kubernetes:") || isDefault) return [];
   const changes = diffInputs(oldProvider, provider, names);
-  const paths = findReplacingPaths(
-    { type: kubernetesProviderType, inputs: provider.inputs },
-    changes,
-  );
+  const resource = { type: kubernetesProviderType, inputs: provider.inputs };
+  const paths = findReplacingPaths(resource, changes);
   const text = `its provider ${provider.name} differs in ${formatList(paths)}`;
   return paths.length === 0 ? [] : [text];
 }

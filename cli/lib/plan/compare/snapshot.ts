@@ -81,7 +81,7 @@ export function fingerprintSecret(text: string, key: string): JsonObject {
   return createSecretMark(createHmac("sha256", key).update(rest).digest("hex"), placeholders);
 }
 
-/** Creates a stand-in for a secret. Equal marks mean equal values. */
+/** Creates the marker that replaces a secret. Equal markers mean equal values. */
 export function createSecretMark(mark: string, placeholders: string[] = []): JsonObject {
   return { [fingerprintKey]: mark, made: placeholders };
 }
@@ -171,7 +171,7 @@ function getLifecycle({ custom, lifecycle = {} }: Registration, key: string): Li
 
 function getComparableInputs(
   { type, inputs }: Pick<Registration, "type" | "inputs">,
-  { projectFolder: directory }: Evaluation,
+  { projectDir: directory }: Evaluation,
 ): JsonObject {
   // The provider compares clusters rather than kubeconfigs, which differ by user and token.
   const isProvider = type === kubernetesProviderType;

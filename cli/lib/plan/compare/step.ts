@@ -23,7 +23,7 @@ export interface PlanStep {
    */
   readonly isMoved?: boolean;
   /** True if Pulumi rejects the step because the resource is protected. */
-  readonly isRefused?: boolean;
+  readonly isRejected?: boolean;
 }
 
 export function getStepIdentity(

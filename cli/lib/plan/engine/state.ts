@@ -38,10 +38,7 @@ export function toSnapshotResource(
     name: getUrnName(state.urn),
     inputs,
     aliases: [],
-    lifecycle: {
-      isProtected: state.protect,
-      isRetained: state.retainOnDelete,
-    },
+    lifecycle: { isProtected: state.protect, isRetained: state.retainOnDelete },
     frontEnd,
     generatedName,
   };

@@ -64,19 +64,11 @@ function mergeEvents(events: readonly StepEventMetadata[]): ResourceChange[] {
   for (const step of events) {
     if (step.op === "read") continue;
     const known = changed.get(step.urn);
-    const before = toSnapshotResource(
-      step,
-      "before",
-      findFrontEndName(step.old?.urn ?? "", oldStates),
-    );
-    const after = toSnapshotResource(
-      step,
-      "after",
-      findFrontEndName(step.new?.urn ?? "", newStates),
-    );
+    const oldFrontEnd = findFrontEndName(step.old?.urn ?? "", oldStates);
+    const newFrontEnd = findFrontEndName(step.new?.urn ?? "", newStates);
     changed.set(step.urn, {
-      before: before ?? known?.before,
-      after: after ?? known?.after,
+      before: toSnapshotResource(step, "before", oldFrontEnd) ?? known?.before,
+      after: toSnapshotResource(step, "after", newFrontEnd) ?? known?.after,
       operation: operations[step.op] ?? known?.operation,
       keys: [...new Set([...(known?.keys ?? []), ...(step.keys ?? [])])],
     });

@@ -46,15 +46,12 @@ export function renderPlanMarkdown(
   const sections = [...plans.flatMap(buildSections), ...plans.flatMap(buildDiffSections)];
   const kept = selectParts(sections, limit.bytes - Buffer.byteLength(head + note));
   const all = sections.flatMap(({ parts }) => parts);
-  const text = sections
-    .map(({ title, parts }) => {
-      const shown = parts.filter((part) => kept.has(part)).map((part) => part.text);
-      return shown.length === 0 ? "" : `${title}${shown.join("")}\n`;
-    })
-    .join("");
-  return escapeControlCharacters(
-    `${(head + text + (kept.size < all.length ? note : "")).trimEnd()}\n`,
-  );
+  const blocks = sections.map(({ title, parts }) => {
+    const shown = parts.filter((part) => kept.has(part)).map((part) => part.text);
+    return shown.length === 0 ? "" : `${title}${shown.join("")}\n`;
+  });
+  const text = head + blocks.join("") + (kept.size < all.length ? note : "");
+  return escapeControlCharacters(`${text.trimEnd()}\n`);
 }
 
 function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<object> {
@@ -75,17 +72,18 @@ function selectParts(sections: readonly Section[], bytes: number): ReadonlySet<o
 
 function buildSections(plan: StackPlan): Section[] {
   const { stack, dangers = [], twin, outlook = [] } = plan;
+  const cloneResult = twin === undefined ? [] : [`${escapeMarkdown(twin)}\n`];
   const cloneTitle = `**Stack ${escapeMarkdown(stack)}, upgrade test on a clone**\n\n`;
   return [
-    buildSection(`**${criticalFindingsHeading}**\n\n`, formatList("⚠️ ", dangers), "destructive"),
     buildSection(
-      cloneTitle,
-      twin === undefined ? [] : [`${escapeMarkdown(twin)}\n`],
+      `**${criticalFindingsHeading}**\n\n`,
+      formatBullets("⚠️ ", dangers),
       "destructive",
     ),
+    buildSection(cloneTitle, cloneResult, "destructive"),
     ...buildItemSections(plan),
     ...buildPreviewSections(plan),
-    buildSection(`**${failoverHeading}**\n\n`, formatList("", outlook), "item"),
+    buildSection(`**${failoverHeading}**\n\n`, formatBullets("", outlook), "item"),
   ];
 }
 
@@ -101,11 +99,11 @@ function buildPreviewSections(plan: StackPlan): Section[] {
   }
   // The empty part keeps the title even if there are no mismatches.
   const title = "#### Pulumi preview\n\n";
-  const texts = ["", ...formatList("≠ ", part.disagreements)];
+  const texts = ["", ...formatBullets("≠ ", part.disagreements)];
   return [buildSection(title, texts, "destructive"), ...buildItemSections(part.plan)];
 }
 
-function formatList(sign: string, texts: readonly string[]): string[] {
+function formatBullets(sign: string, texts: readonly string[]): string[] {
   return texts.map((text) => `- ${sign}${escapeMarkdown(text)}\n`);
 }
 
@@ -133,7 +131,7 @@ function buildFieldSection(plan: StackPlan, suffix = ""): Section[] {
   const { steps } = plan;
   if (steps.length === 0) return [];
   const lines = formatResourceDiffs(plan);
-  const title = `Stack ${escapeHtml(plan.stack)}: field diff of ${String(steps.length)} resources${suffix}`;
+  const title = `Stack ${escapeHtml(plan.stack)}: field diff of ${steps.length} resources${suffix}`;
   const fence = getFence(lines.join("\n"), 3);
   const opening = ["<details>", `<summary>${title}</summary>`, "", `${fence}diff`];
   const text = [...opening, ...lines, fence, "", "</details>", ""].join("\n");

@@ -23,11 +23,8 @@ export type PreviewSummary =
   | { readonly plan: StackPlan; readonly disagreements: readonly string[] };
 
 /** Chooses how to present Pulumi's preview. Returns undefined if no preview was run. */
-export function summarizePreview({
-  stack,
-  sections,
-  engine,
-}: StackPlan): PreviewSummary | undefined {
+export function summarizePreview(plan: StackPlan): PreviewSummary | undefined {
+  const { stack, sections, engine } = plan;
   if (engine === undefined) return undefined;
   if ("missing" in engine) {
     return { summary: `The Pulumi preview of stack ${stack} failed: ${engine.missing}.` };

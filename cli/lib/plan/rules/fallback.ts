@@ -1,7 +1,7 @@
 import { hasPlaceholder } from "../../evaluate/resources/placeholders";
-import { formatList, formatShortList } from "../../util/text";
+import { formatList, formatShortList, formatCount } from "../../util/text";
 import type { PlanStep } from "../compare/step";
-import { type FrontEndChange, getObjectName } from "../frontEndChange";
+import { type FrontEndChange, formatObject } from "../frontEndChange";
 import { type PlanItem, type PlanItems, createItem } from "../planItem";
 import { isObjectRetained, describeStep } from "./auxiliaryResources";
 import { explainChange, causesDowntime } from "./podRestart";
@@ -69,7 +69,7 @@ export function describeNoEffect(change: FrontEndChange): PlanItem | undefined {
 function describeGroup(change: FrontEndChange, steps: readonly PlanStep[]) {
   if (steps.length === 0) return undefined;
   // A patch has the same name as its object.
-  const names = [...new Set(steps.map((step) => `${step.kind} ${getObjectName(step)}`))];
+  const names = [...new Set(steps.map(formatObject))];
   const verb = names.length === 1 ? "changes" : "change";
   const text = explainChange(change, `only ${formatShortList(names)} ${verb}`);
   return createItem("ResourcesChanged", text, steps);
@@ -78,7 +78,7 @@ function describeGroup(change: FrontEndChange, steps: readonly PlanStep[]) {
 /** Describes objects that an interrupted update didn't create, or that a newer release adds. */
 function describeMissing(steps: readonly PlanStep[]): PlanItem | undefined {
   if (steps.length === 0) return undefined;
-  const names = steps.map((step) => `${step.kind} ${getObjectName(step)}`);
+  const names = steps.map(formatObject);
   const text = `${steps.length} missing objects are created: ${formatShortList(names)}.`;
   return createItem("ResourcesChanged", text, steps);
 }
@@ -98,7 +98,7 @@ function describeUnknownValues(steps: readonly PlanStep[]): PlanItem | undefined
 
 /** Describes an object that the provider updates although its inputs are unchanged. */
 function describeReapplied(step: PlanStep): PlanItem {
-  const text = `${step.kind} ${getObjectName(step)} is reapplied with unchanged settings.`;
+  const text = `${formatObject(step)} is reapplied with unchanged settings.`;
   return createItem("ResourceChanged", text, [step]);
 }
 
@@ -113,7 +113,7 @@ function describeMetadata(steps: readonly PlanStep[]): PlanItem | undefined {
   const keys = steps.flatMap(({ changes }) =>
     changes.map(({ path }) => path.replace(/^metadata\./, "")),
   );
-  const objects = steps.length === 1 ? "1 object" : `${steps.length} objects`;
+  const objects = formatCount(steps.length, "object");
   const text = `Only metadata of ${objects} is updated in place (${[...new Set(keys)].sort().join(", ")}).`;
   return createItem("ResourceChanged", text, steps);
 }

@@ -139,12 +139,10 @@ function describeHostUpgrade(
   config: PlanStep | undefined,
   steps: PlanStep[],
 ): PlanItem | undefined {
-  const [before, after] = getInputStrings(config, ["data", "hypervisors.json"]).map((text = "") =>
-    tryParseJson(text),
-  );
-  const [oldVersion, newVersion] = [before, after].map((json) =>
-    getString(json, "login", "version"),
-  );
+  const documents = getInputStrings(config, ["data", "hypervisors.json"]);
+  const [before, after] = documents.map((text = "") => tryParseJson(text));
+  const oldVersion = getString(before, "login", "version");
+  const newVersion = getString(after, "login", "version");
   if (!oldVersion || !newVersion || compareVersions(oldVersion, newVersion) >= 0) return undefined;
   const known = getObjects(before, "hosts").map((host) => getString(host, "name"));
   const names = getObjects(after, "hosts").flatMap((host) => getString(host, "name") ?? []);

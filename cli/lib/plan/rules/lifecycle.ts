@@ -2,7 +2,7 @@ import { listUpdateRejections } from "../../../../components/updateGuards";
 import { componentType } from "../../../../components/util";
 import { formatList } from "../../util/text";
 import type { PlanStep } from "../compare/step";
-import { type FrontEndChange, getObjectName, findStep, getInputStrings } from "../frontEndChange";
+import { type FrontEndChange, findStep, getInputStrings, formatObject } from "../frontEndChange";
 import { type PlanRule, type PlanItem, createItem } from "../planItem";
 import { explainChange } from "./podRestart";
 import { getComponentInputs, hasChangedInputs } from "./restartReasons";
@@ -10,7 +10,7 @@ import { getComponentInputs, hasChangedInputs } from "./restartReasons";
 /** Reports a front-end that is created or deleted. */
 export const lifecycleRule: PlanRule = ({ name, existed, exists, steps }) => {
   if (!existed) {
-    const text = `Front-end ${name} is created with ${String(steps.length - 1)} resources.`;
+    const text = `Front-end ${name} is created with ${steps.length - 1} resources.`;
     const created = steps.filter(({ operation }) => operation === "create");
     return [createItem("FrontEndCreated", text, created)];
   }
@@ -57,9 +57,9 @@ export function describeRejections(change: FrontEndChange): PlanItem[] {
 
 /** Describes protected resources that would be deleted or replaced, which fails the whole update. */
 export function describeProtected(steps: readonly PlanStep[]): PlanItem | undefined {
-  const blocked = steps.filter(({ isRefused }) => isRefused);
+  const blocked = steps.filter(({ isRejected }) => isRejected);
   if (blocked.length === 0) return undefined;
-  const names = formatList(blocked.map((step) => `${step.kind} ${getObjectName(step)}`));
+  const names = formatList(blocked.map(formatObject));
   const [are, them] = blocked.length === 1 ? ["is", "it"] : ["are", "them"];
   const text = `The update will fail: ${names} ${are} protected from deletion and replacement. Deploy once without \`protect\`, or run \`pulumi state unprotect\` for ${them}.`;
   return createItem("UpdateRejected", text, [], true);

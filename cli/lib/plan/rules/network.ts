@@ -82,7 +82,8 @@ function describeService(change: FrontEndChange, service: PlanStep): PlanItems {
 // The inputs that determine the ports. The other services are always enabled.
 const portInputs = [
   ...["fireedge", "oneflow", "onegate", "oneform", "oneks"].map((service) => `services.${service}`),
-  ...["monitorPort", "expose"],
+  "monitorPort",
+  "expose",
 ];
 
 function describeServiceUpdate(change: FrontEndChange, service: PlanStep): PlanItems {

@@ -139,8 +139,8 @@ function forecastScaling(change: FrontEndChange, before: number, after: number):
   const [seconds, note] = isUp
     ? [45, "the new pods copy the first pod's database"]
     : [30, "the other pods' volumes remain if they are retained"];
-  const head = `the front-end scales ${direction}${formatReason(inputs)}`;
-  return { summary: head, inputs, time: `${seconds} s`, seconds, work: [], notes: [note] };
+  const summary = `the front-end scales ${direction}${formatReason(inputs)}`;
+  return { summary, inputs, time: `${seconds} s`, seconds, work: [], notes: [note] };
 }
 
 /** Lists the changes that rule out a rolling update, because all replicas' databases must change together. */
@@ -149,13 +149,11 @@ function listRollingUpdateBlockers(change: FrontEndChange, statefulSet: PlanStep
     getFieldChanges(statefulSet, podTemplatePath).some(({ path }) => path.includes(part));
   const credentials = findStep(change, "Secret", "-credentials");
   return [
-    ...(formatVersionChange(change, 2) === "" ? [] : ["a new database schema"]),
-    ...(getFieldChanges(credentials, passwordField).length === 0
-      ? []
-      : ["a new oneadmin password"]),
-    ...(touches("[OPENNEBULA_SERVERADMIN_GENERATION]") ? ["a new serveradmin password"] : []),
-    ...(touches(`ontainers[${restoreContainerName}]`) ? ["a restored backup"] : []),
-  ];
+    formatVersionChange(change, 2) !== "" && "a new database schema",
+    getFieldChanges(credentials, passwordField).length > 0 && "a new oneadmin password",
+    touches("[OPENNEBULA_SERVERADMIN_GENERATION]") && "a new serveradmin password",
+    touches(`ontainers[${restoreContainerName}]`) && "a restored backup",
+  ].filter((blocker) => blocker !== false);
 }
 
 function getVersions(change: FrontEndChange): ReturnType<typeof getInputStrings> {

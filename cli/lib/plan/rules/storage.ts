@@ -64,7 +64,11 @@ function describeVolumes(statefulSet: PlanStep): PlanItems {
   const switches = Object.entries(switchEffects).flatMap(([volume, effect]) =>
     findPvcSwitches(statefulSet, volume).map(({ before, after }) => {
       const pvcs = `from PVC ${quoteValue(before)} to ${quoteValue(after)}`;
-      const item = warn("VolumeChanged", statefulSet, `The front-end switches ${pvcs}${effect}`);
+      const item = toWarning(
+        "VolumeChanged",
+        statefulSet,
+        `The front-end switches ${pvcs}${effect}`,
+      );
       return { ...item, restartNote: `no data is copied ${pvcs}` };
     }),
   );
@@ -72,15 +76,14 @@ function describeVolumes(statefulSet: PlanStep): PlanItems {
   const text =
     "Images and disks are copied from the data volume to a dedicated volume, which delays the front-end's start. The originals are set aside on the data volume.";
   const copy = datastores.some(({ before }) => before === undefined) && {
-    ...warn("DatastoresMoved", statefulSet, text),
+    ...toWarning("DatastoresMoved", statefulSet, text),
     restartNote: "images and disks move to a dedicated volume",
     work: "copying all images and disks",
   };
   return [copy, ...switches, describeDatabaseSwitch(statefulSet)];
 }
 
-/** Creates a destructive item for one step. */
-function warn(code: PlanItemCode, step: PlanStep, text: string): PlanItem {
+function toWarning(code: PlanItemCode, step: PlanStep, text: string): PlanItem {
   return createItem(code, text, [step], true);
 }
 
@@ -90,20 +93,17 @@ function describePvc(change: FrontEndChange, pvc: PlanStep): PlanItems {
   const isSwitched = findPvcSwitches(findStep(change, "StatefulSet"), "data").length > 0;
   if (pvc.operation === "delete" && isObjectRetained(pvc) && isSwitched) return [];
   const text = `The front-end uses PVC ${name}. Unless that PVC exists or a volume is reserved for it, the front-end starts on an empty volume, without users, hosts or images.`;
-  const created = warn("PvcCreated", pvc, text);
+  const created = toWarning("PvcCreated", pvc, text);
   if (pvc.operation === "create") return [change.existed && created];
   if (pvc.operation === "delete" && change.unusedClaims?.includes(name) === true) {
-    return [
-      createItem("ResourceChanged", `PVC ${name}, which was never bound, is deleted.`, [pvc]),
-    ];
+    const unused = `PVC ${name}, which was never bound, is deleted.`;
+    return [createItem("ResourceChanged", unused, [pvc])];
   }
   if (pvc.operation === "delete") return [describePvcDeletion(pvc, name)];
   const identityFields = ["metadata.name", "metadata.namespace"];
   if (pvc.isMoved || pvc.changes.some(({ path }) => identityFields.includes(path))) {
-    return [
-      created,
-      describePvcDeletion(pvc, getInputStrings(pvc, ["metadata", "name"])[0] ?? name),
-    ];
+    const [oldName = name] = getInputStrings(pvc, ["metadata", "name"]);
+    return [created, describePvcDeletion(pvc, oldName)];
   }
   if (pvc.operation === "replace") return [describePvcReplacement(pvc, name)];
   return describeResize(change, pvc);
@@ -116,15 +116,14 @@ function describeResize(change: FrontEndChange, pvc: PlanStep): PlanItems {
     const [from, to] = [parseQuantity(before), parseQuantity(after)];
     if (to < from) {
       const text = `The update will fail: PVC ${name} can't shrink from ${quoteValue(before)} to ${quoteValue(after)}.`;
-      return warn("UpdateRejected", pvc, text);
+      return toWarning("UpdateRejected", pvc, text);
     }
     // The sizes may be unparsable, or equal in different units.
     if (!(from < to)) return undefined;
     const summary = `PVC ${name} is expanded from ${before} to ${after}`;
     const details = ["its StorageClass must allow volume expansion"];
-    return createItem("PvcExpanded", explainChange(change, summary, details, getInputGroup(pvc)), [
-      pvc,
-    ]);
+    const text = explainChange(change, summary, details, getInputGroup(pvc));
+    return createItem("PvcExpanded", text, [pvc]);
   });
 }
 
@@ -138,8 +137,8 @@ function describePvcDeletion(pvc: PlanStep, name: string): PlanItem {
   const released = `The stack no longer manages PVC ${name}, which remains in the cluster with all data.`;
   const deleted = `PVC ${name} is deleted, including the database, keys and images.`;
   return isObjectRetained(pvc)
-    ? warn("PvcReleased", pvc, released)
-    : warn("PvcDeleted", pvc, deleted);
+    ? toWarning("PvcReleased", pvc, released)
+    : toWarning("PvcDeleted", pvc, deleted);
 }
 
 function describePvcReplacement(pvc: PlanStep, name: string): PlanItem {
@@ -148,8 +147,8 @@ function describePvcReplacement(pvc: PlanStep, name: string): PlanItem {
   const rejected = `The update will fail: ${fields} of PVC ${name} is immutable. Create a new PVC, copy the data to it and set ${property}.existingClaim.`;
   const replaced = `PVC ${name} is replaced (${fields}), and all of its data is lost.`;
   return isObjectRetained(pvc)
-    ? warn("UpdateRejected", pvc, rejected)
-    : warn("PvcReplaced", pvc, replaced);
+    ? toWarning("UpdateRejected", pvc, rejected)
+    : toWarning("PvcReplaced", pvc, replaced);
 }
 
 function describeDatabaseSwitch(statefulSet: PlanStep): PlanItem | undefined {
@@ -171,7 +170,7 @@ function describeDatabaseSwitch(statefulSet: PlanStep): PlanItem | undefined {
     ? "The SQLite data is migrated row by row at startup, and the SQLite file is kept on the volume."
     : "No data is copied, and the old database is left unchanged.";
   const text = `The front-end switches to another database (${values.join(", ")}). ${outcome}`;
-  const item = warn("DatabaseChanged", statefulSet, text);
+  const item = toWarning("DatabaseChanged", statefulSet, text);
   if (!isMigrated) return { ...item, restartNote: "no data is copied to the new database" };
   const restartNote = "the SQLite file is kept on the volume";
   return { ...item, restartNote, work: "the SQLite migration" };

@@ -11,10 +11,8 @@ import {
 const hint = "Ask the cluster administrator for a role with these permissions";
 
 /** Checks the user's RBAC permissions, with one finding for each kind in the stack and one for its Roles. */
-export async function checkPermissions({
-  api,
-  stack,
-}: PreflightContext): Promise<PreflightFinding[]> {
+export async function checkPermissions(context: PreflightContext): Promise<PreflightFinding[]> {
+  const { api, stack } = context;
   const kinds = new Map<string, RequiredPermission[]>();
   for (const permission of listRequiredPermissions(stack)) {
     const kind = `${permission.kind} ${permission.apiVersion}`;
@@ -82,6 +80,6 @@ async function filterDenied<T extends ResourceAccess>(
   return permissions.filter((_, i) => isAllowed[i] !== true);
 }
 
-function formatUnique(texts: readonly string[]): string {
-  return formatList([...new Set(texts)]);
+function formatUnique(names: readonly string[]): string {
+  return formatList([...new Set(names)]);
 }

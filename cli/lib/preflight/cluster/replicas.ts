@@ -17,10 +17,8 @@ import { fail, type PreflightFinding, pass, warn } from "../result";
 import { matchesNodeSelection, toleratesTaints } from "./nodes";
 
 /** Checks that all replicas are available, and that no single node's failure would stop the API. */
-export async function checkAvailability({
-  api,
-  stack,
-}: PreflightContext): Promise<PreflightFinding[]> {
+export async function checkAvailability(context: PreflightContext): Promise<PreflightFinding[]> {
+  const { api, stack } = context;
   const findings = listFrontEndStatefulSets(stack).map(async (statefulSet) => {
     const name = getName(statefulSet) ?? "";
     const replicas = await findReplicas(api, name, getNamespace(statefulSet));

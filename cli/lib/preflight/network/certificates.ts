@@ -21,10 +21,8 @@ interface TlsSecretRef {
 }
 
 /** Checks the certificates that the user provides in Secrets. */
-export async function checkCertificates({
-  api,
-  stack,
-}: PreflightContext): Promise<PreflightFinding[]> {
+export async function checkCertificates(context: PreflightContext): Promise<PreflightFinding[]> {
+  const { api, stack } = context;
   const generated = [
     ...listDesiredObjects(stack, "Secret").map(getName),
     ...listDesiredObjects(stack, "Certificate").map((object) =>

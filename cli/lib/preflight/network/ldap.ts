@@ -45,14 +45,8 @@ export function parseLdapResults(pod: string, output: string): PreflightFinding[
   return lines.map((line) => toFinding(JSON.parse(line) as LdapTestResult));
 }
 
-function toFinding({
-  name,
-  host,
-  port,
-  base,
-  failed,
-  reason = "",
-}: LdapTestResult): PreflightFinding {
+function toFinding(result: LdapTestResult): PreflightFinding {
+  const { name, host, port, base, failed, reason = "" } = result;
   const server = `${name} (${host}:${port})`;
   if (failed === undefined) return pass(`The front-end can search ${base} on ${server}.`);
   const messages = {

@@ -6,10 +6,8 @@ import type { PreflightContext } from "../context";
 import { pass, warn, type PreflightFinding } from "../result";
 
 /** Checks that the cluster has a load balancer, if the stack needs one. */
-export async function checkLoadBalancer({
-  api,
-  stack,
-}: PreflightContext): Promise<PreflightFinding[]> {
+export async function checkLoadBalancer(context: PreflightContext): Promise<PreflightFinding[]> {
+  const { api, stack } = context;
   const desired = listDesiredObjects(stack, "Service").filter(isLoadBalancer);
   if (desired.length === 0) return [pass("Not needed: no Service has type LoadBalancer.")];
   const mixed = desired.filter(hasBothProtocols).map(getName).join(", ");

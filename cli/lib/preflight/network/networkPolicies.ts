@@ -9,10 +9,8 @@ import { fail, type PreflightFinding, pass } from "../result";
 type Direction = "Ingress" | "Egress";
 
 /** Checks that no existing NetworkPolicy isolates the stack's pods. */
-export async function checkNetworkPolicies({
-  api,
-  stack,
-}: PreflightContext): Promise<PreflightFinding[]> {
+export async function checkNetworkPolicies(context: PreflightContext): Promise<PreflightFinding[]> {
+  const { api, stack } = context;
   const blocked = await findBlockedTraffic(api, stack);
   return blocked.length > 0
     ? blocked.map(fail)

@@ -17,7 +17,7 @@ describe("onecfg key", () => {
     ["größe/wert", ["größe", "wert"], "größe/wert"],
   ] as const) {
     it(`parses and formats ${path}`, () => {
-      expect(parseOnecfgKey(path)).to.deep.equal({ levels, word: token });
+      expect(parseOnecfgKey(path)).to.deep.equal({ levels, token });
       expect(onecfgKeyRule(true)(path)).to.equal(undefined);
     });
   }

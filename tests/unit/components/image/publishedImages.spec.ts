@@ -40,7 +40,7 @@ describe("the preflight check of an upgrade with the published image", () => {
       inputs("7.2.0"),
       inputs("7.4.0"),
     );
-    expect(violation).to.match(/^version: .* 7\.2\.0 to 7\.4\.0 .*Could not connect to downloads/);
+    expect(violation).to.match(/^version: .* 7\.2\.0 to 7\.4\.0\b.*Could not connect to downloads/);
   });
 
   it("passes if the version is unchanged, the front-end is new, or the migrators are available", () => {

@@ -105,7 +105,7 @@ echo "$@" >>"$CALLS"`;
     process.env["BROKEN"] = "3";
     expect(await write()).to.deep.equal({
       code: 1,
-      text: "docker save fails: exit code 3\n",
+      text: "docker save failed: exit code 3\n",
     });
     expect(readdirSync(scratch.at("bundle"))).to.deep.equal(["dev"]);
     expect(existsSync(scratch.at("bundle/dev/SHA256SUMS"))).to.equal(true);

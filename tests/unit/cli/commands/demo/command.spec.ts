@@ -222,7 +222,7 @@ esac
   it("isn't created if the kubeconfig is unreadable", async () => {
     operation.write("kubeconfig", "users: [");
     const { said } = await operation.run("demo");
-    expect(said).to.match(/kubeconfig can't be read as a kubeconfig/);
+    expect(said).to.match(/Kubeconfig .* can't be parsed/);
   });
 
   it("needs kind, k3d or minikube", async () => {

@@ -110,7 +110,7 @@ describe("the demo's image", () => {
       .map((call) => call.split(" ").slice(0, 3).join(" "));
     const [inspect, load] = ["docker image inspect", "kind load docker-image"];
     expect(commands).to.deep.equal([inspect, "docker build --tag", load, inspect, load]);
-    expect(logged.filter((text) => text.startsWith("Builds"))).to.have.length(1);
+    expect(logged.filter((text) => text.startsWith("Building"))).to.have.length(1);
   });
 
   it("is built for ARM if the cluster has only ARM nodes", async () => {
@@ -137,9 +137,9 @@ describe("the demo's image", () => {
         evaluating(),
       ).catch(String);
     expect(await outcome("kind-lab", [buildNode("s390x"), buildNode("s390x")])).to.match(
-      /have s390x processors, for which OpenNebula has no packages/,
+      /are s390x, for which OpenNebula has no packages/,
     );
-    expect(await outcome("production", [buildNode("amd64")])).to.match(/--registry is missing/);
+    expect(await outcome("production", [buildNode("amd64")])).to.match(/--registry is required/);
     expect(calls()).to.deep.equal([]);
   });
 

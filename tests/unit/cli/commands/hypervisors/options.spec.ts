@@ -58,7 +58,7 @@ describe("hypervisors arguments", () => {
   }
 
   for (const [args, detail] of [
-    [["stop", "kvm1"], /stop.*drain, patch, resume, forecast, dead/],
+    [["stop", "kvm1"], /Unknown command .stop.[^]*hypervisors --help/],
     [["drain", "--all"], /--all .*patch/],
     [["drain", "kvm1", "--without", "kvm2"], /--without .*forecast/],
     [["forecast", "--without"], /--without/],
@@ -70,7 +70,7 @@ describe("hypervisors arguments", () => {
 
   it("are rejected if npm separated an option from its value", () => {
     expect(() => parse(["drain", "kvm1", "live"], { npm_config_stack: "true" })).to.throw(
-      "npm swallowed",
+      "npm separated --stack",
     );
   });
 });

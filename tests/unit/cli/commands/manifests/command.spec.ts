@@ -32,7 +32,7 @@ describe("the summary of a rehearsal", () => {
 
   it("has no section for what isn't there", () => {
     expect(textOf({})).to.equal(
-      "Rehearsal of cloud, stack dev: nothing is deployed.\n\nManifests in out:\n",
+      "Dry run of cloud, stack dev: nothing is deployed.\n\nManifests in out:\n",
     );
   });
 
@@ -107,9 +107,7 @@ describe("what start prints", () => {
     const text = overview(found, "out");
     expect(text).to.match(/OpenNebula +7\.4\.0, one in namespace one, 1 pod\n/);
     expect(text).to.contain("Volumes      data-one-0 (20Gi)\n");
-    expect(text).to.contain(
-      "Still missing: machines to run on (`hypervisors`), backups (`backup`)",
-    );
+    expect(text).to.contain("Still missing: hosts for VMs (`hypervisors`), backups (`backup`)");
     expect(text).to.contain("npx opennebula-kubernetes up ");
     expect(text.trimEnd().split("\n")).to.have.lengthOf.at.most(15);
   });

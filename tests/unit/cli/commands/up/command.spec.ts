@@ -145,7 +145,7 @@ describe("up, preview, refresh and destroy", () => {
     it("fails before running Pulumi if the cluster isn't configured", async () => {
       createStack();
       const missing = await operation.run("up", { KUBECONFIG: "" });
-      expect(missing.said).to.contain("There is no cluster to connect to");
+      expect(missing.said).to.contain("No cluster to connect to");
       createStack({ providers: { default: { context: "gone" } } });
       const gone = await operation.run("destroy");
       expect(gone.said).to.match(/no context "gone".*add --run-program/);

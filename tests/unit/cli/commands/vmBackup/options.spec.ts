@@ -22,6 +22,6 @@ describe("vm-backup arguments", () => {
   it("are rejected for an unknown action, or an option of another action", () => {
     expect(() => parse("list --disk 1")).to.throw(/--disk .*restore/);
     expect(() => parse("export web1 --in-place")).to.throw(/--in-place .*restore/);
-    expect(() => parse("erase web1")).to.throw(/erase.*list, restore, file, export/);
+    expect(() => parse("erase web1")).to.throw(/Unknown command .erase.[^]*vm-backup --help/);
   });
 });

@@ -30,7 +30,7 @@ describe("checkPulumiVersion", () => {
   }
 
   it("fails if Pulumi isn't installed", async () => {
-    const pulumi = Object.assign(new PulumiStub(), { ask: () => Promise.reject(missing) });
+    const pulumi = Object.assign(new PulumiStub(), { query: () => Promise.reject(missing) });
     const finding = await checkPulumiCli(pulumi, execOptions, undefined);
     expect(formatPreflightFindings(addSubject("Engine", finding))).to.match(
       /^fails .*no pulumi command on PATH; install/,
@@ -48,7 +48,7 @@ describe("checkStateBackend", () => {
     [
       "warns without a backend",
       () => Promise.resolve(undefined),
-      /^warning .*run npx opennebula-kubernetes pulumi login/,
+      /^warning .*Run npx opennebula-kubernetes pulumi login/,
     ],
     ["is skipped if Pulumi isn't installed", () => Promise.reject(missing), /^warning .*Skipped/],
   ] as const) {

@@ -18,14 +18,14 @@ async function clearJobs(pending: Json, code = 0) {
     deployment: { resources: [{ id: "a" }], pending_operations: pending },
   };
   let written: JsonObject | undefined;
-  const ask = ([, action = ""]: readonly string[], _: unknown, input = "") => {
+  const query = ([, action = ""]: readonly string[], _: unknown, input = "") => {
     if (action === "export") {
       return Promise.resolve({ code: 0, stdout: JSON.stringify(state), stderr: "" });
     }
     written = JSON.parse(input) as JsonObject;
     return Promise.resolve({ code, stdout: "", stderr: "error: locked" });
   };
-  const pulumi = Object.assign(new PulumiStub(), { ask });
+  const pulumi = Object.assign(new PulumiStub(), { query });
   const count = await clearInterruptedJobs(new Backend(pulumi, "dev", { cwd: ".", env: {} }));
   return { count, written, state };
 }
