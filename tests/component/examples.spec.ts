@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { summary } from "../../cli/commands/manifests/summary";
+import { formatEvaluation } from "../../cli/commands/manifests/summary";
 import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { packageName } from "../../components/util";
 import { OpenNebula, type OpenNebulaArgs } from "../../index";
@@ -17,7 +17,7 @@ const schema = readFileSync(join(projectFolder, "schema.json"), "utf8");
 /** Compares the summary of an evaluation with its snapshot. */
 function expectSummarySnapshot(name: string, evaluation: Evaluation): void {
   // Keep only resources and outputs, and mask name hashes, which change with every script of the image.
-  const [shown = ""] = summary(evaluation, ".").split("\n\nKnown after");
+  const [shown = ""] = formatEvaluation(evaluation, ".").split("\n\nKnown after");
   expectSnapshot(`examples/${name}`, `${shown.replace(/-[0-9a-f]{8}\b/g, "-<hash>")}\n`);
 }
 
@@ -35,7 +35,7 @@ describe("offline evaluation of the shipped stacks", () => {
   it("is deterministic", async () => {
     const cwd = join(examples, "cloud");
     const [first, second] = [await rehearseHere({ cwd }), await rehearseHere({ cwd })];
-    expect(summary(second, ".")).to.equal(summary(first, "."));
+    expect(formatEvaluation(second, ".")).to.equal(formatEvaluation(first, "."));
     expect(second.files.map(({ text }) => text)).to.deep.equal(
       first.files.map((file) => file.text),
     );

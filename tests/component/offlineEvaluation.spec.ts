@@ -4,7 +4,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import { load } from "js-yaml";
-import { document, summary } from "../../cli/commands/manifests/summary";
+import { formatEvaluation, formatEvaluationJson } from "../../cli/commands/manifests/summary";
 import type { Evaluation } from "../../cli/lib/evaluate/evaluate";
 import { rehearseFunction, rehearseHere } from "../support/inProcess";
 import { fixture, projectFolder } from "../support/projectFiles";
@@ -21,8 +21,8 @@ const getManifestText = ({ files }: Evaluation, name: RegExp): string =>
 /** Concatenates everything that is displayed or written. */
 function getAllOutput(evaluation: Evaluation): string {
   return [
-    summary(evaluation, "."),
-    document(evaluation, "."),
+    formatEvaluation(evaluation, "."),
+    formatEvaluationJson(evaluation, "."),
     ...evaluation.files.map(({ text }) => text),
   ].join();
 }
@@ -62,7 +62,10 @@ describe("offline evaluation of a program with many resource kinds", () => {
   });
 
   it("never displays a secret, even when secrets are written", () => {
-    const shown = getAllOutput(evaluation) + summary(withSecrets, ".") + document(withSecrets, ".");
+    const shown =
+      getAllOutput(evaluation) +
+      formatEvaluation(withSecrets, ".") +
+      formatEvaluationJson(withSecrets, ".");
     for (const secret of ["correct-horse-battery", "registry-password", "AAABAFsNXTvZ"]) {
       expect(shown.includes(secret), secret).to.equal(false);
       expect(shown.includes(Buffer.from(secret).toString("base64")), secret).to.equal(false);
@@ -70,7 +73,7 @@ describe("offline evaluation of a program with many resource kinds", () => {
   });
 
   it("shows resources, images, outputs, placeholders and warnings", () => {
-    const text = summary(evaluation, ".");
+    const text = formatEvaluation(evaluation, ".");
     expect(text).to.match(/Group group\n(.*\n)* {5}└─ StatefulSet everything \(set\)\n/);
     expect(text).to.contain("everything:1234\n    context program\n    platform linux/amd64");
     expect(text).to.contain("PASSWORD=[secret]").and.to.contain("secretOutput: [secret]");
@@ -145,7 +148,9 @@ describe("offline evaluation of a custom program", () => {
     });
     const data = "arn: placeholder-for-b\n  part: placeholder-for-b\n";
     expect(getManifestText(evaluation, /configmap/)).to.contain(data);
-    expect(summary(evaluation, ".")).to.contain("placeholder-for-b: a value of Bucket b\n");
+    expect(formatEvaluation(evaluation, ".")).to.contain(
+      "placeholder-for-b: a value of Bucket b\n",
+    );
     expect(evaluation.outputs).to.deep.equal({ arn: "placeholder-for-output-arn" });
   });
 
@@ -170,7 +175,7 @@ describe("offline evaluation of a custom program", () => {
     });
     expect(getManifestText(evaluation, /configmap/)).to.contain("name: service\n  space: there\n");
     expect(getManifestText(evaluation, /configmap/)).to.contain("namespace: home\n");
-    expect(summary(evaluation, ".")).not.to.contain("Service found");
+    expect(formatEvaluation(evaluation, ".")).not.to.contain("Service found");
   });
 });
 
@@ -185,7 +190,9 @@ describe("offline evaluation of a front-end", () => {
   it("hides the oneadmin password, and writes a plaintext one on request", async () => {
     expect(getAllOutput(await evaluate("correct-horse-battery"))).not.to.contain("correct-horse");
     const shown = await evaluate("correct-horse-battery", true);
-    expect(summary(shown, ".") + document(shown, ".")).not.to.contain("correct-horse");
+    expect(formatEvaluation(shown, ".") + formatEvaluationJson(shown, ".")).not.to.contain(
+      "correct-horse",
+    );
     const secret = (evaluation: Evaluation): string =>
       getManifestText(evaluation, /secret-.*credentials/);
     expect(secret(shown)).to.contain("oneadmin-password: correct-horse-battery\n");

@@ -38,7 +38,7 @@ export function registrationOf(
 export function rehearsalOf(overrides: Partial<Evaluation> = {}): Evaluation {
   return {
     project: "cloud",
-    projectFolder: "/cloud",
+    projectDir: "/cloud",
     stack: "dev",
     defaultProvider: {},
     hasEnvironment: false,

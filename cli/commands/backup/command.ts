@@ -5,6 +5,7 @@ import type { CommandResult, CommandContext } from "../../lib/pulumi/commandCont
 import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, parseStackOptions, stackOption } from "../../lib/pulumi/stackOptions";
 import { toSingleLine } from "../../lib/terminal/output";
+import { formatJson } from "../../lib/util/json";
 import { formatMebibytes } from "../../lib/util/text";
 import { backUpFrontEnds, type BackupRun } from "./backupJob";
 

@@ -20,6 +20,7 @@ import {
   createStackCommand,
 } from "../../lib/pulumi/stackOptions";
 import { UsageError } from "../../lib/util/errors";
+import { formatJson } from "../../lib/util/json";
 import { formatMebibytes } from "../../lib/util/text";
 import type { BundleManifest } from "./manifest";
 import { writeBundle } from "./writeBundle";

@@ -16,7 +16,7 @@ import {
 import { warn } from "../../lib/terminal/output";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
-import type { JsonObject } from "../../lib/util/json";
+import { type JsonObject, formatJson } from "../../lib/util/json";
 import { repairFindings } from "./repair";
 import { getCheckExitCode, addStackToHints, formatCheckScope, formatCheckResult } from "./report";
 import { runSmokeTest } from "./smokeTest";

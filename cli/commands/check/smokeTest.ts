@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type CheckResult } from "../../lib/frontend/checkFindings";
 import type { EntrypointRunner } from "../../lib/frontend/entrypoint";
 import type { Log } from "../../lib/kubernetes/execStreams";
-import type { JsonObject } from "../../lib/util/json";
+import { type JsonObject, formatJson } from "../../lib/util/json";
 import { renderSmokeTestReport, summarizeSmokeTest } from "./renderMarkdown";
 import { parseSmokeTestResult, filterTestCases } from "./smokeTestResult";
 

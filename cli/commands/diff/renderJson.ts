@@ -1,5 +1,6 @@
 import { type EnginePreview, type StackPlan, getVerdict } from "../../lib/plan/plan";
 import { formatFieldChanges, sortSteps } from "../../lib/plan/render/text";
+import { formatJson } from "../../lib/util/json";
 
 /** Renders the plans as JSON. Keys with unknown values are omitted. */
 export function renderPlanJson(plans: readonly StackPlan[]): string {

@@ -1,6 +1,7 @@
 import { flag } from "../../lib/args/commandSpec";
 import { getPreflightExitCode, formatPreflightFindings } from "../../lib/preflight/result";
 import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/stackOptions";
+import { formatJson } from "../../lib/util/json";
 import { runPreflightChecks } from "./runChecks";
 
 const spec = {

@@ -11,6 +11,7 @@ import { openStack } from "../../lib/pulumi/openStack";
 import { parseStackArguments, resolveStackOptions } from "../../lib/pulumi/stackOptions";
 import { print } from "../../lib/terminal/output";
 import { UsageError } from "../../lib/util/errors";
+import { formatJson } from "../../lib/util/json";
 import { formatList } from "../../lib/util/text";
 import { hypervisorsSpec } from "./actions";
 import { type HypervisorsRequest, parseHypervisorsRequest } from "./options";

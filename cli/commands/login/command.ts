@@ -1,5 +1,6 @@
 import { formatSunstoneLogin } from "../../lib/frontend/sunstonePortForward";
 import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/stackOptions";
+import { formatJson } from "../../lib/util/json";
 import { readLoginsFromCluster } from "./fromCluster";
 import { readLoginsFromState } from "./fromState";
 import { verifyLogins } from "./verifyPassword";

@@ -4,7 +4,7 @@ import type { ImageBuild } from "../../lib/evaluate/resources/imageBuilds";
 import { getResourceClass, type Registration } from "../../lib/evaluate/resources/resource";
 import { placeholderPrefix } from "../../lib/evaluate/resources/secrets";
 import { getKind, getName } from "../../lib/kubernetes/objectMeta";
-import type { Json } from "../../lib/util/json";
+import { type Json, formatJson } from "../../lib/util/json";
 
 /** Formats the output of `manifests --verbose`. `out` is the directory of the manifests. */
 export function formatEvaluation(evaluation: Evaluation, out: string): string {

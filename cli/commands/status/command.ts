@@ -1,6 +1,7 @@
 import { openStack } from "../../lib/pulumi/openStack";
 import { jsonOption, stackOption, createStackCommand } from "../../lib/pulumi/stackOptions";
 import { readPlanTotals } from "../../lib/pulumi/state/stackTags";
+import { formatJson } from "../../lib/util/json";
 import { readStackStatus } from "./stackStatus";
 import { formatStatusTable } from "./table";
 

@@ -12,6 +12,7 @@ import {
 } from "../../lib/pulumi/stackOptions";
 import type { Backend } from "../../lib/pulumi/state/backend";
 import { writeForecasts } from "../../lib/pulumi/state/stackTags";
+import { formatJson } from "../../lib/util/json";
 import { buildBackupReader } from "./backup/readerPod";
 import type { FrontEndClone } from "./clone/clone";
 import { ensureCloneImages } from "./clone/ensureImages";

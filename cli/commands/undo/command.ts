@@ -17,7 +17,7 @@ import {
 import { toSingleLine } from "../../lib/terminal/output";
 import { createTerminalPrompter, type Prompter } from "../../lib/terminal/prompt";
 import { UsageError } from "../../lib/util/errors";
-import { type JsonObject, getString, getStrings } from "../../lib/util/json";
+import { type JsonObject, getString, getStrings, formatJson } from "../../lib/util/json";
 import {
   type ObjectChange,
   parseObjectChanges,

@@ -1,3 +1,4 @@
+import { Command, CommanderError, Option as CommanderOption } from "commander";
 import { UsageError } from "../util/errors";
 import { capitalize } from "../util/text";
 import type { OptionSpec, OptionSpecs } from "./commandSpec";

@@ -1,5 +1,4 @@
 import { isObject, type Json } from "../../../components/util";
-import { asObject, getObject, getString } from "./json";
 
 export {
   asObject,

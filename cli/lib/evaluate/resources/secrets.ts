@@ -53,7 +53,7 @@ export function maskSecrets(value: Json, mask: string): Json {
 /** Replaces each secret scalar with a placeholder, and preserves the structure of maps and lists. */
 export function concealSecrets(value: Json, owner: string): Json {
   return replaceSecrets(value, (secret, path) =>
-    mapScalars(secret, path, (parseNested) => createPlaceholder(owner, ...parseNested.slice(-1))),
+    mapScalars(secret, path, (nested) => createPlaceholder(owner, ...nested.slice(-1))),
   );
 }
 
@@ -104,10 +104,10 @@ export function mapScalars(
   path: readonly string[],
   change: (path: readonly string[], scalar: boolean | number | string) => Json,
 ): Json {
-  const visit = (part: Json, parseNested: readonly string[]): Json | undefined => {
+  const visit = (part: Json, partPath: readonly string[]): Json | undefined => {
     const secret = unwrapSecret(part);
-    if (secret !== undefined) return mapScalars(secret, parseNested, change);
-    return typeof part === "object" ? undefined : change(parseNested, part);
+    if (secret !== undefined) return mapScalars(secret, partPath, change);
+    return typeof part === "object" ? undefined : change(partPath, part);
   };
   return replaceDeep(value, visit, path);
 }

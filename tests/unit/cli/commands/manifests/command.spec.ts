@@ -1,6 +1,9 @@
 import { expect } from "chai";
-import { overview } from "../../../../../cli/commands/manifests/overview";
-import { document, summary } from "../../../../../cli/commands/manifests/summary";
+import { formatOverview } from "../../../../../cli/commands/manifests/overview";
+import {
+  formatEvaluation,
+  formatEvaluationJson,
+} from "../../../../../cli/commands/manifests/summary";
 import type { Evaluation } from "../../../../../cli/lib/evaluate/evaluate";
 import type { ManifestFile } from "../../../../../cli/lib/evaluate/manifests/files";
 import type { ImageBuild } from "../../../../../cli/lib/evaluate/resources/imageBuilds";
@@ -28,7 +31,8 @@ const file = (value: string, confidential: boolean): ManifestFile => ({
 });
 
 describe("the summary of a rehearsal", () => {
-  const textOf = (found: Partial<Evaluation>): string => summary(rehearsalOf(found), "out");
+  const textOf = (found: Partial<Evaluation>): string =>
+    formatEvaluation(rehearsalOf(found), "out");
 
   it("has no section for what isn't there", () => {
     expect(textOf({})).to.equal(
@@ -89,7 +93,10 @@ describe("the summary of a rehearsal", () => {
   });
 
   it("is a document for programs, with what may be shown in any case", () => {
-    const text = document(rehearsalOf({ images: [image], files: [file("canary", true)] }), "out");
+    const text = formatEvaluationJson(
+      rehearsalOf({ images: [image], files: [file("canary", true)] }),
+      "out",
+    );
     expect(text).not.to.contain("canary");
     expect(JSON.parse(text)).to.deep.include({
       project: "cloud",
@@ -104,7 +111,7 @@ describe("the summary of a rehearsal", () => {
 describe("what start prints", () => {
   it("is what somebody gets, what is missing and what to type next, in 15 lines", async () => {
     const found = await rehearseFunction(() => new OpenNebula("one", minimal));
-    const text = overview(found, "out");
+    const text = formatOverview(found, "out");
     expect(text).to.match(/OpenNebula +7\.4\.0, one in namespace one, 1 pod\n/);
     expect(text).to.contain("Volumes      data-one-0 (20Gi)\n");
     expect(text).to.contain("Still missing: hosts for VMs (`hypervisors`), backups (`backup`)");
@@ -115,7 +122,7 @@ describe("what start prints", () => {
   it("says which address a load balancer gives, and leaves out what isn't missing", async () => {
     const expose = { type: "LoadBalancer" } as const;
     const args = { ...minimal, expose, backup: {}, hypervisors: [{ name: "kvm1" }] };
-    const text = overview(await rehearseFunction(() => new OpenNebula("one", args)), "out");
+    const text = formatOverview(await rehearseFunction(() => new OpenNebula("one", args)), "out");
     expect(text).to.contain("port 2616 of the address that the cluster gives to Service one");
     expect(text)
       .to.match(/Hypervisors +kvm1\n/)
@@ -123,7 +130,10 @@ describe("what start prints", () => {
   });
 
   it("has warnings last, and names the stack in what to type", () => {
-    const text = overview(rehearsalOf({ stack: "live", warnings: ["the port is open."] }), "out");
+    const text = formatOverview(
+      rehearsalOf({ stack: "live", warnings: ["the port is open."] }),
+      "out",
+    );
     expect(text)
       .to.contain("up --stack live")
       .and.match(/\n\nWarning: the port is open\.\n$/);

@@ -13,7 +13,7 @@ describe("splitArguments", () => {
     it(`passes "${command}" through unchanged after the options "${own}"`, () => {
       const line = [own, separator ?? "", command].join(" ");
       const parts = splitArguments(line.split(" ").filter((arg) => arg !== ""));
-      expect([parts.own.join(" "), parts.command.join(" ")]).to.deep.equal([own, command]);
+      expect([parts.optionArgs.join(" "), parts.command.join(" ")]).to.deep.equal([own, command]);
     });
   }
 });
