@@ -79,7 +79,8 @@ function listAllNames(
   const last = [
     ...expose.externalIPs,
     ...listClusterNames(settings),
-    ...["localhost", "127.0.0.1"],
+    "localhost",
+    "127.0.0.1",
     // VMs connect to this address of the hypervisors' transparent proxy.
     ...(tproxy.enabled ? [proxyAddress] : []),
   ];

@@ -68,7 +68,7 @@ async function adoptFrontEnds(
   const program = {
     restores: async (name: string): Promise<boolean> =>
       "restore" in ((await context.getDesiredState())?.frontEnds?.[name] ?? {}),
-    fault: context.getProgramError,
+    getError: context.getProgramError,
   };
   if (tracksAllFrontEnds(stateResources) && !isStale) {
     if (!isNewCloud) await checkDatabaseExists(api, stateResources, program);

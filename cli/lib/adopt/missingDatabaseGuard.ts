@@ -21,7 +21,7 @@ interface Program {
   /** Returns true if the front-end is configured to restore a backup. */
   readonly restores: (frontEnd: string) => Promise<boolean>;
   /** Returns the program's error message, or undefined if the program succeeds. */
-  readonly fault: () => Promise<string | undefined>;
+  readonly getError: () => Promise<string | undefined>;
 }
 
 /**
@@ -55,7 +55,7 @@ export async function checkDatabaseExists(
     const volume = await findRetainedVolume(api, name, namespace);
     // Once `claimRef.uid` is cleared, the next PVC binds to the volume and its data.
     if (volume !== undefined && !isReserved(volume)) continue;
-    const message = await formatMessage(api, name, namespace, volume, await program.fault());
+    const message = await formatMessage(api, name, namespace, volume, await program.getError());
     throw new UsageError("DatabaseLost", message);
   }
 }

@@ -8,7 +8,7 @@ import { maskSecrets, revealSecrets } from "../evaluate/resources/secrets";
 import { isFrontEnd } from "../kubernetes/frontEndObjects";
 import { getKind, getName } from "../kubernetes/objectMeta";
 import { asObject, type JsonObject, mapObject, getString } from "../util/json";
-import type { StackOptions } from "./stackOptions";
+import type { StackOptions } from "./selectedStack";
 
 /** A Kubernetes resource that the stack's program declares. */
 export interface DesiredResource {

@@ -3,6 +3,21 @@ import { readProject } from "../yaml/projectFile";
 import type { ExecOptions, PulumiCli } from "./cli/runner";
 import { listBackendCandidates } from "./state/localBackend";
 
+/** The options that all commands that read a stack share. */
+export interface StackOptions {
+  readonly stack: string;
+  /** The project directory. */
+  readonly cwd: string;
+  /** Path of the program. Undefined for the one in Pulumi.yaml. */
+  readonly program: string | undefined;
+  /** Print the result as one JSON document. */
+  readonly json: boolean;
+  /** The `requiredPulumiVersion` of Pulumi.yaml. */
+  readonly requiredEngine: string | undefined;
+  /** Suppress the program's output. */
+  readonly quiet?: boolean | undefined;
+}
+
 /**
  * Returns the stack to use without --stack: the one selected in Pulumi, otherwise the project's only stack, otherwise
  * "dev".

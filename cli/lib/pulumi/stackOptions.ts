@@ -18,26 +18,11 @@ import { toStackName } from "../args/suggestions";
 import { UsageError } from "../util/errors";
 import { readProject } from "../yaml/projectFile";
 import type { CommandContext, CommandResult, CommandHandler } from "./commandContext";
-import { getSelectedStack } from "./selectedStack";
-
-/** The options that all commands that read a stack share. */
-export interface StackOptions {
-  readonly stack: string;
-  /** The project directory. */
-  readonly cwd: string;
-  /** Path of the program. Undefined for the one in Pulumi.yaml. */
-  readonly program: string | undefined;
-  /** Print the result as one JSON document. */
-  readonly json: boolean;
-  /** The `requiredPulumiVersion` of Pulumi.yaml. */
-  readonly requiredEngine: string | undefined;
-  /** Suppress the program's output. */
-  readonly quiet?: boolean | undefined;
-}
+import { getSelectedStack, type StackOptions } from "./selectedStack";
 
 type PulumiContext = Pick<CommandContext, "execOptions" | "pulumi">;
 
-export { stackOption };
+export { stackOption, type StackOptions };
 export const jsonOption = flag("print JSON");
 export const frontEndOption = option("NAME", "front-end name, if the stack has several");
 

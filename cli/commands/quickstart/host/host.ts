@@ -125,7 +125,7 @@ function probePort(options: NetConnectOpts, event: string, pattern?: RegExp): Pr
     socket.once(event, (data) => {
       resolve(pattern?.test(String(data)) ?? true);
     });
-    for (const failure of ["error", "timeout", "close"])
-      socket.on(failure, resolve.bind(null, false));
+    const fail = resolve.bind(null, false);
+    socket.on("error", fail).on("timeout", fail).on("close", fail);
   }).finally(() => socket.destroy());
 }
