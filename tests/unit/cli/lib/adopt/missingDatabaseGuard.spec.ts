@@ -4,7 +4,10 @@ import type { JsonObject } from "../../../../../cli/lib/util/json";
 import { clusterForEach } from "../../../../support/apiStub";
 import { expectRejection } from "../../../../support/errors";
 
-const program = { restores: () => Promise.resolve(false), fault: () => Promise.resolve(undefined) };
+const program = {
+  restores: () => Promise.resolve(false),
+  getError: () => Promise.resolve(undefined),
+};
 
 const buildObject = (kind: string, name: string, spec: JsonObject, more: JsonObject = {}) => {
   const labels = { "app.kubernetes.io/name": "opennebula", "app.kubernetes.io/instance": "one" };
