@@ -170,7 +170,7 @@ export async function deliverImages(
   // The user may lack permission to list nodes.
   const nodes = localImages.length === 0 ? [] : await api.list("v1", "Node").catch(() => []);
   for (const image of localImages) {
-    if (nodes.length > 0 && nodes.every((node) => hasImage(node, image.name))) continue;
+    if (nodes.length > 0 && nodes.every((node) => isImageOnNode(node, image.name))) continue;
     const delivery = planDelivery(image.name, login, nodes);
     if (delivery === undefined) {
       log(
@@ -182,7 +182,7 @@ export async function deliverImages(
   }
 }
 
-function hasImage(node: JsonObject, name: string): boolean {
+function isImageOnNode(node: JsonObject, name: string): boolean {
   const names = getObjects(node, "status", "images").flatMap((image) => getStrings(image, "names"));
   return names.some((stored) => stored === name || stored.endsWith(`/${name}`));
 }
