@@ -139,7 +139,7 @@ describe("the `diff` command", () => {
       expect(body).to.contain(
         "[the job summary](https://github.example/cloud/infrastructure/actions/runs/11)",
       );
-      expect(summary()).to.contain("long 899").and.not.contain("Not all");
+      expect(summary()).to.contain("long 899").and.not.contain("truncated");
     });
   });
 });
