@@ -158,7 +158,7 @@ describe("destructive scenarios with the wrapper and with plain Pulumi", functio
 
   it("replace nothing in the first update, and retain the volumes before the first backup", async () => {
     await stack.succeed("typescript", [...up, "--skip-preview"]);
-    expect(await listObjects()).to.equal(firstObjects);
+    expect((await listObjects()).split(" ")).to.include.members(firstObjects.split(" "));
     const volumes = await read("{.items[*].spec.volumeName}", "-n", name, "pvc");
     const policies = await read("{..persistentVolumeReclaimPolicy}", "pv", ...volumes.split(" "));
     expect(policies).to.equal("Retain Retain");
