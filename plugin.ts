@@ -1,26 +1,4 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import * as pulumi from "@pulumi/pulumi";
-import { componentType, packageRoot } from "./components/util";
-import { OpenNebula } from "./index";
+// Entry point of the released plugin, and of the plugin's executable.
+import { readSchema, serve } from "./provider";
 
-/** Constructs the component for Pulumi's plugin protocol. */
-async function construct(
-  name: string,
-  type: string,
-  inputs: pulumi.Inputs,
-  options: pulumi.ComponentResourceOptions,
-): Promise<pulumi.provider.ConstructResult> {
-  if (type !== componentType) throw new Error(`Unknown component type ${type}.`);
-  const component: unknown = Reflect.construct(OpenNebula, [name, inputs, options]);
-  if (!(component instanceof OpenNebula)) throw new Error(`${type} can't be constructed.`);
-  const { urn, ...fields } = component;
-  const outputs = Object.entries(fields).filter(([, value]) => pulumi.Output.isInstance(value));
-  return Promise.resolve({ urn, state: Object.fromEntries(outputs) });
-}
-
-// Use the schema generated at release time: deriving it takes seconds, and the standalone executable has no sources.
-const schema = readFileSync(join(packageRoot(), "schema.json"), "utf8");
-const { version } = JSON.parse(schema) as { version: string };
-
-void pulumi.provider.main({ version, schema, construct }, process.argv.slice(2));
+serve(readSchema());
