@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { checkLabels, type Scope, getSelectorLabels } from "../kubernetes";
 import {
   checkFields,
+  checkWhenKnown,
   labelKeyRule,
   labelValueRule,
   objectNameRule,
@@ -24,7 +25,7 @@ export interface Scheduling {
    */
   nodeSelector?: Record<string, pulumi.Input<string>>;
   /** Tolerations of the pods. Default: none. */
-  tolerations?: k8s.types.input.core.v1.Toleration[];
+  tolerations?: pulumi.Input<k8s.types.input.core.v1.Toleration[]>;
   /** Node affinity, pod affinity and pod anti-affinity rules. Default: none. */
   affinity?: k8s.types.input.core.v1.Affinity;
   /** Name of an existing PriorityClass. Default: the cluster's default priority. */
@@ -34,18 +35,22 @@ export interface Scheduling {
 /** Validates `scheduling`, except for the affinity, which the API server validates. */
 export function resolveScheduling(problems: Problems, scheduling: Scheduling = {}): Scheduling {
   checkLabels(problems, "scheduling.nodeSelector", scheduling.nodeSelector, labelKeyRule);
-  for (const [index, toleration] of (scheduling.tolerations ?? []).entries()) {
-    checkToleration(problems, `scheduling.tolerations[${index}]`, toleration);
-  }
-  return checkFields(problems, "scheduling", scheduling, {
-    priorityClassName: objectNameRule,
-    tolerations: {
-      key: (key) => (key === "" ? undefined : labelKeyRule(key)),
-      operator: operatorRule,
-      value: labelValueRule,
-      effect: effectRule,
+  const tolerations =
+    scheduling.tolerations && checkWhenKnown(problems, scheduling.tolerations, checkTolerations);
+  return checkFields<Scheduling>(
+    problems,
+    "scheduling",
+    { ...scheduling, ...(tolerations && { tolerations }) },
+    {
+      priorityClassName: objectNameRule,
+      tolerations: {
+        key: (key) => (key === "" ? undefined : labelKeyRule(key)),
+        operator: operatorRule,
+        value: labelValueRule,
+        effect: effectRule,
+      },
     },
-  });
+  );
 }
 
 const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
@@ -62,6 +67,13 @@ const effectRule: Rule<string> = (value) => {
     ? `is not a taint effect. Use one of ${effects.join(", ")}, or omit it to match all effects.`
     : `has the wrong capitalization. Use "${suggestion}".`;
 };
+
+function checkTolerations(problems: Problems, tolerations: Toleration[]): Toleration[] {
+  for (const [index, toleration] of tolerations.entries()) {
+    checkToleration(problems, `scheduling.tolerations[${index}]`, toleration);
+  }
+  return tolerations;
+}
 
 /** Checks that a toleration's fields are consistent with each other. Skips unresolved Outputs. */
 function checkToleration(problems: Problems, property: string, toleration: Toleration): void {

@@ -61,7 +61,7 @@ function buildSamlChanges(saml: SamlSettings): ResolvedSetting[] {
     buildChange(
       authConfigFiles.saml,
       ":identity_providers",
-      buildSamlProviderEntries(saml.identityProviders),
+      pulumi.output(saml.identityProviders).apply(buildSamlProviderEntries),
     ),
     ...signInUrl.map((url) => buildChange(authConfigFiles.fireedge, "auth_redirect", url)),
   ];

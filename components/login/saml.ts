@@ -4,7 +4,9 @@ import {
   certificateInput,
   certificateRule,
   checkFields,
+  checkWhenKnown,
   formatViolation,
+  getIfKnown,
   mapInput,
   type Problems,
   type Rule,
@@ -67,7 +69,7 @@ export interface Saml {
    */
   signInUrl?: pulumi.Input<string>;
   /** Trusted identity providers, at least one. Sets `:identity_providers` in saml_auth.conf. */
-  identityProviders: IdentityProvider[];
+  identityProviders: pulumi.Input<IdentityProvider[]>;
 }
 
 const defaults = { groupField: "member", mappingMode: SamlMappingMode.Strict, defaultGroup: 1 };
@@ -75,7 +77,7 @@ const defaults = { groupField: "member", mappingMode: SamlMappingMode.Strict, de
 export type IdentityProviderSettings = WithDefaults<IdentityProvider, keyof typeof defaults>;
 
 export interface SamlSettings extends WithDefaults<Saml, "acsUrl"> {
-  readonly identityProviders: IdentityProviderSettings[];
+  readonly identityProviders: pulumi.Input<IdentityProviderSettings[]>;
 }
 
 const attributeRule: Rule<string> = (value) =>
@@ -110,10 +112,13 @@ export function resolveSaml(
   publicUrl: pulumi.Input<string> | undefined,
 ): SamlSettings {
   const path = "login.saml";
-  if (saml.identityProviders.length === 0) {
+  const identityProviders = checkWhenKnown(problems, saml.identityProviders, (found, providers) => {
     const violation = "is empty. List at least one provider.";
-    problems.addWithoutValue(`${path}.identityProviders`, violation, "Required");
-  }
+    if (providers.length === 0) {
+      found.addWithoutValue(`${path}.identityProviders`, violation, "Required");
+    }
+    return providers.map((provider) => ({ ...defaults, ...provider }));
+  });
   if (saml.acsUrl === undefined && publicUrl === undefined) {
     const violation =
       "is required if `publicUrl` is not set. Set the top-level `publicUrl` to your URL, such as `publicUrl: https://cloud.example.net`.";
@@ -123,16 +128,12 @@ export function resolveSaml(
     publicUrl ?? "",
     (url) => `${url.replace(/\/$/, "")}/fireedge/api/auth/acs`,
   );
-  const identityProviders = saml.identityProviders.map((provider) => ({
-    ...defaults,
-    ...provider,
-  }));
   return { acsUrl, ...checkFields(problems, path, { ...saml, identityProviders }, rules) };
 }
 
 /** Returns warnings about duplicate issuers, which users may add to rotate a certificate but OpenNebula ignores. */
 export function getDuplicateIssuerWarnings(saml: SamlSettings | undefined): string[] {
-  const issuers = saml?.identityProviders.map(({ issuer }) => issuer) ?? [];
+  const issuers = getIfKnown(saml?.identityProviders ?? [])?.map(({ issuer }) => issuer) ?? [];
   return issuers.flatMap((issuer, index) =>
     typeof issuer !== "string" || issuers.indexOf(issuer) === index
       ? []

@@ -9,8 +9,9 @@ import {
   getIfKnown,
   hostnameSyntaxRule,
   proxyAddressRule,
+  mapInput,
 } from "../validation";
-import { isExternal, ServiceType } from "./service/expose";
+import { hasExternalIps, isExternal, ServiceType } from "./service/expose";
 import { getLoadBalancerAddress } from "./service/loadBalancer";
 import type { NetworkSettings } from "./settings";
 import { onegateServicePort, proxiedOnegateUrl, listProxiedPorts } from "./tproxy";
@@ -43,9 +44,10 @@ export function resolveAddresses(
   services: readonly k8s.core.v1.Service[],
 ): Addresses {
   const { expose, tproxy } = settings;
-  const [externalIP] = expose.externalIPs;
   const isLoadBalancer = expose.type === ServiceType.LoadBalancer;
-  const externalAddress = externalIP === undefined ? undefined : pulumi.output(externalIP);
+  const externalAddress = hasExternalIps(expose)
+    ? pulumi.output(mapInput(expose.externalIPs, ([first = ""]) => first)).apply(String)
+    : undefined;
   const balancer = isLoadBalancer ? getLoadBalancerAddress(services, scope) : externalAddress;
   const inCluster = balancer ?? findClusterIp(settings, services);
   const service = getServiceDnsName(settings);

@@ -31,7 +31,7 @@ export interface ProxiedService {
    * Names (spaces are allowed) or IDs of the virtual networks that get this service. Sets `:networks` of the `:tproxy`
    * entry in OpenNebulaNetwork.conf. Default: all networks.
    */
-  networks?: string[];
+  networks?: pulumi.Input<string[]>;
 }
 
 /** The hypervisors' transparent proxy. Sets `:tproxy` in /var/lib/one/remotes/etc/vnm/OpenNebulaNetwork.conf. */

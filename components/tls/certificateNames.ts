@@ -77,14 +77,13 @@ function listAllNames(
   const { expose, publicUrl, tls, tproxy } = settings;
   const first = [...listPublicHosts(publicUrl), addresses.hostname, addresses.clientAddress];
   const last = [
-    ...expose.externalIPs,
     ...listClusterNames(settings),
     "localhost",
     "127.0.0.1",
     // VMs connect to this address of the hypervisors' transparent proxy.
     ...(tproxy.enabled ? [proxyAddress] : []),
   ];
-  return pulumi.output(concatInputs(first, tls?.names ?? [], last));
+  return pulumi.output(concatInputs(first, tls?.names ?? [], expose.externalIPs, last));
 }
 
 // Includes the short names that the cluster's DNS search path completes.

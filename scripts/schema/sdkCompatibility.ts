@@ -17,19 +17,33 @@ const releasedAsPlain: Readonly<Record<string, readonly string[]>> = {
   Access: ["hypervisorRanges", "clientRanges", "destinations", "proxies", "collectors"],
   AccessPeer: ["namespace"],
   Database: ["port", "name"],
-  Expose: ["loadBalancerClass", "loadBalancerSourceRanges"],
+  Destination: ["ports"],
+  Expose: ["loadBalancerClass", "loadBalancerSourceRanges", "externalIPs"],
   Hypervisor: ["name", "sshPort", "cluster"],
   Image: ["pullSecrets"],
   ImageBuild: ["registry"],
   InternetProxy: ["except"],
   Issuer: ["name"],
+  ProxiedService: ["networks"],
+  Saml: ["identityProviders"],
+  Scheduling: ["tolerations"],
   SunstoneGateway: ["name", "namespace", "sectionName"],
   SunstoneIngress: ["className"],
   Tls: ["names"],
 };
 
 /** Lists whose elements were released as plain values, too. */
-const plainElements = ["hypervisors", "destinations", "proxies", "collectors", "except"];
+const plainElements = [
+  "hypervisors",
+  "destinations",
+  "proxies",
+  "collectors",
+  "except",
+  "ports",
+  "networks",
+  "identityProviders",
+  "tolerations",
+];
 
 /**
  * Keeps released properties `plain` in the schema, and marks that the component accepts Outputs there. Go's SDK would

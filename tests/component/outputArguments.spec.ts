@@ -1,3 +1,4 @@
+import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import { expect } from "chai";
 import type { OpenNebulaArgs } from "../../index";
@@ -13,6 +14,11 @@ const output: Wrap = (value) => pulumi.output(Promise.resolve(value)) as never;
 const unknown: Wrap = () => unknownUntilUpdate() as never;
 
 const powerControl = { ipmi: "192.0.2.91", user: "admin", password: "canary" };
+const proxied = { servicePort: 80, remoteAddr: "192.0.2.80", remotePort: 8080 };
+const identityProvider = {
+  issuer: "https://idp.example.net",
+  certificate: rootCertificates[0] ?? "",
+};
 const login = { host: "db.example.net", username: "one", password: "canary" };
 
 /** Arguments in which `wrap` turns every value that may be an Output into one. */
@@ -44,6 +50,17 @@ const programs: Record<string, (wrap: Wrap) => Partial<OpenNebulaArgs>> = {
       proxies: wrap([{ namespace: "gateways" }]),
       collectors: wrap([{ namespace: "monitoring" }]),
     },
+  }),
+  "nested lists": (wrap) => ({
+    scheduling: { tolerations: wrap([{ key: "dedicated", operator: "Exists" }]) },
+    recovery: {},
+    hypervisors: [{ name: "kvm1", powerControl }],
+    expose: { externalIPs: wrap(["192.0.2.1", "192.0.2.2"]) },
+    tls: { selfSigned: {} },
+    access: { destinations: [{ range: "203.0.113.0/24", ports: wrap([443]) }] },
+    tproxy: { enabled: true, entries: [{ ...proxied, networks: wrap(["private"]) }] },
+    publicUrl: "https://cloud.example.net:2616",
+    login: { saml: { entityId: "one", identityProviders: wrap([identityProvider]) } },
   }),
 };
 
@@ -117,6 +134,16 @@ describe("arguments that are Outputs", () => {
       { access: { clientRanges: pulumi.secret(["canary"]) } },
       "access.clientRanges[0]",
       "NetworkPolicy one",
+    ],
+    [
+      { expose: { externalIPs: output([]) } },
+      "expose.externalIPs: resolved to an empty",
+      "Service one",
+    ],
+    [
+      { scheduling: { tolerations: output([{ value: "a" }]) } },
+      "scheduling.tolerations[0].key",
+      "StatefulSet one",
     ],
     [{ database: { ...login, port: output(70_000) } }, "database.port", "StatefulSet one"],
     [{ database: { ...login, port: output("3306") as never } }, "database.port", "StatefulSet one"],

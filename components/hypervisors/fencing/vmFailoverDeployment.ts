@@ -16,6 +16,7 @@ import {
   buildSecretVolume,
 } from "../../kubernetes";
 import { buildSshClientEnv, sshClientMounts, buildSshClientVolumes } from "../../pod";
+import { concatInputs } from "../../validation";
 import type { EnrollmentDependencies } from "../enrollmentJob";
 import { type FailoverSettings, buildRecoveryPlan } from "./settings";
 
@@ -100,7 +101,7 @@ function buildPodSpec(
   };
   return {
     ...buildBasePodSpec(runtime),
-    tolerations: [...tolerations, ...evictionTolerations],
+    tolerations: concatInputs(tolerations, evictionTolerations),
     serviceAccountName: account,
     terminationGracePeriodSeconds: 5,
     containers: applyContainerLimits(runtime, [container]),

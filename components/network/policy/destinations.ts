@@ -5,7 +5,7 @@ export interface Destination {
   /** CIDR range, such as "203.0.113.0/24". "0.0.0.0/0" allows all IPv4 addresses. */
   range: pulumi.Input<string>;
   /** Allowed TCP ports in the range. Default: all TCP and UDP ports. */
-  ports?: number[];
+  ports?: pulumi.Input<number[]>;
 }
 
 /** An external server that an input refers to, and that the pods therefore need egress to. */

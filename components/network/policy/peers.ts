@@ -25,11 +25,14 @@ export const peerRules = { namespace: objectNameRule, range: cidrRange };
  * Rejects an Output that resolves to an empty allowlist, such as the ranges of hosts that don't exist yet. Kubernetes would
  * read it as "allow everyone".
  */
-export function requireEntries<T>(property: string, list: pulumi.Input<T[]>): pulumi.Input<T[]> {
+export function requireEntries<T>(
+  property: string,
+  list: pulumi.Input<T[]>,
+  effect = "allows every source",
+): pulumi.Input<T[]> {
   if (!isDeferred(list)) return list;
   return checkWhenKnown<T[], T[]>(new Problems(), list, (problems, entries) => {
-    const violation =
-      "resolved to an empty list, which allows every source. Add an entry, or omit it.";
+    const violation = `resolved to an empty list, which ${effect}. Add an entry, or omit it.`;
     if (entries.length === 0) problems.addWithoutValue(property, violation, "Required");
     return entries;
   });

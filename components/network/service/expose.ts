@@ -5,6 +5,7 @@ import {
   cidrRange,
   loadBalancerClassRule,
   externalIP,
+  getIfKnown,
   portRule,
   type Problems,
   type Rule,
@@ -65,7 +66,7 @@ export interface Expose {
    * addresses are rejected. Without a load balancer, the first address takes the place of the load balancer's in all
    * defaults. Kubernetes 1.36 deprecates this field. A load balancer such as MetalLB replaces it. Default: none.
    */
-  externalIPs?: pulumi.Input<string>[];
+  externalIPs?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Run the pod in its node's network, for clusters without a load balancer. Hypervisors then connect to the node. Port
    * 22 must be free on the node, and unprivileged (sysctl net.ipv4.ip_unprivileged_port_start). Requires the Pod
@@ -81,9 +82,14 @@ export type ExposeSettings = WithDefaults<
   "type" | "annotations" | "nodePorts" | "nodePortRange" | "layout" | "hostNetwork" | "externalIPs"
 >;
 
+/** Returns true if `externalIPs` has an address. An Output always does, because it must not resolve to an empty list. */
+export function hasExternalIps({ externalIPs }: ExposeSettings): boolean {
+  return getIfKnown(externalIPs)?.length !== 0;
+}
+
 /** Returns true if the Service has a dedicated external address: a load balancer or an external IP. */
-export function hasExternalAddress({ type, externalIPs }: ExposeSettings): boolean {
-  return type === ServiceType.LoadBalancer || externalIPs.length > 0;
+export function hasExternalAddress(expose: ExposeSettings): boolean {
+  return expose.type === ServiceType.LoadBalancer || hasExternalIps(expose);
 }
 
 /** Returns true if the inputs make the front-end reachable from outside the cluster. */
@@ -99,8 +105,8 @@ export function resolveExpose(problems: Problems, expose: Expose = {}): ExposeSe
     nodePortRange: "30000-32767",
     layout: ServiceLayout.Single,
     hostNetwork: false,
-    externalIPs: [],
     ...expose,
+    externalIPs: requireEntries("expose.externalIPs", expose.externalIPs ?? [], "has no address"),
     ...(expose.loadBalancerSourceRanges && {
       loadBalancerSourceRanges: requireEntries(
         "expose.loadBalancerSourceRanges",
@@ -149,7 +155,7 @@ const freePortRule: Rule<number> = (value) => {
 
 function checkTypeSpecificInputs(problems: Problems, expose: ExposeSettings): void {
   const isLoadBalancer = expose.type === ServiceType.LoadBalancer;
-  const hasExternalTraffic = expose.type !== ServiceType.ClusterIP || expose.externalIPs.length > 0;
+  const hasExternalTraffic = expose.type !== ServiceType.ClusterIP || hasExternalIps(expose);
   // Both Services share an address only with a load balancer, node addresses or external IPs.
   if (expose.layout === ServiceLayout.Split && !isExternal(expose)) {
     const violation = `gives TCP and UDP separate addresses with expose.type "${expose.type}", but hypervisors use only one. Omit it, or use "LoadBalancer".`;

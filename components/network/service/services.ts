@@ -6,14 +6,13 @@ import {
   getHeadlessName,
   getObjectAnnotations,
   buildObjectMetadata,
-  omitIfEmpty,
   type Scope,
   getSelectorLabels,
 } from "../../kubernetes";
 import { beforeChange } from "../../validation";
 import type { NetworkSettings } from "../settings";
 import { hasIngressOrGateway, findPasswordlessAuth } from "../trustedProxy";
-import { type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
+import { hasExternalIps, type ExposeSettings, ServiceLayout, ServiceType } from "./expose";
 import { listExternalPorts } from "./externalPorts";
 import { findAwsUdpWarning, listNodeSshWarnings, claimsNewAddresses } from "./warnings";
 
@@ -40,7 +39,7 @@ export function buildExternalServiceSpec(
       ...toServicePort(port, port.target),
       nodePort: getNodePort(port, expose),
     })),
-    externalIPs: omitIfEmpty(expose.externalIPs),
+    externalIPs: hasExternalIps(expose) ? expose.externalIPs : undefined,
     loadBalancerClass,
     loadBalancerSourceRanges,
     externalTrafficPolicy,

@@ -1,20 +1,20 @@
 import { getPortNumber } from "../../daemons";
 import { type HookInputs, isSameAt, valueAt } from "../../validation";
-import { type ExposeSettings, ServiceType } from "./expose";
+import { type ExposeSettings, hasExternalIps, ServiceType } from "./expose";
 
 const lockoutHint =
   "which makes the node's SSH server unreachable. Move that server to another port first";
 
 /** Lists warnings for settings with which the Service's port 22 may cut off SSH access to the nodes. */
 export function listNodeSshWarnings(expose: ExposeSettings): string[] {
-  const { annotations, externalIPs, loadBalancerClass, nodePorts, type } = expose;
+  const { annotations, loadBalancerClass, nodePorts, type } = expose;
   const hasCustomBalancer = loadBalancerClass !== undefined || Object.keys(annotations).length > 0;
   const ssh = getPortNumber("ssh");
   return [
     type === ServiceType.LoadBalancer &&
       !hasCustomBalancer &&
       `expose.type: "LoadBalancer" uses port ${ssh}. A load balancer that uses node addresses, like the one in k3s, takes over that port, ${lockoutHint}, or install another load balancer, such as MetalLB.`,
-    externalIPs.length > 0 &&
+    hasExternalIps(expose) &&
       `expose.externalIPs uses port ${ssh} of these addresses. If an address belongs to a node, the Service takes over that port, ${lockoutHint}, or use an address that no node has.`,
     nodePorts["ssh"] === ssh &&
       `expose.nodePorts.ssh: ${ssh} takes over that port on every node, ${lockoutHint}.`,
