@@ -20,7 +20,7 @@ export function createBackupPasswords(
   backup: BackupSettings | undefined,
   { backupPasswordGenerations, formerBackupPassword: previous }: KeyRotationSettings,
 ): pulumi.Output<string>[] {
-  // Generated even if backups are disabled, because they may have been enabled earlier.
+  // Generate the passwords even if backups are disabled, because backups from an earlier configuration may need them.
   const generated = new Map(
     listRetainedGenerations(backupPasswordGenerations).map((generation) => {
       const resource = getGenerationName(`${scope.name}-backup-password`, generation);

@@ -81,7 +81,7 @@ const includeRule: Rule<string> = (value) =>
 export function resolveBackup(problems: Problems, backup?: Backup): BackupSettings | undefined {
   if (backup === undefined) return undefined;
   return {
-    // Including the duration of a backup, this keeps the RPO under 5 minutes.
+    // With the duration of a backup added, this schedule keeps the RPO under 5 minutes.
     schedule: "H/4 * * * *",
     datastoresSchedule: "H 2 * * *",
     include: [],

@@ -1,6 +1,6 @@
 import { createPublicKey, type JsonWebKey } from "node:crypto";
 
-// Implemented here because the SSH library that the CLI uses takes 0.5 seconds to load.
+// Derives an SSH public key with Node.js's crypto module, because the sshpk library takes 0.5 seconds to load.
 
 /** Derives the public key, as "TYPE BASE64", from a private key. Returns undefined if the key cannot be parsed. */
 export function derivePublicKey(privateKey: string): string | undefined {

@@ -30,7 +30,7 @@ export function transferFieldsAfterCreate(
 ): pulumi.ResourceHookBinding {
   if (!isEngineAttached()) return {};
   const hook = async ({ type, name: resource, newOutputs }: pulumi.ResourceHookArgs) => {
-    // By type, so that a patch never gets the fields of the whole object.
+    // Look the object up by resource type, so that a Patch resource never takes ownership of the whole object's fields.
     const kind = type.split(":").at(-1) ?? "";
     if (!(kind in resourceNames)) return;
     const outputs = await unwrapProperties(newOutputs);

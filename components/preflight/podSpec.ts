@@ -16,7 +16,7 @@ type Container = k8s.types.input.core.v1.Container;
 
 /** Settings that determine what a new pod depends on. */
 export interface PreflightPodSettings extends RequiredObjectSettings {
-  /** Also limits the preflight pod, which pulls the same image as the front-end pod. */
+  /** Start timeout of the front-end. It also limits the preflight pod, which pulls the same image. */
   readonly startTimeoutSeconds: number;
   readonly replicas: number;
   readonly storage: ExistingClaim & { readonly datastores?: ExistingClaim };

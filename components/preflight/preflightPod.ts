@@ -39,7 +39,8 @@ export function createPreflight(
     "front-end": settings.image.build === undefined ? "image.reference" : "image.build",
     database: "database.bundled.reference",
   };
-  // Stays empty with a Job, which fails the update by itself.
+  // The preflight pod's result. It stays empty if a Job runs the check, because a failed Job fails the update by
+  // itself.
   let result: PreflightPodState = {};
   const steps = createBarePodOrJob(scope, (acceptsBarePods) => {
     if (!acceptsBarePods) {

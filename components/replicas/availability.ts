@@ -103,7 +103,7 @@ export function describeOutage({ name, outage }: Replica): string | undefined {
   return outage && `Replica ${name} is unavailable: ${outage.reason}. ${outage.remedy}`;
 }
 
-// By name, because the placeholder pod of a new load balancer has the same labels.
+// Select pods by name, because the placeholder pod of a new load balancer has the same labels as a replica.
 function selectPods(pods: readonly Pod[], { name }: Pick<ReplicaGroup, "name">): Pod[] {
   return pods.filter(({ metadata }) => /^(.+)-\d+$/.exec(metadata?.name ?? "")?.[1] === name);
 }

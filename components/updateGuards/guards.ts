@@ -68,7 +68,7 @@ export class Guards {
     return { ...opts, hooks, dependsOn, transformations };
   }
 
-  /** Starts to connect to the cluster. Returns the scope with the guards for all children. */
+  /** Returns a scope that applies the guards to every child resource, and starts connecting to the cluster. */
   attach(component: pulumi.Resource, scope: Scope): Scope {
     this.component.resolve(component);
     const hook = beforeCreate(`${scope.name}-is-not-recreated`, ({ newInputs }) =>
@@ -84,7 +84,8 @@ export class Guards {
       type: `${guardTypePrefix}VolumeRecord`,
       name: getVolumeRecordName(scope.name),
     };
-    // PVCs that are declared later, such as the one for backups, wait for the pods and so for this step.
+    // Copy the PVC list: PVCs that are declared later, such as the backup PVC, wait for the pods and so can't precede
+    // this step.
     const podScope = { ...scope, claims: [...scope.claims] };
     const create = async (): Promise<pulumi.Output<pulumi.Resource[]> | pulumi.Resource[]> => {
       const [{ isDeployment }, start] = await Promise.all([this.connection, this.start.promise]);

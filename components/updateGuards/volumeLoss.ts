@@ -32,7 +32,7 @@ export function rejectTerminatingClaims(
   frontEnd: Pick<LiveFrontEnd, "name">,
   { namespace, data, terminating }: Observation,
 ): void {
-  // A replica copies the database from another one.
+  // One intact PVC is enough, because the other replicas copy the database from it.
   const hasSpare = data.some(({ uid, isTerminating }) => uid !== undefined && !isTerminating);
   const claim = terminating.find((candidate) => !hasSpare || !data.includes(candidate));
   if (claim === undefined) return;

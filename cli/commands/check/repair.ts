@@ -25,7 +25,7 @@ export async function repairFindings(
     if (finding.repair.length === 0) {
       log(`\n${formatCheckFinding(finding)}This finding must be resolved manually.\n`);
     } else {
-      // Omit the hint, which only recommends this repair.
+      // Omit the finding's hint, because it only recommends running this repair.
       const message = formatCheckFinding({ ...finding, advice: undefined });
       log(`\n${message}${formatRepairSteps(finding)}`);
       if (await confirm()) confirmed.push(finding);

@@ -98,7 +98,7 @@ async function ensureCluster(
     if (isCreated(previous) && (await clusters.exists(previous))) {
       return resolveKubeContext(previous, execOptions);
     }
-    // Its creation was interrupted, or the user has deleted the cluster.
+    // The cluster's creation was interrupted, or the user has deleted the cluster.
     await clusters.remove(previous);
   }
   try {

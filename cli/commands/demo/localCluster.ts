@@ -48,7 +48,7 @@ export class DemoClusterStore {
   async create(tool: LocalClusterTool): Promise<DemoCluster> {
     const cluster = this.describeCluster(tool, `-${randomBytes(4).toString("hex")}`);
     mkdirSync(this.directory, { recursive: true, mode: 0o700 });
-    // Written first, so that the next run can clean up after a kill.
+    // Write the kubeconfig file before creating the cluster, so that the next run can clean up after a kill.
     writeFileSync(cluster.kubeconfig, "", { mode: 0o600 });
     writeFileSync(getPidFile(cluster), String(process.pid));
     try {

@@ -90,7 +90,7 @@ export async function diff(
     const code = failing.includes(verdict) ? exitCodes[verdict] : 0;
     return { text: formats[options.format](plans), code };
   } catch (error) {
-    // Every failure exits with 2.
+    // `diff` exits with 2 for every failure, so convert other errors to usage errors.
     if (error instanceof UsageError) throw error;
     throw new UsageError("DiffFailed", getErrorMessage(error));
   }

@@ -36,7 +36,7 @@ function describeMismatch(
   diffed?: StepOperation,
   previewed?: StepOperation,
 ): string {
-  // Each operation's name is a regular verb.
+  // Operation names such as "update" are regular verbs, so the message can conjugate them.
   if (diffed === undefined) {
     return `The preview also ${previewed ?? "update"}s ${objects}, which the commits don't change. ${drift}`;
   }

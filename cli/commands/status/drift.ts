@@ -19,7 +19,7 @@ import {
 
 /** Drift between a live object and its desired state. */
 export interface ObjectDrift {
-  /** Such as "StatefulSet one". */
+  /** Kind and name of the object, such as "StatefulSet one". */
   readonly object: string;
   /** One entry per field, with the live and the desired value, or a single message about the whole object. */
   readonly fields: readonly string[];

@@ -3,7 +3,7 @@ import { UsageError } from "../../lib/util/errors";
 export interface UndoRequest {
   /** The object to restore. If undefined, the changes are only listed. */
   readonly object: { readonly kind: string; readonly name: string } | undefined;
-  /** Point in time in epoch seconds. Default: 24 hours ago. */
+  /** Undo the changes made after this time, in epoch seconds. Default: 24 hours ago. */
   readonly since: number | undefined;
 }
 
@@ -18,7 +18,7 @@ export function parseUndoRequest(
   if (kind !== undefined && kind !== allDeleted && rest.length === 0) {
     throw new UsageError("MissingName", `Specify a name after ${kind}. Example: undo user alice`);
   }
-  // A name may contain spaces.
+  // Join the remaining arguments, because an object's name may contain spaces.
   return {
     object: kind === undefined ? undefined : { kind, name: rest.join(" ") },
     since: since === undefined ? undefined : parseTime(since, now),

@@ -4,7 +4,7 @@ import { isReady, getStartBlocker, diagnosePod } from "../kubernetes/podStatus";
 import { type JsonObject, getString } from "../util/json";
 import { findJobPod } from "./jobs";
 
-// Enough for a volume to be provisioned. The watchdog of the CronJob waits as long.
+// Long enough to provision a volume. The backup watchdog uses the same timeout.
 const schedulingSeconds = 60;
 
 /** Detects a Job whose pod can't run, for which Kubernetes would wait until the Job's deadline. */

@@ -99,7 +99,7 @@ export function createItem(
  */
 export function getExpectedSteps({ code, steps }: PlanItem): readonly PlanStep[] {
   if (code === "UnknownValue") return [];
-  // These items name their first five objects.
+  // Items with these codes list at most five object names.
   const isList = ["ResourcesChanged", "ResourcesRenamed", "RetentionChanged"].includes(code);
   return steps.slice(0, isList ? 5 : 1);
 }

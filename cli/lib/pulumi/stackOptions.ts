@@ -69,7 +69,7 @@ export function parseStackArguments<const Specs extends OptionSpecs>(
   env: NodeJS.ProcessEnv,
 ): StackArguments<Specs> {
   const options = { ...spec.options, ...commonOptions };
-  // TypeScript can't split the values of the merged table into their two parts.
+  // The cast is needed because TypeScript can't infer the shared and the command's options from the merged table.
   return parseCommandArguments({ ...spec, options }, args, env) as StackArguments<Specs>;
 }
 

@@ -13,7 +13,7 @@ export function checkBackupPassword(inputs: HookInputs): void {
   const [before, after] = [oldInputs, newInputs].map((args) => valueAt(args, ["backup"]));
   const previous = valueAt(before, ["password"]);
   if (previous === undefined || after === undefined) return;
-  // Another repository is empty, or has unrelated backups.
+  // Skip the check if the repository changes too: the new one is empty or has unrelated backups.
   if (isSameAt(["repository"], before, after) === false) return;
   const next = valueAt(after, ["password"]);
   if (next === undefined) {

@@ -49,7 +49,7 @@ export function checkRestoreWhileRunning({ oldInputs, newInputs }: HookInputs): 
     if (wasForced === "yes") rejectMovedRepository(previous, next);
     return;
   }
-  // Another database may be empty.
+  // Skip the check if the database changes too, because the new database may be empty.
   const [from, to] = statefulSets.map((set) =>
     ["DB_HOST", "DB_PORT", "DB_NAME"]
       .map((name) => getInitVariable(set, "prepare", name))

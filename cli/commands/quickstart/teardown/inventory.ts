@@ -25,7 +25,7 @@ export async function listForeignObjects(
   settings: ManagedStack,
 ): Promise<string[]> {
   const isOwned = (await findManagedNamespace(api, settings)) !== undefined;
-  // Deleting the namespace would delete these too.
+  // Deleting the namespace would also delete the other workloads in it.
   const inNamespace = isOwned
     ? await listUnrelatedWorkloads(api, settings.namespace, [settings.name])
     : [];
@@ -160,7 +160,9 @@ export async function listRetainedVolumes(
   );
 }
 
-/** Restores the reclaim policy of those volumes, so that their data is deleted with their PVCs. */
+/**
+ * Restores the previous reclaim policy of the cloud's retained volumes, so that their data is deleted with their PVCs.
+ */
 export async function releaseVolumes(
   api: Pick<KubeApi, "list" | "apply">,
   settings: ManagedStack,

@@ -25,7 +25,7 @@ export interface VmOptions {
 
 export interface FirstVm {
   readonly address: string;
-  /** Differs between a VM and its successor at the same address. */
+  /** UUID of the libvirt domain. It distinguishes this VM from an earlier one with the same address. */
   readonly uuid: string;
   readonly consolePassword: string;
   /** True for a marketplace appliance, which is known to run an SSH server and to accept the keys. */

@@ -47,7 +47,7 @@ export class FrontEndClone {
     readonly api: KubeApi,
     readonly session: InterruptibleSession,
     readonly name: string,
-    /** Random, so that several clones of a front-end can coexist. */
+    /** The namespace has a random suffix, so that several clones of a front-end can coexist. */
     readonly namespace = `${name}-twin-${randomBytes(4).toString("hex")}`,
   ) {
     this.pod = { apiVersion: "v1", kind: "Pod", name: `${name}-0`, namespace };

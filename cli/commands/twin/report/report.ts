@@ -53,7 +53,7 @@ export type UpgradeTestResult = UpgradeSuccess | UpgradeFailure;
 /** Display names of the kinds whose key isn't their name. */
 const nouns: Readonly<Record<string, string>> = { vm: "VM", vn: "network" };
 
-// Other kinds are only reported if objects changed.
+// Kinds that the report always lists. Other kinds appear only if their objects changed.
 const alwaysReported = ["vm", "vn", "user"];
 
 /** Formats the result of an upgrade test as one paragraph. */

@@ -55,12 +55,12 @@ export function createMonitorHandlers(
     registerStackTransform: createUnaryHandler((callback: Callback) => {
       transforms.add(callback);
     }),
-    // None of these changes a resource.
+    // These RPCs don't change any resource, so they return an empty response.
     registerStackInvokeTransform: empty,
     registerResourceHook: empty,
     registerErrorHook: empty,
     signalAndWaitForShutdown: empty,
-    // The SDK then falls back to `supportsFeature`.
+    // Report this RPC as unimplemented, so that the SDK falls back to `supportsFeature`.
     getDeploymentInfo: (_, done) => {
       done({ code: unimplementedStatus, details: "" });
     },
@@ -113,7 +113,7 @@ const unimplementedStatus = 12;
 
 /** Wraps a function that returns a response, returns nothing or throws as a unary gRPC handler. */
 export function createUnaryHandler(respond: (message: never) => unknown): RpcHandler {
-  // No timers: 100 front-ends make 2,000 calls.
+  // Respond without timers, which would be too slow for the 2,000 calls of 100 front-ends.
   return (message, done) => {
     Promise.resolve(message)
       .then(respond)

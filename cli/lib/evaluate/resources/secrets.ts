@@ -88,7 +88,7 @@ export function collectConfigSecrets(
   values: Readonly<Record<string, string>>,
   secretKeys: readonly string[],
 ): string[] {
-  // Encrypted, declared as a secret, or named like one.
+  // A key is secret if it is encrypted, is declared as a secret, or has a name that suggests a secret.
   const isSecretKey = (key: string): boolean =>
     secretKeys.includes(key) || /password|passphrase|secret|token/i.test(key);
   const secret = Object.entries(values).flatMap(([key, text]) => (isSecretKey(key) ? [text] : []));

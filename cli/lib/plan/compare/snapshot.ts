@@ -99,7 +99,7 @@ export function createSnapshot(
   const { project, stack, resources, files } = evaluation;
   const names = new Map(files.map(({ urn, manifest }) => [urn, getName(manifest.shown)]));
   const convert = createConverter(evaluation, key);
-  // Resources that the program only reads have no steps.
+  // Skip resources that the program only reads, because Pulumi never changes them.
   const managed = resources.filter(
     ({ existing, type }) => !existing && type !== "pulumi:pulumi:Stack",
   );

@@ -97,7 +97,7 @@ function buildPreviewSections(plan: StackPlan): Section[] {
   if ("summary" in part) {
     return [buildSection("", [`_${escapeMarkdown(part.summary)}_\n`], "destructive")];
   }
-  // The empty part keeps the title even if there are no mismatches.
+  // Add an empty part, so that the title is rendered even if there are no mismatches.
   const title = "#### Pulumi preview\n\n";
   const texts = ["", ...formatBullets("≠ ", part.disagreements)];
   return [buildSection(title, texts, "destructive"), ...buildItemSections(part.plan)];

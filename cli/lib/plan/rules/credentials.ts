@@ -8,7 +8,8 @@ import { isTlsKey } from "./tls";
 /** The path of the oneadmin password in the credentials Secret. */
 export const passwordField = "stringData.oneadmin-password";
 
-// `inputs` set the field. They are checked too, because a preview doesn't show a field whose value the update generates.
+// The credentials, each with its field and the `inputs` that set it. Both are checked, because a preview doesn't show a
+// value that the update generates.
 const credentials = [
   {
     secretSuffix: "-credentials",

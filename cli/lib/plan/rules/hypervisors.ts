@@ -62,7 +62,7 @@ function describeJob(change: FrontEndChange, operation: "create" | "delete", ste
   const supporting = change.steps.filter(
     (step) => step.operation === operation && step.name.startsWith(`${change.name}-hypervisors`),
   );
-  // Empty inputs are unknown inputs.
+  // An empty inputs object means that the inputs are unknown.
   const listsHosts = (getComponentInputs(change) ?? [change.declared]).some(
     (args = {}) => Object.keys(args).length === 0 || args["hypervisors"] !== undefined,
   );

@@ -127,7 +127,7 @@ function getInputChanges(change: FrontEndChange): readonly FieldChange[] {
 function isDefaultValue(path: string, value: Json | undefined): boolean {
   if (value === undefined) return true;
   const fieldPath = path.replace(/\[[^\]]*\]/g, "");
-  // For other groups, mere presence has an effect.
+  // Only plain groups can equal their default: for other groups, being present already has an effect.
   const isPlain = plainGroups.test(fieldPath) && isObject(value) && !isFingerprint(value);
   if (!isPlain) return isDefault(fieldPath, value);
   return Object.keys(value).every((key) => isDefaultValue(`${fieldPath}.${key}`, value[key]));

@@ -25,7 +25,7 @@ export function findPulumi(baseEnv: NodeJS.ProcessEnv): Executable {
   const directory = join(home, "versions", baseEnv["PULUMI_VERSION"] || launcherVersion, "bin");
   const file = join(directory, "pulumi");
   if (!isExecutable(file)) return { ...onPath, needsDownload: true };
-  // As the launcher does: the language hosts are in the same directory.
+  // Add the CLI's directory to PATH as the launcher does, because the language hosts are there.
   return { file, env: { ...baseEnv, PATH: directory + delimiter + path }, needsDownload: false };
 }
 
